@@ -9,6 +9,7 @@ import io.ringhold.cli.console.Consoles.Recording;
 import io.ringhold.cli.console.ExitCode;
 import io.ringhold.cli.console.Utf8;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -310,6 +311,25 @@ class CliTest {
     assertThat(kv(with("export", words)).out()).isEqualTo(records);
     assertThat(kv(with("scan", words)).out().lines().map(line -> line.split("\t", -1)[0]))
         .containsExactly(keys.split(" ", -1));
+  }
+
+  @Test
+  void exportReplacesNeitherAPipeNorALinkNorADirectory() throws Exception {
+    kvReading(records(3), "load", "-");
+    Path pipe = directory.resolve("pipe");
+    assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+    Path link = Files.createSymbolicLink(directory.resolve("link"), directory.resolve("file"));
+    Path empty = Files.createDirectory(directory.resolve("empty"));
+
+    try (var reader = new RandomAccessFile(pipe.toFile(), "rw")) {
+      assertThat(kv("export", pipe.toString()).exitCode()).isZero();
+      assertThat(Files.isRegularFile(pipe)).isFalse();
+      assertThat(reader.readLine() + "\n").isEqualTo(records(1));
+    }
+    assertThat(kv("export", link.toString()).exitCode()).isZero();
+    assertThat(link).isSymbolicLink().hasContent(records(3));
+    assertThat(kv("export", empty.toString()).err()).contains("it is a directory");
+    assertThat(empty).isDirectory();
   }
 
   private static String[] with(String command, String... options) {

@@ -1,5 +1,7 @@
 package io.ringhold.cli.command;
 
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
 import io.ringhold.cli.console.Console;
 import io.ringhold.cli.console.ExitCode;
 import io.ringhold.cli.console.Failure;
@@ -35,7 +37,8 @@ import picocli.CommandLine.Parameters;
       "key_base64 and value_base64. Times to live are not written.",
       "",
       "This is not a snapshot: writes that happen during the export may be missing. FILE appears",
-      "only when it is complete. It is compressed if its name ends in .gz."
+      "only when it is complete, but a device, pipe or symbolic link is written to directly. FILE is",
+      "compressed if its name ends in .gz."
     })
 public final class ExportCommand implements Callable<Integer> {
   private static final byte[] NEWLINE = {'\n'};
@@ -112,9 +115,19 @@ public final class ExportCommand implements Callable<Integer> {
   }
 
   private void exportToFile(KvClient client, Path target, Meter written) throws IOException {
+    if (Files.isDirectory(target)) {
+      throw Failure.usage("cannot write " + file + ": it is a directory");
+    }
     Path directory = target.toAbsolutePath().getParent();
     if (directory == null || !Files.isDirectory(directory)) {
       throw Failure.usage("cannot write " + file + ": its directory does not exist");
+    }
+    // A rename would put a file in place of the device, pipe or link, such as /dev/null.
+    if (Files.exists(target, NOFOLLOW_LINKS) && !Files.isRegularFile(target, NOFOLLOW_LINKS)) {
+      try (OutputStream out = open(target)) {
+        export(client, out, written);
+      }
+      return;
     }
     Path part = part();
     try {
@@ -127,8 +140,8 @@ public final class ExportCommand implements Callable<Integer> {
     }
   }
 
-  private OutputStream open(Path part) throws IOException {
-    OutputStream out = Files.newOutputStream(part);
+  private OutputStream open(Path path) throws IOException {
+    OutputStream out = Files.newOutputStream(path);
     return new BufferedOutputStream(
         file.endsWith(".gz") ? new GZIPOutputStream(out, 1 << 16) : out, 1 << 16);
   }
