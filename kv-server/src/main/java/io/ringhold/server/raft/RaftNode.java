@@ -136,7 +136,7 @@ public final class RaftNode implements AutoCloseable {
             .build();
     this.groups = new RaftGroups(server);
     this.transfers = new ReplicaTransfers(transfers, this, clock, seams.checkpoints());
-    this.confirmation = new TermConfirmation(options.peerId(), peers);
+    this.confirmation = new TermConfirmation(options.peerId(), peers, TermConfirmation.LATE_AFTER);
     this.clocks = new PeerClocks(peers, clock, this::neighbours, new ReturningPeers(server)::heard);
     this.watchdog =
         new LeadershipWatchdog(

@@ -1,6 +1,7 @@
 package io.ringhold.server.raft;
 
 import io.ringhold.server.shard.Refusal;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -9,12 +10,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Proves that this node still leads the shards that it is asked to read: ReadIndex by term
 /// confirmation.
@@ -27,8 +32,14 @@ import java.util.stream.Stream;
 ///
 /// One round asks for all shards that wait, with one call per peer node. A read never joins a round
 /// that was already sent: the answers must have been given after it began.
+///
+/// A round first asks only the majority that confirmed the shard last time. It asks the other
+/// voters when that majority is late. The next round begins then, or as soon as this one is
+/// confirmed.
 final class TermConfirmation implements AutoCloseable {
-  private static final int ROUNDS_IN_FLIGHT_MAX = 2;
+  static final Duration LATE_AFTER = Duration.ofMillis(10);
+
+  private static final int ROUNDS_PER_CHOICE = 64;
   private static final long ROUND_TIMEOUT_MS = 1_000;
 
   /// The side of a replica that a round needs.
@@ -45,10 +56,13 @@ final class TermConfirmation implements AutoCloseable {
   private final String self;
   private final Peers peers;
   private final BlockingQueue<Asked> waiting = new LinkedBlockingQueue<>();
-  private final Semaphore rounds = new Semaphore(ROUNDS_IN_FLIGHT_MAX);
+  private final Duration lateAfter;
+  private final Map<Integer, Set<String>> lastMajorities = new ConcurrentHashMap<>();
   private final Thread dispatcher;
+  private long rounds;
 
-  TermConfirmation(String self, Peers peers) {
+  TermConfirmation(String self, Peers peers, Duration lateAfter) {
+    this.lateAfter = lateAfter;
     this.self = self;
     this.peers = peers;
     this.dispatcher = Thread.ofVirtual().name("term-confirmation").start(this::run);
@@ -79,9 +93,9 @@ final class TermConfirmation implements AutoCloseable {
       while (true) {
         List<Asked> round = new ArrayList<>();
         round.add(waiting.take());
-        rounds.acquire();
         waiting.drainTo(round);
         startOrDeny(round);
+        rounds++;
       }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
@@ -89,11 +103,10 @@ final class TermConfirmation implements AutoCloseable {
   }
 
   /// One round that cannot begin must not end all that follow.
-  private void startOrDeny(List<Asked> round) {
+  private void startOrDeny(List<Asked> round) throws InterruptedException {
     try {
       start(round);
     } catch (RuntimeException e) {
-      rounds.release();
       round.forEach(asked ->
           asked
               .answer()
@@ -105,38 +118,52 @@ final class TermConfirmation implements AutoCloseable {
     }
   }
 
-  private void start(List<Asked> round) {
-    Map<Leader, Ballot> ballots = new HashMap<>();
-    for (Asked asked : round) {
-      switch (asked.leader().standing()) {
-        case Standing.Claim claim ->
-            ballots
-                .computeIfAbsent(asked.leader(), leader -> new Ballot(leader, claim))
-                .asked
-                .add(asked);
-        case Standing.NotLeading(var refusal) ->
-            asked.answer().complete(new Confirmation.Denied(refusal));
+  private void start(List<Asked> round) throws InterruptedException {
+    List<Ballot> ballots = ballots(round);
+    ballots.forEach(ballot -> ballot.heard(self));
+    CompletableFuture<?> first = ask(ballots, Ballot::isAskedFirst);
+    Deadline late = Deadline.in(lateAfter);
+    List<Ballot> open = new ArrayList<>();
+    for (Ballot ballot : ballots) {
+      if (!ballot.answered.await(late.remainingNanos(), TimeUnit.NANOSECONDS)) {
+        open.add(ballot);
       }
     }
+    CompletableFuture<?> others = ask(open, (ballot, voter) -> !ballot.isAskedFirst(voter));
+    var _ =
+        CompletableFuture.allOf(first, others).whenComplete((_, _) -> open.forEach(Ballot::close));
+  }
+
+  /// One for each shard that this node leads. The reads of other shards are denied.
+  private List<Ballot> ballots(List<Asked> round) {
+    List<Ballot> ballots = new ArrayList<>();
+    round.stream()
+        .collect(Collectors.groupingBy(Asked::leader))
+        .forEach((leader, reads) -> {
+          switch (leader.standing()) {
+            case Standing.Claim claim -> ballots.add(new Ballot(leader, claim, reads));
+            case Standing.NotLeading(var refusal) ->
+                reads.forEach(read -> read.answer().complete(new Confirmation.Denied(refusal)));
+          }
+        });
+    return ballots;
+  }
+
+  /// Done when all calls have ended.
+  private CompletableFuture<?> ask(List<Ballot> ballots, BiPredicate<Ballot, String> isAsked) {
     Map<String, List<Ballot>> byVoter = new HashMap<>();
-    for (Ballot ballot : ballots.values()) {
-      ballot.heard(self);
+    for (Ballot ballot : ballots) {
       ballot
           .voters()
-          .filter(voter -> !voter.equals(self))
+          .filter(voter -> !voter.equals(self) && isAsked.test(ballot, voter))
           .forEach(voter -> byVoter.computeIfAbsent(voter, _ -> new ArrayList<>()).add(ballot));
     }
     List<CompletableFuture<?>> calls = new ArrayList<>();
-    byVoter.forEach((voter, asking) -> calls.add(ask(voter, asking)));
-    var _ =
-        CompletableFuture.allOf(calls.toArray(CompletableFuture[]::new))
-            .whenComplete((_, _) -> {
-              rounds.release();
-              ballots.values().forEach(Ballot::close);
-            });
+    byVoter.forEach((voter, asking) -> calls.add(call(voter, asking)));
+    return CompletableFuture.allOf(calls.toArray(CompletableFuture[]::new));
   }
 
-  private CompletableFuture<?> ask(String voter, List<Ballot> ballots) {
+  private CompletableFuture<?> call(String voter, List<Ballot> ballots) {
     int[] shards = ballots.stream().mapToInt(ballot -> ballot.leader.shard()).toArray();
     return peers
         .terms(voter, shards)
@@ -155,15 +182,25 @@ final class TermConfirmation implements AutoCloseable {
   }
 
   /// The voters that a round has heard of one shard.
-  private static final class Ballot {
+  private final class Ballot {
     final Leader leader;
     final Standing.Claim claim;
-    final List<Asked> asked = new ArrayList<>();
+    final CountDownLatch answered = new CountDownLatch(1);
+    private final List<Asked> asked;
+    private final @Nullable Set<String> lastMajority;
     private final Set<String> heard = new HashSet<>();
 
-    Ballot(Leader leader, Standing.Claim claim) {
+    Ballot(Leader leader, Standing.Claim claim, List<Asked> asked) {
       this.leader = leader;
       this.claim = claim;
+      this.asked = asked;
+      // Now and then all are asked: another majority may have become the quickest.
+      boolean asksAll = rounds % ROUNDS_PER_CHOICE == 0;
+      this.lastMajority = asksAll ? null : lastMajorities.get(leader.shard());
+    }
+
+    boolean isAskedFirst(String voter) {
+      return lastMajority == null || lastMajority.contains(voter);
     }
 
     Stream<String> voters() {
@@ -172,7 +209,10 @@ final class TermConfirmation implements AutoCloseable {
 
     synchronized void heard(String voter) {
       heard.add(voter);
-      if (claim.voters().stream().allMatch(this::hasMajority) && leader.stillLeads(claim.term())) {
+      if (answered.getCount() > 0
+          && claim.voters().stream().allMatch(this::hasMajority)
+          && leader.stillLeads(claim.term())) {
+        lastMajorities.put(leader.shard(), Set.copyOf(heard));
         answer(new Confirmation.Confirmed(claim.readIndex()));
       }
     }
@@ -192,6 +232,7 @@ final class TermConfirmation implements AutoCloseable {
 
     private void answer(Confirmation confirmation) {
       asked.forEach(read -> read.answer().complete(confirmation));
+      answered.countDown();
     }
   }
 

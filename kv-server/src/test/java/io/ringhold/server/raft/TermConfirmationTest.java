@@ -25,7 +25,8 @@ class TermConfirmationTest {
   private static final long READ_INDEX = 100;
 
   private final HeldPeers peers = new HeldPeers();
-  private final TermConfirmation confirmation = new TermConfirmation(SELF, peers);
+  private TermConfirmation confirmation =
+      new TermConfirmation(SELF, peers, TermConfirmation.LATE_AFTER);
   private final FakeLeader leader = new FakeLeader(0, List.of(Set.of(SELF, "b", "c")));
 
   /// Peers that answer when they are told to.
@@ -234,9 +235,9 @@ class TermConfirmationTest {
 
   @Test
   void oneCallAsksForAllShardsThatWait() throws Exception {
+    nobodyIsLate();
     HeldPeers.Call first = firstOf(read(leader));
-    HeldPeers.Call second = firstOf(read(leader));
-    // Two rounds are under way, so these wait for one of them to end.
+    // A round is under way, so these wait for it to end.
     var waiting =
         List.of(read(leader), read(new FakeLeader(1, List.of(Set.of(SELF, "b")))), read(leader));
     Caller.awaitAllBlocked(waiting);
@@ -249,7 +250,34 @@ class TermConfirmationTest {
     for (Caller<Confirmation> read : waiting) {
       assertConfirmed(read);
     }
-    second.fail();
+  }
+
+  @Test
+  void onlyTheLastMajorityIsAskedAndASilentPeerDelaysNoRound() throws Exception {
+    nobodyIsLate();
+    for (int i = 0; i < 10; i++) {
+      Caller<Confirmation> read = read(leader);
+      peers.next("b").terms(TERM);
+      assertConfirmed(read);
+    }
+    assertThat(peers.callsTo("c")).hasSize(1);
+  }
+
+  @Test
+  void theOthersAreAskedWhenTheLastMajorityIsLate() throws Exception {
+    Caller<Confirmation> first = read(leader);
+    peers.next("b").terms(TERM);
+    peers.next("c").fail();
+    assertConfirmed(first);
+
+    Caller<Confirmation> second = read(leader);
+    peers.next("c").terms(TERM);
+    assertConfirmed(second);
+  }
+
+  private void nobodyIsLate() {
+    confirmation.close();
+    confirmation = new TermConfirmation(SELF, peers, Duration.ofDays(1));
   }
 
   private HeldPeers.Call firstOf(Caller<Confirmation> read) throws InterruptedException {
@@ -282,7 +310,8 @@ class TermConfirmationTest {
   @Test
   void aReadThatJoinsASentRoundIsCaughtConfirmingADeposedLeader() throws Exception {
     HeldPeers joining = new JoiningPeers();
-    try (TermConfirmation unsafe = new TermConfirmation(SELF, joining)) {
+    try (TermConfirmation unsafe =
+        new TermConfirmation(SELF, joining, TermConfirmation.LATE_AFTER)) {
       assertThat(readAfterAnotherWasElected(joining, unsafe))
           .isInstanceOf(Confirmation.Confirmed.class);
     }
