@@ -30,6 +30,21 @@ final class Appender extends GrpcLogAppender {
     }
   }
 
+  /// Ratis 3.3.0 ignores the higher term of a follower that joins. That follower would refuse this
+  /// leader for ever. So the term is reported in the name of a follower that has joined already.
+  @Override
+  public boolean onFollowerTerm(long term) {
+    if (!isJoining()) {
+      return super.onFollowerTerm(term);
+    }
+    return ((ShardStateMachine) getServer().getStateMachine())
+        .appenders().stream().anyMatch(other -> !other.isJoining() && other.onFollowerTerm(term));
+  }
+
+  private boolean isJoining() {
+    return getLeaderState().isFollowerBootstrapping(getFollower());
+  }
+
   /// Asked by the loop that sends, at least with each heartbeat.
   @Override
   public boolean shouldSendAppendEntries() {

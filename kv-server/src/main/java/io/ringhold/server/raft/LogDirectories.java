@@ -11,6 +11,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -169,8 +170,10 @@ public record LogDirectories(Path served, Path parked) {
   /// can have reached: as they take longer than a millisecond, that is the number of those since
   /// 1970.
   ///
+  /// @param durableTerm of the last entry in the tables. It may come from an earlier repair, by a
+  ///   clock that was ahead
   /// @return whether the term had been lost
-  boolean mendVotes(UUID group) throws IOException {
+  boolean mendVotes(UUID group, long durableTerm) throws IOException {
     Path votes = servedFiles(group).resolve(VOTES);
     if (!Files.exists(votes)
         || Files.readString(votes, ISO_8859_1)
@@ -178,7 +181,8 @@ public record LogDirectories(Path served, Path parked) {
             .anyMatch(line -> line.matches("term=\\d+"))) {
       return false;
     }
-    writeVotes(votes, System.currentTimeMillis());
+    writeVotes(
+        votes, Math.max(System.currentTimeMillis(), durableTerm + Duration.ofDays(1).toMillis()));
     forceDirectory(servedFiles(group));
     return true;
   }

@@ -166,7 +166,7 @@ public final class Replica implements TermConfirmation.Leader, ShardReplica {
         .ask(this)
         .thenApply(answer -> {
           if (answer instanceof Confirmation.Confirmed(var readIndex)) {
-            parts.stateMachine().tellFollowers(readIndex);
+            parts.stateMachine().appenders().forEach(appender -> appender.tell(readIndex));
           }
           return answer;
         });

@@ -145,7 +145,7 @@ final class ReplicaWork {
   private RaftServer.Division join(ShardGroup group, Shard store, Staging staging)
       throws IOException {
     logs.serve(group.id());
-    mend(group, next(store.durable()) - 1);
+    mend(group, store.durable());
     try {
       groups.add(group);
     } catch (IOException e) {
@@ -171,14 +171,14 @@ final class ReplicaWork {
     }
   }
 
-  private void mend(ShardGroup group, long durable) throws IOException {
-    if (logs.mendVotes(group.id())) {
+  private void mend(ShardGroup group, LogPosition durable) throws IOException {
+    if (logs.mendVotes(group.id(), durable.term())) {
       LOG.log(
           Level.WARNING,
           "shard={0} its Raft log had lost the term of its last vote, as on a full disk; its next vote will be in a term that nobody has used",
           group.shard());
     }
-    long cut = logs.mend(group.id(), durable);
+    long cut = logs.mend(group.id(), next(durable) - 1);
     if (cut > 0) {
       LOG.log(
           Level.WARNING,

@@ -196,9 +196,8 @@ final class ShardStateMachine extends BaseStateMachine {
     appenders.put(appender.getFollowerId(), appender);
   }
 
-  /// See [Appender#tell].
-  void tellFollowers(long committed) {
-    appenders.values().forEach(appender -> appender.tell(committed));
+  Collection<Appender> appenders() {
+    return appenders.values();
   }
 
   /// Makes the next [#takeSnapshot] flush first. That runs on the thread that applies, the only one

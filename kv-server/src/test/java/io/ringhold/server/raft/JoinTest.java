@@ -87,6 +87,30 @@ class JoinTest {
     }
   }
 
+  /// Its new term is far above the leader's.
+  @Test
+  void aCopyOnADiskThatLostItsTermGetsItsVote() throws Exception {
+    try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
+      String leader = cluster.awaitLeader();
+      CatchUpTest.fill(cluster, leader, "before", 2);
+      String returning = TestCluster.othersThan(leader).getFirst();
+      List<String> two = List.of(leader, TestCluster.othersThan(leader).getLast());
+      cluster.vote(leader, two);
+      cluster.raft(returning).dropShard(cluster.group());
+      Path log = cluster.home(returning).resolve("raft-parked/" + cluster.group().id());
+      Files.writeString(log.resolve("current/raft-meta"), "");
+      cluster.raft(returning).copyShard(cluster.group(), () -> cluster.awaitLeader(two));
+
+      List<String> all = List.of(two.getFirst(), two.getLast(), returning);
+      // The first try ends with an election.
+      await()
+          .atMost(TestCluster.TIMEOUT)
+          .ignoreExceptionsInstanceOf(IOException.class)
+          .untilAsserted(() -> cluster.vote(cluster.awaitLeader(two), all));
+      assertEqual(cluster, all);
+    }
+  }
+
   /// Its log has no entry yet, only the tables that were copied.
   @Test
   void aCopyThatFallsBehindBeforeItGetsItsVoteCatchesUp() throws Exception {

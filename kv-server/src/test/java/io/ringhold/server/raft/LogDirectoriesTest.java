@@ -77,16 +77,22 @@ class LogDirectoriesTest {
     Path votes = served(ONE).resolve("current/raft-meta");
     long before = System.currentTimeMillis();
     Files.writeString(votes, "#Thu Dec 24 19:06:02 UTC 2026\n");
-    assertThat(logs.mendVotes(ONE)).isTrue();
+    assertThat(logs.mendVotes(ONE, 7)).isTrue();
     Properties mended = new Properties();
     mended.load(new StringReader(Files.readString(votes)));
     assertThat(Long.parseLong(mended.getProperty("term"))).isGreaterThanOrEqualTo(before);
     assertThat(mended.getProperty("votedFor")).isEmpty();
 
+    long ofAClockThatWasAhead = 2 * before;
+    Files.writeString(votes, "");
+    assertThat(logs.mendVotes(ONE, ofAClockThatWasAhead)).isTrue();
+    mended.load(new StringReader(Files.readString(votes)));
+    assertThat(Long.parseLong(mended.getProperty("term"))).isGreaterThan(ofAClockThatWasAhead);
+
     Files.writeString(votes, "#\nterm=7\nvotedFor=b\n");
-    assertThat(logs.mendVotes(ONE)).isFalse();
+    assertThat(logs.mendVotes(ONE, 7)).isFalse();
     assertThat(votes).content().contains("term=7", "votedFor=b");
-    assertThat(logs.mendVotes(new UUID(0, 3))).isFalse();
+    assertThat(logs.mendVotes(new UUID(0, 3), 7)).isFalse();
   }
 
   @ParameterizedTest
