@@ -41,11 +41,16 @@ public record Access(List<Role> roles, List<User> users, long epoch) {
   }
 
   /// @param passwords how many work; a user without one comes with a certificate or a token
-  public record User(String name, List<String> roles, int passwords) {
+  public record User(String name, List<String> roles, int passwords, Quota quota) {
     public User {
       roles = List.copyOf(roles);
     }
   }
+
+  /// How much a user may ask of each node. 0 means no limit.
+  ///
+  /// @param bytesPerSecond of the keys and values that are written and read
+  public record Quota(long operationsPerSecond, long bytesPerSecond) {}
 
   /// What came of a change.
   ///

@@ -97,6 +97,8 @@ final class Attempts {
       case NOT_NOW -> {
         if (MOVED.contains(failure.reason())) {
           mapCache.moved(target, shard, failure, deadline);
+        } else if (failure.reason().equals("QUOTA_EXCEEDED")) {
+          avoid = null; // nothing is wrong with the node
         } else {
           mapCache.notNow(target, shard, failure);
         }

@@ -10,6 +10,7 @@ import io.ringhold.api.admin.v1.ChangeResponse;
 import io.ringhold.api.admin.v1.DropRoleRequest;
 import io.ringhold.api.admin.v1.DropUserRequest;
 import io.ringhold.api.admin.v1.Grant;
+import io.ringhold.api.admin.v1.LimitUserRequest;
 import io.ringhold.api.admin.v1.Role;
 import io.ringhold.api.admin.v1.SetRoleRequest;
 import io.ringhold.api.admin.v1.SetUserRequest;
@@ -35,7 +36,12 @@ public final class KvAccess {
     return new Access(
         answer.getRolesList().stream().map(KvAccess::role).toList(),
         answer.getUsersList().stream()
-            .map(user -> new Access.User(user.getName(), user.getRolesList(), user.getPasswords()))
+            .map(user ->
+                new Access.User(
+                    user.getName(),
+                    user.getRolesList(),
+                    user.getPasswords(),
+                    new Access.Quota(user.getOperationsPerSecond(), user.getBytesPerSecond())))
             .toList(),
         answer.getEpoch());
   }
@@ -126,6 +132,19 @@ public final class KvAccess {
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("every JVM has SHA-256", e);
     }
+  }
+
+  /// Replaces the quota of a user. Requests above it get `QUOTA_EXCEEDED`, and [KvClient] retries
+  /// them.
+  public Access.Change limitUser(String user, Access.Quota quota, long epoch) {
+    var request =
+        LimitUserRequest.newBuilder()
+            .setUser(user)
+            .setOperationsPerSecond(quota.operationsPerSecond())
+            .setBytesPerSecond(quota.bytesPerSecond())
+            .setEpoch(epoch)
+            .build();
+    return change(meta.change(AdminGrpc.getLimitUserMethod(), request));
   }
 
   /// The user's calls are refused from now on, on connections that exist, too.

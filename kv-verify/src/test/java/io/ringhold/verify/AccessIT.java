@@ -5,39 +5,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.grpc.Grpc;
-import io.grpc.ManagedChannel;
 import io.grpc.Status;
-import io.grpc.TlsChannelCredentials;
-import io.ringhold.client.Access.Grant;
-import io.ringhold.client.Access.Permission;
-import io.ringhold.client.Access.Role;
+import io.ringhold.api.v1.ClusterMapRequest;
+import io.ringhold.api.v1.KvGrpc;
+import io.ringhold.client.Access.Quota;
 import io.ringhold.client.Condition;
 import io.ringhold.client.KvAccess;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.KvException;
-import io.ringhold.client.Login;
+import io.ringhold.client.ReadLevel;
 import io.ringhold.client.ScanRange;
-import io.ringhold.client.TlsFiles;
 import io.ringhold.verify.Authority.Identity;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.function.LongFunction;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Who may do what: every request that there is, by every kind of caller.
-@SuppressWarnings("NullAway.Init") // each test starts its cluster
-class AccessIT {
-  private static final String INSIDE = "order:";
+class AccessIT extends WithUsers {
   private static final List<String> WRITES =
       List.of("put inside", "batch inside", "put in a pipeline inside");
   private static final List<String> READS =
@@ -50,111 +36,7 @@ class AccessIT {
           "ringhold.admin.v1.Admin/Cluster",
           "ringhold.admin.v1.Admin/Health");
 
-  /// Others change the cluster, too; and a new one needs a moment to learn what its nodes can do.
-  private static final Set<String> PASSING = Set.of("EPOCH_OLD", "BUILD_TOO_OLD");
-
-  @RegisterExtension final Clusters clusters = new Clusters();
-
   private final AccessMatrix matrix = new AccessMatrix(INSIDE, "stock:");
-  private final List<ManagedChannel> channels = new ArrayList<>();
-  private final Map<String, String> passwords = new LinkedHashMap<>();
-  private Path files;
-  private Authority authority;
-  private ProcessCluster cluster;
-
-  private void start(int nodes) throws Exception {
-    files = clusters.directory();
-    authority = new Authority(clusters.directory());
-    Files.writeString(files.resolve("ca.crt"), authority.pem());
-    write("tls", "uri:ringhold://verify/node,ip:127.0.0.1");
-    write("admin", "uri:ringhold://verify/admin");
-    cluster = clusters.prepare(nodes, 2);
-    for (ServerProcess node : cluster.nodes()) {
-      node.set("RINGHOLD_TLS_DIR", files.toString());
-      node.start();
-    }
-    try (var client = admin()) {
-      await()
-          .atMost(Duration.ofSeconds(90))
-          .ignoreExceptions()
-          .until(() -> client.put("", new byte[1], new byte[0], Condition.NONE) != null);
-    }
-  }
-
-  private void write(String name, String names) throws Exception {
-    Identity identity = authority.identity(clusters.directory(), names);
-    Files.writeString(files.resolve(name + ".crt"), identity.certificate());
-    Files.writeString(files.resolve(name + ".key"), identity.key());
-  }
-
-  private TlsFiles trust() {
-    return TlsFiles.trusting(files.resolve("ca.crt"));
-  }
-
-  private KvClient admin() {
-    return KvClient.connect(
-        cluster
-            .options()
-            .withTls(
-                trust().withCertificate(files.resolve("admin.crt"), files.resolve("admin.key"))));
-  }
-
-  private KvClient client(String user, String password) {
-    return KvClient.connect(
-        cluster.options().withTls(trust()).withLogin(new Login.Password(user, password)));
-  }
-
-  @AfterEach
-  void disconnect() {
-    channels.forEach(ManagedChannel::shutdownNow);
-  }
-
-  private ManagedChannel channel(String certificate) throws IOException {
-    var credentials =
-        TlsChannelCredentials.newBuilder().trustManager(files.resolve("ca.crt").toFile());
-    if (!certificate.isEmpty()) {
-      credentials.keyManager(
-          files.resolve(certificate + ".crt").toFile(),
-          files.resolve(certificate + ".key").toFile());
-    }
-    var channel =
-        Grpc.newChannelBuilder(ProcessCluster.endpoint(cluster.node(0)), credentials.build())
-            .build();
-    channels.add(channel);
-    return channel;
-  }
-
-  private static void change(KvAccess access, LongFunction<?> change) {
-    await()
-        .atMost(Duration.ofSeconds(30))
-        .ignoreExceptionsMatching(
-            e -> e instanceof KvException refused && PASSING.contains(refused.reason()))
-        .until(() -> change.apply(access.list().epoch()) != null);
-  }
-
-  private void user(KvAccess access, String name, Grant... grants) {
-    String password = KvAccess.newPassword();
-    change(access, epoch -> access.setRole(new Role(name, List.of(grants)), epoch));
-    change(access, epoch -> access.setUser(name, List.of(name), epoch));
-    change(access, epoch -> access.addPassword(name, password, false, epoch));
-    passwords.put(name, password);
-  }
-
-  private static Grant keys(Permission permission) {
-    return new Grant(permission, "default", ScanRange.prefix(INSIDE.getBytes(UTF_8)));
-  }
-
-  private void users() {
-    try (var client = admin()) {
-      KvAccess access = client.admin().access();
-      user(access, "reader", keys(Permission.READ));
-      user(access, "writer", keys(Permission.WRITE));
-      user(access, "editor", keys(Permission.READ), keys(Permission.WRITE));
-      user(access, "observer", Grant.of(Permission.OBSERVE));
-      user(access, "boss", Grant.of(Permission.ADMIN));
-      user(access, "idle");
-    }
-  }
 
   private static List<String> all(List<List<String>> parts) {
     return parts.stream().flatMap(List::stream).toList();
@@ -198,6 +80,65 @@ class AccessIT {
     assertThat(matrix.letIn(channel("editor"), Status.Code.PERMISSION_DENIED))
         .isEqualTo(letIn("editor"));
     assertThat(matrix.letIn(channel("stranger"), Status.Code.UNAUTHENTICATED)).isEmpty();
+  }
+
+  @Test
+  void aRevokedCertificateIsRefusedAlsoOnAConnectionThatIsOpen() throws Exception {
+    start(1);
+    Identity stolen = authority.identity(clusters.directory(), "uri:ringhold://verify/node");
+    int raftPort = TlsIT.port(cluster.node(0), "RAFT");
+    assertThat(TlsIT.secure(raftPort, authority.trusting(stolen, "TLSv1.3"))).isTrue();
+    var open = channel("admin");
+    var _ = KvGrpc.newBlockingStub(open).clusterMap(ClusterMapRequest.getDefaultInstance());
+
+    Files.writeString(
+        files.resolve("revoked.crt"),
+        Files.readString(files.resolve("admin.crt")) + stolen.certificate());
+
+    await()
+        .atMost(Duration.ofSeconds(60))
+        .until(() -> !TlsIT.secure(raftPort, authority.trusting(stolen, "TLSv1.3")));
+    assertThat(matrix.letIn(open, Status.Code.UNAUTHENTICATED)).isEmpty();
+    assertThat(matrix.letIn(channel("admin"), Status.Code.UNAUTHENTICATED)).isEmpty();
+    var _ =
+        KvGrpc.newBlockingStub(channel("tls")).clusterMap(ClusterMapRequest.getDefaultInstance());
+  }
+
+  @Test
+  void aUserAboveItsQuotaGetsNoKeyByAnyRequest() throws Exception {
+    start(1);
+    users();
+    byte[] key = (INSIDE + 1).getBytes(UTF_8);
+    String password = passwords.getOrDefault("editor", "");
+    var calls = AccessMatrix.as(channel(""), "editor", password);
+    try (var boss = admin();
+        var editor = client("editor", password)) {
+      KvAccess access = boss.admin().access();
+      // One byte a second: each of these uses up more than an hour.
+      List<Runnable> large =
+          List.of(
+              () -> editor.put("", key, new byte[5_000], Condition.NONE),
+              () -> editor.get("", key, ReadLevel.LINEARIZABLE),
+              () ->
+                  editor
+                      .scan("", ScanRange.prefix(key), ReadLevel.LINEARIZABLE)
+                      .forEachRemaining(_ -> {}));
+      for (int i = 0; i < large.size(); i++) {
+        Quota quota = new Quota(1_000 + i, 1);
+        change(access, epoch -> access.limitUser("editor", quota, epoch));
+        large.get(i).run();
+        assertThat(
+                matrix.letIn(calls, Status.Code.RESOURCE_EXHAUSTED, Status.Code.PERMISSION_DENIED))
+            .isEqualTo(USERS);
+      }
+      assertThat(boss.get("", key, ReadLevel.LINEARIZABLE).entry()).isPresent();
+
+      // The client waits and retries.
+      change(access, epoch -> access.limitUser("editor", new Quota(5, 0), epoch));
+      for (int i = 0; i < 15; i++) {
+        editor.put("", key, key, Condition.NONE);
+      }
+    }
   }
 
   @Test

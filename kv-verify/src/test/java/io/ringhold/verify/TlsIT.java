@@ -44,7 +44,7 @@ class TlsIT {
   private static final byte[] KEY = "key".getBytes(UTF_8);
 
   /// With this an HTTP/2 client begins; HTTP/1.1 answers to it, too.
-  private static final byte[] HELLO = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(US_ASCII);
+  static final byte[] HELLO = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(US_ASCII);
 
   private static final int SETTINGS = 4;
   private static final byte[] EMPTY_SETTINGS = {0, 0, 0, SETTINGS, 0, 0, 0, 0, 0};
@@ -154,7 +154,7 @@ class TlsIT {
     }
   }
 
-  private static int port(ServerProcess node, String name) {
+  static int port(ServerProcess node, String name) {
     return Integer.parseInt(node.environment().get("RINGHOLD_" + name + "_PORT"));
   }
 
@@ -164,13 +164,13 @@ class TlsIT {
     }
   }
 
-  private static boolean secure(int port, SSLContext context) throws IOException {
+  static boolean secure(int port, SSLContext context) throws IOException {
     try (var socket = connect(port, context)) {
       return answers(socket);
     }
   }
 
-  private static SSLSocket connect(int port, SSLContext context) throws IOException {
+  static SSLSocket connect(int port, SSLContext context) throws IOException {
     var socket =
         (SSLSocket) context.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), port);
     SSLParameters parameters = socket.getSSLParameters();

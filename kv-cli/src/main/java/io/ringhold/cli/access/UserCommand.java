@@ -2,6 +2,8 @@ package io.ringhold.cli.access;
 
 import io.ringhold.cli.console.Console;
 import io.ringhold.cli.console.Json;
+import io.ringhold.cli.console.Units;
+import io.ringhold.client.Access;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -22,6 +24,7 @@ public final class UserCommand {
     return new CommandLine(new UserCommand())
         .addSubcommand(new UserSetCommand(console))
         .addSubcommand(new UserPasswordCommand(console))
+        .addSubcommand(new UserLimitCommand(console))
         .addSubcommand(new UserListCommand(console))
         .addSubcommand(new UserDropCommand(console));
   }
@@ -30,6 +33,16 @@ public final class UserCommand {
     return Json.object()
         .with("user", name)
         .with("roles", new Json.Array(roles.stream().<Json>map(Json.Text::new).toList()));
+  }
+
+  static Json json(Access.Quota quota) {
+    return Json.object()
+        .with("operations_per_second", quota.operationsPerSecond())
+        .with("bytes_per_second", quota.bytesPerSecond());
+  }
+
+  static String limit(long perSecond) {
+    return perSecond == 0 ? "unlimited" : Units.count(perSecond);
   }
 
   static String roles(List<String> roles) {

@@ -8,7 +8,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-@Command(name = "list", header = "Lists the users and their roles.")
+@Command(name = "list", header = "Lists the users, their roles and their limits.")
 final class UserListCommand implements Callable<Integer> {
   private final Console console;
   @Mixin private final Connection connection;
@@ -25,12 +25,19 @@ final class UserListCommand implements Callable<Integer> {
       if (connection.json()) {
         users.forEach(user ->
             console.line(
-                UserCommand.json(user.name(), user.roles()).with("passwords", user.passwords())));
+                UserCommand.json(user.name(), user.roles())
+                    .with("passwords", user.passwords())
+                    .with("quota", UserCommand.json(user.quota()))));
         return ExitCode.OK;
       }
-      var table = new Table("USER", "ROLES", "PASSWORDS");
-      users.forEach(
-          user -> table.line(user.name(), UserCommand.roles(user.roles()), user.passwords()));
+      var table = new Table("USER", "ROLES", "PASSWORDS", "OPERATIONS/S", "BYTES/S");
+      users.forEach(user ->
+          table.line(
+              user.name(),
+              UserCommand.roles(user.roles()),
+              user.passwords(),
+              UserCommand.limit(user.quota().operationsPerSecond()),
+              UserCommand.limit(user.quota().bytesPerSecond())));
       table.printTo(console);
     }
     return ExitCode.OK;

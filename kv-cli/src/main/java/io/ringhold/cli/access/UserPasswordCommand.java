@@ -4,6 +4,7 @@ import io.ringhold.cli.console.Console;
 import io.ringhold.cli.console.Json;
 import io.ringhold.client.Access;
 import io.ringhold.client.KvAccess;
+import io.ringhold.client.KvException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -30,7 +31,16 @@ final class UserPasswordCommand extends AccessChange {
 
   @Override
   Access.Change change(KvAccess access, long epoch) {
-    return access.addPassword(name, password, only, epoch);
+    try {
+      return access.addPassword(name, password, only, epoch);
+    } catch (KvException e) {
+      if (e.kind() == KvException.Kind.INDETERMINATE) {
+        console.say(
+            "kv: this password may have been set. Try it before you make another one, which could end the password in use");
+        console.line(password);
+      }
+      throw e;
+    }
   }
 
   @Override

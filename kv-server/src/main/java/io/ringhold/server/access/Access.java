@@ -25,7 +25,7 @@ public record Access(Map<String, List<Grant>> roles, Map<String, User> users) {
   /// @param roles their names
   /// @param passwords hashes as of [#hash], newest first. Passwords are generated and long, so that
   ///   nobody can guess them from a hash that is quick to make
-  public record User(List<String> roles, List<String> passwords) {
+  public record User(List<String> roles, List<String> passwords, Quota quota) {
     public User {
       roles = List.copyOf(roles);
       passwords = List.copyOf(passwords);

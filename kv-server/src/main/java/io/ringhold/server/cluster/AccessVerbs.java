@@ -4,6 +4,7 @@ import static io.ringhold.server.cluster.Decision.refused;
 
 import io.ringhold.server.access.Access;
 import io.ringhold.server.access.Grant;
+import io.ringhold.server.access.Quota;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -102,7 +103,8 @@ public final class AccessVerbs {
             name,
             new Access.User(
                 roles.stream().distinct().toList(),
-                before == null ? List.of() : before.passwords())));
+                before == null ? List.of() : before.passwords(),
+                before == null ? Quota.NONE : before.quota())));
   }
 
   /// @param hash as of [Access#hash]
@@ -130,7 +132,21 @@ public final class AccessVerbs {
           .forEach(passwords::add);
     }
     return changed(
-        access.roles(), with(access.users(), user, new Access.User(before.roles(), passwords)));
+        access.roles(),
+        with(access.users(), user, new Access.User(before.roles(), passwords, before.quota())));
+  }
+
+  public Decision limitUser(String user, Quota quota) {
+    Access.User before = access.users().get(user);
+    if (before == null) {
+      return unknownUser(user);
+    }
+    if (quota.operationsPerSecond() < 0 || quota.bytesPerSecond() < 0) {
+      return refused("LIMIT_EXCEEDED", "a limit cannot be negative; 0 means no limit");
+    }
+    return changed(
+        access.roles(),
+        with(access.users(), user, new Access.User(before.roles(), before.passwords(), quota)));
   }
 
   public Decision dropUser(String name) {

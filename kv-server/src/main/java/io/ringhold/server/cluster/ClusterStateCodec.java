@@ -4,6 +4,7 @@ import io.ringhold.ring.Sharding;
 import io.ringhold.server.access.Access;
 import io.ringhold.server.access.Grant;
 import io.ringhold.server.access.Permission;
+import io.ringhold.server.access.Quota;
 import io.ringhold.storage.Bytes;
 import io.ringhold.storage.KeyRange;
 import java.util.ArrayList;
@@ -102,7 +103,9 @@ public final class ClusterStateCodec {
                     "user",
                     name,
                     String.join(",", user.roles()),
-                    String.join(",", user.passwords()))));
+                    String.join(",", user.passwords()),
+                    user.quota().operationsPerSecond(),
+                    user.quota().bytesPerSecond())));
     return lines;
   }
 
@@ -239,7 +242,11 @@ public final class ClusterStateCodec {
     }
     Map<String, Access.User> users = new TreeMap<>();
     for (String[] fields : all(lines, "user")) {
-      users.put(fields[1], new Access.User(names(fields[2]), names(fields[3])));
+      Quota quota =
+          fields.length < 6
+              ? Quota.NONE
+              : new Quota(Long.parseLong(fields[4]), Long.parseLong(fields[5]));
+      users.put(fields[1], new Access.User(names(fields[2]), names(fields[3]), quota));
     }
     return new Access(roles, users);
   }

@@ -8,4 +8,13 @@ import io.ringhold.server.raft.Deadline;
 /// @param deadline of all attempts together
 /// @param endsHere another node has passed the request on, or its sender knows the ring and would
 ///   rather hear of a better node at once: it is neither passed on nor tried again
-public record Caller(Identity who, Deadline deadline, boolean endsHere) {}
+/// @param isAdmitted this is a part of a request that has passed [ShardCalls#admit]
+public record Caller(Identity who, Deadline deadline, boolean endsHere, boolean isAdmitted) {
+  public Caller(Identity who, Deadline deadline, boolean endsHere) {
+    this(who, deadline, endsHere, false);
+  }
+
+  public Caller admitted() {
+    return new Caller(who, deadline, endsHere, true);
+  }
+}

@@ -1,5 +1,6 @@
 package io.ringhold.server.routing;
 
+import io.ringhold.server.access.Access;
 import io.ringhold.server.access.Denied;
 import io.ringhold.server.access.Identity;
 import io.ringhold.server.access.Permission;
@@ -20,6 +21,10 @@ final class KeyAccess {
 
   KeyAccess(Supplier<ClusterState> state) {
     this.state = state;
+  }
+
+  Access current() {
+    return state.get().access();
   }
 
   /// @throws Denied when one of the operations is not permitted

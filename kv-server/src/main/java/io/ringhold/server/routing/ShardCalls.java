@@ -1,12 +1,14 @@
 package io.ringhold.server.routing;
 
 import io.ringhold.ring.Sharding;
+import io.ringhold.server.access.Usage;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.disk.DiskGuard;
 import io.ringhold.server.raft.Deadline;
 import io.ringhold.server.raft.ShardReplica;
 import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
+import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.ReadLevel;
@@ -24,7 +26,8 @@ import java.util.function.Predicate;
 /// only while the shard has no leader or another one than was thought.
 ///
 /// [#write], [#get] and [#scan] throw [io.ringhold.server.access.Denied] when the caller may not do
-/// all that it asks for; then nothing is done.
+/// all that it asks for, and [io.ringhold.server.access.OverQuota] when it has to wait; then
+/// nothing is done.
 public final class ShardCalls {
   private static final Duration ELECTION_MAX = Duration.ofSeconds(5);
   private static final Duration PAUSE = Duration.ofMillis(50);
@@ -56,6 +59,7 @@ public final class ShardCalls {
   private final Forwarding others;
   private final DiskGuard disk;
   private final KeyAccess access;
+  private final Usage usage;
   private final Time time;
 
   public ShardCalls(String self, Router router, GrpcForwarding others, DiskGuard disk) {
@@ -69,6 +73,7 @@ public final class ShardCalls {
     this.others = others;
     this.disk = disk;
     this.access = access;
+    this.usage = new Usage(access::current, time::nanos);
     this.time = time;
   }
 
@@ -85,6 +90,8 @@ public final class ShardCalls {
   public Outcome write(Keyspace keyspace, Command.Write write, Caller caller)
       throws InterruptedException {
     requirePermitted(write, caller);
+    admit(caller);
+    usage.charge(caller.who(), write.operations().size(), () -> bytes(write));
     Bytes userKey = Keyspace.userKey(write.operations().getFirst().key());
     return untilLed(
         caller,
@@ -110,6 +117,31 @@ public final class ShardCalls {
   /// @throws io.ringhold.server.access.Denied when the caller may not do all of it
   public void requirePermitted(Command.Write write, Caller caller) {
     access.requireWrite(caller.who(), write.operations());
+  }
+
+  /// Checks the caller's quota. Whoever divides a request does so once for all parts: else the
+  /// first part could use up the quota for the others, at each retry.
+  public void admit(Caller caller) {
+    if (!caller.isAdmitted()) {
+      usage.admit(caller.who());
+    }
+  }
+
+  private static long bytes(Command.Write write) {
+    return write.operations().stream()
+        .mapToLong(operation ->
+            operation.key().length()
+                + (operation instanceof Operation.Put put ? put.value().length() : 0L))
+        .sum();
+  }
+
+  private static long bytes(Answer answer) {
+    return switch (answer) {
+      case Answer.Value(var _, var found) -> found == null ? 0 : found.value().length();
+      case Answer.Page page ->
+          page.rows().stream().mapToLong(row -> row.key().length() + row.value().length()).sum();
+      case Answer.Refused _ -> 0;
+    };
   }
 
   /// Whether all keys of a write are still in one shard. After a split they may be in two, unless
@@ -163,26 +195,31 @@ public final class ShardCalls {
       RemoteRead remote,
       Predicate<Refusal> isPassing)
       throws InterruptedException {
-    return untilLed(
-        caller,
-        () -> {
-          int shard = shardNow.getAsInt();
-          // A receipt says something about its own shard only: any other one must be fresh.
-          ReadLevel asked =
-              level instanceof ReadLevel.Session(var receipt) && receipt.shard() != shard
-                  ? new ReadLevel.Linearizable()
-                  : level;
-          Route route = routes.forRead(shard, caller.endsHere());
-          Answer answer = read(route, shard, query, asked, caller, remote);
-          if (caller.endsHere() || !mayLeaderKnow(answer)) {
-            return answer;
-          }
-          Route toLeader = routes.forWrite(shard, false);
-          return toLeader.equals(route)
-              ? answer
-              : read(toLeader, shard, query, asked, caller, remote);
-        },
-        answer -> answer instanceof Answer.Refused(var refusal) && isPassing.test(refusal));
+    admit(caller);
+    usage.charge(caller.who(), 1, () -> 0);
+    Answer result =
+        untilLed(
+            caller,
+            () -> {
+              int shard = shardNow.getAsInt();
+              // A receipt says something about its own shard only: any other one must be fresh.
+              ReadLevel asked =
+                  level instanceof ReadLevel.Session(var receipt) && receipt.shard() != shard
+                      ? new ReadLevel.Linearizable()
+                      : level;
+              Route route = routes.forRead(shard, caller.endsHere());
+              Answer answer = read(route, shard, query, asked, caller, remote);
+              if (caller.endsHere() || !mayLeaderKnow(answer)) {
+                return answer;
+              }
+              Route toLeader = routes.forWrite(shard, false);
+              return toLeader.equals(route)
+                  ? answer
+                  : read(toLeader, shard, query, asked, caller, remote);
+            },
+            answer -> answer instanceof Answer.Refused(var refusal) && isPassing.test(refusal));
+    usage.charge(caller.who(), 0, () -> bytes(result));
+    return result;
   }
 
   /// A follower cannot answer when it is behind, when the time matters, or when it is damaged.

@@ -18,10 +18,10 @@ import java.lang.System.Logger.Level;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -61,7 +61,7 @@ public final class Certificates {
   private final ScheduledExecutorService rereading =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("certificates").factory());
-  private Credentials current;
+  private volatile Credentials current;
   private String complaint = "";
 
   /// @param cluster its name
@@ -104,6 +104,11 @@ public final class Certificates {
       throw new Unusable(
           "the certificate in %s is not for a node of this cluster: it needs the URI %s among its subject alternative names"
               .formatted(directory.resolve(Credentials.CERTIFICATE), nodeUri));
+    }
+    if (read.revokes(own)) {
+      throw new Unusable(
+          "%s revokes this node's own certificate. Give the node a new certificate with a new key first"
+              .formatted(directory.resolve(Credentials.REVOKED)));
     }
     own.checkValidity();
     return read;
@@ -176,23 +181,26 @@ public final class Certificates {
 
   /// Who is at the other end of a connection, by the certificate that it has shown:
   /// `ringhold://CLUSTER/node`, `ringhold://CLUSTER/admin` or `ringhold://CLUSTER/user/NAME`.
-  public Identity identity(SSLSession connection) {
-    if (connection.getValue(IDENTITY) instanceof Identity known) {
-      return known;
+  ///
+  /// @return empty when the certificate is revoked, also if that happened after the connection was
+  ///   made
+  public Optional<Identity> identity(SSLSession connection) {
+    Credentials now = current;
+    if (connection.getValue(IDENTITY) instanceof Known known && known.files().equals(now)) {
+      return known.identity();
     }
-    Identity identity;
+    Optional<Identity> identity;
     try {
-      Certificate[] chain = connection.getPeerCertificates();
-      identity =
-          chain.length > 0 && chain[0] instanceof X509Certificate first
-              ? identity(first)
-              : Identity.ANONYMOUS;
+      X509Certificate shown = (X509Certificate) connection.getPeerCertificates()[0];
+      identity = now.revokes(shown) ? Optional.empty() : Optional.of(identity(shown));
     } catch (SSLPeerUnverifiedException | CertificateException _) {
-      identity = Identity.ANONYMOUS;
+      identity = Optional.of(Identity.ANONYMOUS);
     }
-    connection.putValue(IDENTITY, identity);
+    connection.putValue(IDENTITY, new Known(now, identity));
     return identity;
   }
+
+  private record Known(Credentials files, Optional<Identity> identity) {}
 
   private Identity identity(X509Certificate certificate) throws CertificateException {
     for (String uri : uris(certificate)) {
@@ -237,6 +245,10 @@ public final class Certificates {
     }
 
     private void require(X509Certificate[] chain) throws CertificateException {
+      if (current.revokes(chain[0])) {
+        throw new CertificateException(
+            "the certificate of %s is revoked".formatted(chain[0].getSubjectX500Principal()));
+      }
       if (!isNode(chain[0])) {
         throw new CertificateException(
             "%s is no node of this cluster: %s is not among its names"

@@ -14,30 +14,44 @@ import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.util.List;
 
-/// The three files as they were at one moment.
+/// The files as they were at one moment.
 ///
 /// @param chain the node's certificate first, then those that vouch for it
 /// @param authorities who may vouch for others
+/// @param revoked certificates that are refused
 /// @param text of all files, to see whether they have changed
 record Credentials(
-    List<X509Certificate> chain, PrivateKey key, List<X509Certificate> authorities, String text) {
+    List<X509Certificate> chain,
+    PrivateKey key,
+    List<X509Certificate> authorities,
+    List<X509Certificate> revoked,
+    String text) {
   static final String CERTIFICATE = "tls.crt";
   static final String KEY = "tls.key";
   static final String AUTHORITIES = "ca.crt";
+  static final String REVOKED = "revoked.crt";
 
   /// @throws Unusable when a file is missing or wrong, or when they do not belong together
   static Credentials read(Path directory) throws Unusable {
     String certificate = file(directory, CERTIFICATE);
     String key = file(directory, KEY);
     String authorities = file(directory, AUTHORITIES);
+    String revoked = Files.notExists(directory.resolve(REVOKED)) ? "" : file(directory, REVOKED);
     Credentials read =
         new Credentials(
             certificates(directory, CERTIFICATE, certificate),
             key(directory, key),
             certificates(directory, AUTHORITIES, authorities),
-            certificate + key + authorities);
+            revoked.isBlank() ? List.of() : certificates(directory, REVOKED, revoked),
+            String.join("\0", certificate, key, authorities, revoked));
     read.requirePair(directory);
     return read;
+  }
+
+  /// Compares keys: the owner of a certificate can change the bytes of its signature and keep it
+  /// valid.
+  boolean revokes(X509Certificate certificate) {
+    return revoked.stream().anyMatch(one -> one.getPublicKey().equals(certificate.getPublicKey()));
   }
 
   private static String file(Path directory, String name) throws Unusable {

@@ -43,7 +43,7 @@ public final class TokenIssuers {
   private final LongSupplier clockMs;
   private volatile Believed believed = new Believed(List.of());
   private String text = "";
-  private volatile long nextLookMs;
+  private volatile long lookedAtMs;
 
   /// @param file empty: nobody's tokens are believed
   public TokenIssuers(Optional<Path> file) {
@@ -75,8 +75,9 @@ public final class TokenIssuers {
   /// Who the owner of a token is.
   public Identity identity(String token) throws Refused {
     long now = clockMs.getAsLong();
-    if (now >= nextLookMs) {
-      nextLookMs = now + LOOK_AGAIN_MS;
+    // The clock may have been set back.
+    if (Math.abs(now - lookedAtMs) >= LOOK_AGAIN_MS) {
+      lookedAtMs = now;
       reread();
     }
     Believed believed = this.believed;

@@ -62,6 +62,10 @@ public final class Errors {
     return error(Code.PERMISSION_DENIED, "PERMISSION_DENIED", message, Map.of(), null);
   }
 
+  public static StatusRuntimeException overQuota(String message, Duration retryAfter) {
+    return error(Code.RESOURCE_EXHAUSTED, "QUOTA_EXCEEDED", message, Map.of(), retryAfter);
+  }
+
   public static StatusRuntimeException unauthenticated(String message) {
     return error(Code.UNAUTHENTICATED, "UNAUTHENTICATED", message, Map.of(), null);
   }

@@ -9,6 +9,7 @@ import io.ringhold.server.Golden;
 import io.ringhold.server.access.Access;
 import io.ringhold.server.access.Grant;
 import io.ringhold.server.access.Permission;
+import io.ringhold.server.access.Quota;
 import io.ringhold.storage.Bytes;
 import io.ringhold.storage.KeyRange;
 import java.io.IOException;
@@ -206,9 +207,12 @@ class ClusterStateCodecTest {
         Map.of("r", grants, "without-grants", List.of()),
         Map.of(
             "alice@example.org",
-            new Access.User(List.of("r", "x"), List.of(Access.hash("1"), Access.hash("2"))),
+            new Access.User(
+                List.of("r", "x"),
+                List.of(Access.hash("1"), Access.hash("2")),
+                new Quota(100, 5_000)),
             "nobody",
-            new Access.User(List.of(), List.of())));
+            new Access.User(List.of(), List.of(), Quota.NONE)));
   }
 
   private static Move move(Random random, long id, List<Member> members) {

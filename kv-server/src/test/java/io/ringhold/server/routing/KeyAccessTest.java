@@ -9,6 +9,7 @@ import io.ringhold.server.access.Denied;
 import io.ringhold.server.access.Grant;
 import io.ringhold.server.access.Identity;
 import io.ringhold.server.access.Permission;
+import io.ringhold.server.access.Quota;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.cluster.States;
@@ -31,7 +32,7 @@ class KeyAccessTest {
         States.of(1, List.of("a"), List.of(List.of("a"))),
         new Access(
             Map.of("r", List.of(grants)),
-            Map.of("alice", new Access.User(List.of("r"), List.of()))));
+            Map.of("alice", new Access.User(List.of("r"), List.of(), Quota.NONE))));
   }
 
   private static Grant grant(Permission permission, String keyspace, String prefix) {

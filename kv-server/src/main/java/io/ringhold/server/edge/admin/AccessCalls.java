@@ -8,6 +8,7 @@ import io.ringhold.api.admin.v1.AddPasswordRequest;
 import io.ringhold.api.admin.v1.ChangeResponse;
 import io.ringhold.api.admin.v1.DropRoleRequest;
 import io.ringhold.api.admin.v1.DropUserRequest;
+import io.ringhold.api.admin.v1.LimitUserRequest;
 import io.ringhold.api.admin.v1.Role;
 import io.ringhold.api.admin.v1.SetRoleRequest;
 import io.ringhold.api.admin.v1.SetUserRequest;
@@ -16,6 +17,7 @@ import io.ringhold.api.admin.v1.User;
 import io.ringhold.server.access.Access;
 import io.ringhold.server.access.Grant;
 import io.ringhold.server.access.Permission;
+import io.ringhold.server.access.Quota;
 import io.ringhold.server.cluster.AccessVerbs;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Decision;
@@ -64,6 +66,8 @@ final class AccessCalls {
                 User.newBuilder()
                     .setName(name)
                     .addAllRoles(user.roles())
+                    .setOperationsPerSecond(user.quota().operationsPerSecond())
+                    .setBytesPerSecond(user.quota().bytesPerSecond())
                     .setPasswords(user.passwords().size())));
     return response.build();
   }
@@ -141,6 +145,12 @@ final class AccessCalls {
         verbs -> verbs.addPassword(request.getUser(), hash, request.getOnly()));
   }
 
+  static ChangeResponse limitUser(ServingNode node, LimitUserRequest request)
+      throws InterruptedException {
+    Quota quota = new Quota(request.getOperationsPerSecond(), request.getBytesPerSecond());
+    return change(node, request.getEpoch(), verbs -> verbs.limitUser(request.getUser(), quota));
+  }
+
   static ChangeResponse dropUser(ServingNode node, DropUserRequest request)
       throws InterruptedException {
     return change(node, request.getEpoch(), verbs -> verbs.dropUser(request.getName()));
@@ -149,7 +159,11 @@ final class AccessCalls {
   private static ChangeResponse change(
       ServingNode node, long epoch, Function<AccessVerbs, Decision> verb)
       throws InterruptedException {
-    ClusterState state = MetaLeader.changed(node, epoch, now -> verb.apply(AccessVerbs.on(now)));
+    return announce(node, MetaLeader.changed(node, epoch, now -> verb.apply(AccessVerbs.on(now))));
+  }
+
+  /// The answer to a change of permissions.
+  static ChangeResponse announce(ServingNode node, ClusterState state) throws InterruptedException {
     return ChangeResponse.newBuilder()
         .setEpoch(state.epoch())
         .addAllNotTold(notTold(node, state))
@@ -160,7 +174,9 @@ final class AccessCalls {
   /// not, wherever it comes next.
   private static List<String> notTold(ServingNode node, ClusterState state)
       throws InterruptedException {
-    Deadline deadline = Deadline.in(TELLING_MAX);
+    // The change is made: the answer must reach the caller before its deadline.
+    long nanos = Math.min(TELLING_MAX.toNanos(), Calls.deadline().remainingNanos() / 2);
+    Deadline deadline = Deadline.in(Duration.ofNanos(nanos));
     List<Callable<Optional<String>>> others =
         state
             .belonging()
@@ -181,7 +197,7 @@ final class AccessCalls {
 
   private static boolean isTold(ServingNode node, Member member, long epoch, Deadline deadline)
       throws InterruptedException {
-    while (!knows(node, member, epoch)) {
+    while (!knows(node, member, epoch, deadline)) {
       if (deadline.isOver()) {
         return false;
       }
@@ -191,12 +207,12 @@ final class AccessCalls {
   }
 
   /// A node that hears of a newer epoch looks for the document at once.
-  private static boolean knows(ServingNode node, Member member, long epoch) {
+  private static boolean knows(ServingNode node, Member member, long epoch, Deadline deadline) {
     Metadata headers = new Metadata();
     headers.put(Epochs.EPOCH, Long.toString(epoch));
     try {
       return node.peers()
-              .admin(member.storeId(), Deadline.in(Duration.ofSeconds(1)))
+              .admin(member.storeId(), deadline)
               .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
               .status(StatusRequest.getDefaultInstance())
               .getEpoch()

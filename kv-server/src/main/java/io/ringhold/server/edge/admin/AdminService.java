@@ -21,6 +21,7 @@ import io.ringhold.api.admin.v1.HealthResponse;
 import io.ringhold.api.admin.v1.KeyspaceResponse;
 import io.ringhold.api.admin.v1.LimitKeyspaceRequest;
 import io.ringhold.api.admin.v1.LimitMovesRequest;
+import io.ringhold.api.admin.v1.LimitUserRequest;
 import io.ringhold.api.admin.v1.MarkDigestRequest;
 import io.ringhold.api.admin.v1.MarkDigestResponse;
 import io.ringhold.api.admin.v1.MoveShardRequest;
@@ -240,6 +241,11 @@ public class AdminService extends AdminGrpc.AdminImplBase {
   @Override
   public void addPassword(AddPasswordRequest request, StreamObserver<ChangeResponse> answer) {
     verb(answer, node -> AccessCalls.addPassword(node, request), stub -> stub.addPassword(request));
+  }
+
+  @Override
+  public void limitUser(LimitUserRequest request, StreamObserver<ChangeResponse> answer) {
+    verb(answer, node -> AccessCalls.limitUser(node, request), stub -> stub.limitUser(request));
   }
 
   @Override

@@ -35,7 +35,8 @@ final class KeyspaceCalls {
   static ChangeResponse drop(ServingNode node, DropKeyspaceRequest request)
       throws InterruptedException {
     ClusterState next = changed(node, request.getEpoch(), verbs -> verbs.drop(request.getName()));
-    return ChangeResponse.newBuilder().setEpoch(next.epoch()).build();
+    // Its permissions go with it. They must not apply to a new keyspace of the same name.
+    return AccessCalls.announce(node, next);
   }
 
   static KeyspaceResponse limit(ServingNode node, LimitKeyspaceRequest request)

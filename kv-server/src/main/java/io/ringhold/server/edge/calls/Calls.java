@@ -6,6 +6,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.ringhold.server.access.Denied;
+import io.ringhold.server.access.OverQuota;
 import io.ringhold.server.node.NotServing;
 import io.ringhold.server.raft.Deadline;
 import io.ringhold.server.routing.Caller;
@@ -94,6 +95,8 @@ public final class Calls {
         String why = String.valueOf(e.getMessage());
         context.run(() -> AuditLog.refused(Login.caller(), "keys", why));
         observer.onError(Errors.denied(why));
+      } catch (OverQuota e) {
+        observer.onError(Errors.overQuota(String.valueOf(e.getMessage()), e.retryAfter()));
       } catch (NotServing e) {
         observer.onError(Errors.notReady(e.why()));
       } catch (InterruptedException _) {

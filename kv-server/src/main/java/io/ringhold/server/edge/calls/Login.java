@@ -52,11 +52,17 @@ public class Login implements ServerInterceptor, Prioritized {
   private final Optional<Certificates> certificates;
   private final TokenIssuers issuers;
   private final NodeHolder nodes;
+  private final Connections connections;
 
-  Login(Optional<Certificates> certificates, TokenIssuers issuers, NodeHolder nodes) {
+  Login(
+      Optional<Certificates> certificates,
+      TokenIssuers issuers,
+      NodeHolder nodes,
+      Connections connections) {
     this.certificates = certificates;
     this.issuers = issuers;
     this.nodes = nodes;
+    this.connections = connections;
   }
 
   /// Who makes the current call.
@@ -90,6 +96,7 @@ public class Login implements ServerInterceptor, Prioritized {
     if (need == Need.NOTHING) {
       return counted(caller, call, headers, next);
     }
+    connections.used(call.getAttributes());
     // What a node passes on was noted where it came from.
     return need == Need.ADMIN && !caller.equals(Identity.NODE)
         ? noted(caller, call, headers, next)
@@ -154,7 +161,14 @@ public class Login implements ServerInterceptor, Prioritized {
           : byPassword(authorization);
     }
     SSLSession session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
-    return session == null ? Identity.ANONYMOUS : certificates.orElseThrow().identity(session);
+    return session == null
+        ? Identity.ANONYMOUS
+        : certificates
+            .orElseThrow()
+            .identity(session)
+            .orElseThrow(() ->
+                Errors.unauthenticated(
+                    "the certificate is revoked. Ask an administrator for a new one"));
   }
 
   private Identity byToken(String token) {

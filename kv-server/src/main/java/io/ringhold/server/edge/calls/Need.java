@@ -57,6 +57,7 @@ enum Need {
           Map.entry(ADMIN_SERVICE + "DropRole", ADMIN),
           Map.entry(ADMIN_SERVICE + "SetUser", ADMIN),
           Map.entry(ADMIN_SERVICE + "AddPassword", ADMIN),
+          Map.entry(ADMIN_SERVICE + "LimitUser", ADMIN),
           Map.entry(ADMIN_SERVICE + "DropUser", ADMIN));
 
   private final String meaning;

@@ -1,5 +1,12 @@
 package io.ringhold.server.edge.calls;
 
+import io.grpc.netty.GrpcHttp2ConnectionHandler;
+import io.grpc.netty.InternalProtocolNegotiator.ProtocolNegotiator;
+import io.grpc.netty.InternalProtocolNegotiators;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.util.AsciiString;
 import io.quarkus.grpc.api.ServerBuilderCustomizer;
 import io.quarkus.grpc.runtime.config.GrpcServerConfiguration;
 import io.ringhold.server.tls.Certificates;
@@ -13,12 +20,45 @@ import java.util.Optional;
 public class Tls implements ServerBuilderCustomizer<VertxServerBuilder> {
   private final Optional<Certificates> certificates;
 
-  Tls(Optional<Certificates> certificates) {
+  private final Connections connections;
+
+  Tls(Optional<Certificates> certificates, Connections connections) {
+    this.connections = connections;
     this.certificates = certificates;
   }
 
   @Override
   public void customize(GrpcServerConfiguration config, VertxServerBuilder builder) {
-    certificates.ifPresent(ours -> builder.nettyBuilder().sslContext(ours.forClients()));
+    certificates.ifPresent(ours ->
+        builder
+            .nettyBuilder()
+            .protocolNegotiator(
+                new Counted(
+                    InternalProtocolNegotiators.serverTls(ours.forClients()), connections)));
+  }
+
+  /// gRPC's stable API shows a connection only after its handshake, and cannot close it.
+  private record Counted(ProtocolNegotiator tls, Connections connections)
+      implements ProtocolNegotiator {
+    @Override
+    public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpc) {
+      return new ChannelInboundHandlerAdapter() {
+        @Override
+        public void handlerAdded(ChannelHandlerContext context) {
+          connections.opened(context.channel());
+          context.pipeline().replace(this, null, tls.newHandler(grpc));
+        }
+      };
+    }
+
+    @Override
+    public AsciiString scheme() {
+      return tls.scheme();
+    }
+
+    @Override
+    public void close() {
+      tls.close();
+    }
   }
 }

@@ -87,7 +87,8 @@ final class Batches {
     }
     // Before the first part is written, not with each.
     node.calls().requirePermitted(write, caller);
-    return inParts(node, keyspace, write.identity(), parts, caller);
+    node.calls().admit(caller);
+    return inParts(node, keyspace, write.identity(), parts, caller.admitted());
   }
 
   /// The shard may be split meanwhile, and then these are operations of two.

@@ -67,6 +67,7 @@ final class Scans {
         memory.shrinksTo(sent);
         pages.awaitTaken();
       }
+      node.calls().admit(Calls.caller());
       memory.shrinksTo(scan.bytesReadAhead());
       if (!memory.finds(Limits.PAGE_BYTES_MAX)) {
         scan.forgetReadAhead(); // others may wait for just that
@@ -118,7 +119,7 @@ final class Scans {
       throws InterruptedException {
     Context before = call.attach();
     try {
-      return switch (node.calls().scan(shard, query, level, Calls.caller(false))) {
+      return switch (node.calls().scan(shard, query, level, Calls.caller(false).admitted())) {
         case Answer.Page page -> page;
         case Answer.Refused(var refusal) -> throw new ScatterScan.RefusedException(refusal);
         case Answer.Value value -> throw new IllegalStateException("not a page: " + value);

@@ -1,0 +1,84 @@
+package io.ringhold.server.edge.calls;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
+import java.util.concurrent.TimeUnit;
+
+/// One connection to the gRPC port. It is the first handler of its channel, so it sees the bytes
+/// before TLS and HTTP/2 do.
+///
+/// Until a call on it has logged in, it is read slowly. That limits every flood of frames alike,
+/// whatever the frames are.
+final class Connection extends ChannelDuplexHandler {
+  /// Enough for a handshake and the headers of the first calls.
+  static final int BYTES_AT_ONCE = 16 * 1024;
+
+  static final int BYTES_PER_SECOND = 4 * 1024;
+
+  private final Channel channel;
+  private volatile boolean isLoggedIn;
+  private volatile long usedAtNanos = System.nanoTime();
+  private long readAtNanos = System.nanoTime();
+  private long unpaidBytes;
+  private boolean isPaused;
+
+  Connection(Channel channel) {
+    this.channel = channel;
+    channel.pipeline().addFirst(this);
+  }
+
+  long usedAtNanos() {
+    return usedAtNanos;
+  }
+
+  void used() {
+    usedAtNanos = System.nanoTime();
+    if (!isLoggedIn) {
+      isLoggedIn = true;
+      channel.eventLoop().execute(this::resume);
+    }
+  }
+
+  /// Closes the socket itself: gRPC would wait for the calls that are open.
+  void close() {
+    ChannelHandlerContext context = channel.pipeline().context(this);
+    if (context != null) {
+      var _ = context.close();
+    }
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext context, Object message) {
+    if (!isLoggedIn && message instanceof ByteBuf bytes) {
+      long now = System.nanoTime();
+      long paid = TimeUnit.NANOSECONDS.toMillis(now - readAtNanos) * BYTES_PER_SECOND / 1_000;
+      readAtNanos = now;
+      unpaidBytes = Math.max(0, unpaidBytes - paid) + bytes.readableBytes();
+      if (unpaidBytes > BYTES_AT_ONCE && !isPaused) {
+        pause((unpaidBytes - BYTES_AT_ONCE) * 1_000 / BYTES_PER_SECOND);
+      }
+    }
+    context.fireChannelRead(message);
+  }
+
+  /// Netty's decoders ask for more by themselves when a frame is not complete.
+  @Override
+  public void read(ChannelHandlerContext context) {
+    if (!isPaused) {
+      context.read();
+    }
+  }
+
+  private void pause(long millis) {
+    isPaused = true;
+    channel.config().setAutoRead(false);
+    var _ = channel.eventLoop().schedule(this::resume, millis, TimeUnit.MILLISECONDS);
+  }
+
+  private void resume() {
+    isPaused = false;
+    channel.config().setAutoRead(true);
+  }
+}

@@ -1,0 +1,142 @@
+package io.ringhold.verify;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.awaitility.Awaitility.await;
+
+import io.grpc.Grpc;
+import io.grpc.ManagedChannel;
+import io.grpc.TlsChannelCredentials;
+import io.ringhold.client.Access.Grant;
+import io.ringhold.client.Access.Permission;
+import io.ringhold.client.Access.Role;
+import io.ringhold.client.Condition;
+import io.ringhold.client.KvAccess;
+import io.ringhold.client.KvClient;
+import io.ringhold.client.KvException;
+import io.ringhold.client.Login;
+import io.ringhold.client.ScanRange;
+import io.ringhold.client.TlsFiles;
+import io.ringhold.verify.Authority.Identity;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongFunction;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/// For tests on a cluster with certificates, users and roles.
+@SuppressWarnings("NullAway.Init") // each test starts its cluster
+abstract class WithUsers {
+  static final String INSIDE = "order:";
+
+  /// Others change the cluster, too; and a new one needs a moment to learn what its nodes can do.
+  private static final Set<String> PASSING = Set.of("EPOCH_OLD", "BUILD_TOO_OLD");
+
+  @RegisterExtension final Clusters clusters = new Clusters();
+
+  private final List<ManagedChannel> channels = new ArrayList<>();
+  final Map<String, String> passwords = new LinkedHashMap<>();
+  Path files;
+  Authority authority;
+  ProcessCluster cluster;
+
+  void start(int nodes) throws Exception {
+    files = clusters.directory();
+    authority = new Authority(clusters.directory());
+    Files.writeString(files.resolve("ca.crt"), authority.pem());
+    write("tls", "uri:ringhold://verify/node,ip:127.0.0.1");
+    write("admin", "uri:ringhold://verify/admin");
+    cluster = clusters.prepare(nodes, 2);
+    for (ServerProcess node : cluster.nodes()) {
+      node.set("RINGHOLD_TLS_DIR", files.toString());
+      node.start();
+    }
+    try (var client = admin()) {
+      await()
+          .atMost(Duration.ofSeconds(90))
+          .ignoreExceptions()
+          .until(() -> client.put("", new byte[1], new byte[0], Condition.NONE) != null);
+    }
+  }
+
+  void write(String name, String names) throws Exception {
+    Identity identity = authority.identity(clusters.directory(), names);
+    Files.writeString(files.resolve(name + ".crt"), identity.certificate());
+    Files.writeString(files.resolve(name + ".key"), identity.key());
+  }
+
+  private TlsFiles trust() {
+    return TlsFiles.trusting(files.resolve("ca.crt"));
+  }
+
+  KvClient admin() {
+    return KvClient.connect(
+        cluster
+            .options()
+            .withTls(
+                trust().withCertificate(files.resolve("admin.crt"), files.resolve("admin.key"))));
+  }
+
+  KvClient client(String user, String password) {
+    return KvClient.connect(
+        cluster.options().withTls(trust()).withLogin(new Login.Password(user, password)));
+  }
+
+  @AfterEach
+  void disconnect() {
+    channels.forEach(ManagedChannel::shutdownNow);
+  }
+
+  ManagedChannel channel(String certificate) throws IOException {
+    var credentials =
+        TlsChannelCredentials.newBuilder().trustManager(files.resolve("ca.crt").toFile());
+    if (!certificate.isEmpty()) {
+      credentials.keyManager(
+          files.resolve(certificate + ".crt").toFile(),
+          files.resolve(certificate + ".key").toFile());
+    }
+    var channel =
+        Grpc.newChannelBuilder(ProcessCluster.endpoint(cluster.node(0)), credentials.build())
+            .build();
+    channels.add(channel);
+    return channel;
+  }
+
+  static void change(KvAccess access, LongFunction<?> change) {
+    await()
+        .atMost(Duration.ofSeconds(30))
+        .ignoreExceptionsMatching(
+            e -> e instanceof KvException refused && PASSING.contains(refused.reason()))
+        .until(() -> change.apply(access.list().epoch()) != null);
+  }
+
+  private void user(KvAccess access, String name, Grant... grants) {
+    String password = KvAccess.newPassword();
+    change(access, epoch -> access.setRole(new Role(name, List.of(grants)), epoch));
+    change(access, epoch -> access.setUser(name, List.of(name), epoch));
+    change(access, epoch -> access.addPassword(name, password, false, epoch));
+    passwords.put(name, password);
+  }
+
+  private static Grant keys(Permission permission) {
+    return new Grant(permission, "default", ScanRange.prefix(INSIDE.getBytes(UTF_8)));
+  }
+
+  void users() {
+    try (var client = admin()) {
+      KvAccess access = client.admin().access();
+      user(access, "reader", keys(Permission.READ));
+      user(access, "writer", keys(Permission.WRITE));
+      user(access, "editor", keys(Permission.READ), keys(Permission.WRITE));
+      user(access, "observer", Grant.of(Permission.OBSERVE));
+      user(access, "boss", Grant.of(Permission.ADMIN));
+      user(access, "idle");
+    }
+  }
+}
