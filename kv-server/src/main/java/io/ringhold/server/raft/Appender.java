@@ -17,6 +17,7 @@ final class Appender extends GrpcLogAppender {
   private static final long LOST_AFTER_NANOS = Duration.ofMillis(500).toNanos();
 
   private long waitingSince = System.nanoTime();
+  private boolean hasOfferedSnapshot;
 
   Appender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
     super(server, leader, follower);
@@ -39,6 +40,22 @@ final class Appender extends GrpcLogAppender {
     }
     return ((ShardStateMachine) getServer().getStateMachine())
         .appenders().stream().anyMatch(other -> !other.isJoining() && other.onFollowerTerm(term));
+  }
+
+  /// A follower whose state ends right before this leader's log needs no snapshot. That is so for a
+  /// replica that comes late to a shard that was split off. Ratis 3.3.0 would offer it one for
+  /// ever, although it answers that it has what it needs. That answer counts once, since the
+  /// follower may have gone on by the next time.
+  @Override
+  public boolean shouldInstallSnapshot(boolean hasSnapshot) {
+    FollowerInfo follower = getFollower();
+    boolean needsOnlyTheLog =
+        hasOfferedSnapshot
+            && follower.hasAttemptedToInstallSnapshot()
+            && follower.getNextIndex() == follower.getSnapshotIndex() + 1
+            && follower.getNextIndex() == getRaftLog().getStartIndex();
+    hasOfferedSnapshot = !needsOnlyTheLog && super.shouldInstallSnapshot(hasSnapshot);
+    return hasOfferedSnapshot;
   }
 
   private boolean isJoining() {

@@ -74,6 +74,25 @@ class SplitTest {
     }
   }
 
+  /// The leader of the new shard has then forgotten the entry at which the late replica begins.
+  @Test
+  void aNodeThatWasAwayCatchesUpAfterTheNewShardHasFlushed() throws Exception {
+    try (ElasticCluster cluster = new ElasticCluster(root, 1, ElasticCluster.Protection.ALL)) {
+      allowSplits(cluster);
+      var values = new TreeMap<String, String>();
+      write(cluster, values, "first");
+      List<String> names = cluster.names();
+      cluster.stop(names.getLast());
+      split(cluster, 0);
+      write(cluster, values, "second");
+      names.subList(0, 2).forEach(name -> cluster.up(name).raft().flush());
+      split(cluster, 1);
+      cluster.start(names.getLast());
+      assertEqualReplicas(cluster);
+      assertAllThere(cluster, values);
+    }
+  }
+
   /// Both halves have all tables at first, and would be too large again.
   @Test
   void aShardThatIsTooLargeIsSplitOnce() throws Exception {
