@@ -1,0 +1,114 @@
+package io.ringhold.server;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.ringhold.api.v1.BatchRequest;
+import io.ringhold.api.v1.ScanRequest;
+import io.ringhold.server.access.Access;
+import io.ringhold.server.cluster.AccessVerbs;
+import io.ringhold.server.cluster.ClusterState;
+import io.ringhold.server.cluster.ClusterStateCodec;
+import io.ringhold.server.cluster.Decision;
+import io.ringhold.server.cluster.Keyspace;
+import io.ringhold.server.cluster.KeyspaceVerbs;
+import io.ringhold.server.cluster.States;
+import io.ringhold.server.shard.Command;
+import io.ringhold.server.shard.LogEntry;
+import io.ringhold.server.shard.LogEntryCodec;
+import io.ringhold.server.shard.StorageKeys;
+import io.ringhold.server.tokens.TokenIssuers;
+import io.ringhold.server.wire.Requests;
+import io.ringhold.storage.KeyRange;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+/// Bytes from outside are either refused with a documented error, or become something that every
+/// node can read back. `make fuzz` generates them; the test replays those that it has kept.
+public class FuzzTest {
+  private static final ClusterState STATE =
+      States.with(States.of(1, List.of("a"), List.of(List.of("a"))), Access.NONE);
+  private static final Keyspace KEYSPACE = STATE.keyspaces().getFirst();
+  private static final Path RESOURCES = Path.of("src/test/resources");
+  private static final TokenIssuers ISSUERS =
+      new TokenIssuers(Optional.of(RESOURCES.resolve("fuzz-issuers.json")));
+
+  @Test
+  void theCorpusIsHandled() throws IOException {
+    assertThat(Files.readAllLines(RESOURCES.resolve("fuzz-corpus.txt")))
+        .isNotEmpty()
+        .allSatisfy(line -> fuzzerTestOneInput(Base64.getDecoder().decode(line)));
+  }
+
+  /// Jazzer finds it by this name. The first byte says what the others are.
+  public static void fuzzerTestOneInput(byte[] input) {
+    if (input.length == 0) {
+      return;
+    }
+    byte[] bytes = Arrays.copyOfRange(input, 1, input.length);
+    try {
+      switch (input[0] & 3) {
+        case 0 -> batch(BatchRequest.parseFrom(bytes));
+        case 1 -> scan(ScanRequest.parseFrom(bytes));
+        case 2 -> name(new String(bytes, UTF_8));
+        default -> token(new String(bytes, ISO_8859_1));
+      }
+    } catch (InvalidProtocolBufferException | TokenIssuers.Refused _) {
+      // gRPC and Login answer these with an error.
+    } catch (StatusRuntimeException e) {
+      assertThat(e.getStatus().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
+    }
+  }
+
+  /// An entry that followers cannot read would close their replicas.
+  private static void batch(BatchRequest request) {
+    var write =
+        new Command.Write(Requests.identity(request), Requests.operations(KEYSPACE, request));
+    write.operations().forEach(operation -> StorageKeys.hash(operation.key()));
+    var entry = new LogEntry(1, List.of(write), true);
+    assertThat(LogEntryCodec.decode(ByteBuffer.wrap(LogEntryCodec.encode(entry)))).isEqualTo(entry);
+  }
+
+  private static void scan(ScanRequest request) {
+    Requests.level(request.getLevel());
+    KeyRange range = Requests.range(KEYSPACE, request.getStart(), request.getEnd());
+    assertThat(range.from().compareTo(KEYSPACE.range().from())).isNotNegative();
+    assertThat(requireNonNull(range.to()).compareTo(requireNonNull(KEYSPACE.range().to())))
+        .isNotPositive();
+  }
+
+  private static void name(String name) {
+    for (Decision decision :
+        List.of(
+            AccessVerbs.on(STATE).setUser(name, List.of()),
+            AccessVerbs.on(STATE).setRole(name, List.of()),
+            KeyspaceVerbs.on(STATE, new KeyspaceVerbs.Ceiling(1, 1)).create(name, 1, 1))) {
+      if (decision instanceof Decision.Accepted(var next)) {
+        assertThat(ClusterStateCodec.decode(ClusterStateCodec.encode(next))).isEqualTo(next);
+      }
+    }
+  }
+
+  /// The parts come as lines of plain text, so that the fuzzer reaches the JSON in them.
+  private static void token(String parts) throws TokenIssuers.Refused {
+    String token =
+        Arrays.stream(parts.split("\n", -1))
+            .map(part ->
+                Base64.getUrlEncoder().withoutPadding().encodeToString(part.getBytes(ISO_8859_1)))
+            .collect(Collectors.joining("."));
+    throw new AssertionError("a forged token was taken for " + ISSUERS.identity(token));
+  }
+}
