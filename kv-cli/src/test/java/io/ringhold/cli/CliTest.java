@@ -318,7 +318,9 @@ class CliTest {
     kvReading(records(3), "load", "-");
     Path pipe = directory.resolve("pipe");
     assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
-    Path link = Files.createSymbolicLink(directory.resolve("link"), directory.resolve("file"));
+    Path link =
+        Files.createSymbolicLink(
+            directory.resolve("link"), Files.createFile(directory.resolve("file")));
     Path empty = Files.createDirectory(directory.resolve("empty"));
 
     try (var reader = new RandomAccessFile(pipe.toFile(), "rw")) {

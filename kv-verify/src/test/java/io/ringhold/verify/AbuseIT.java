@@ -14,6 +14,8 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -111,12 +113,13 @@ class AbuseIT extends WithUsers {
               sent.addAndGet(frame.length);
             }
           } catch (IOException _) {
-            // One side has closed the connection.
+            // The node has closed the connection.
           }
         });
     write(user, name);
+    boolean ended = flooder.join(Duration.ofSeconds(60));
     flooder.interrupt();
-    flooder.join();
+    assertThat(ended).isTrue();
     assertThat(sent).as("bytes of the %s that the node took", name).hasValueLessThan(FLOOD_BYTES);
   }
 
@@ -137,6 +140,8 @@ class AbuseIT extends WithUsers {
       nanos[i] = System.nanoTime() - began;
     }
     Arrays.sort(nanos);
+    String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+    new ProcessBuilder(jcmd, Long.toString(cluster.node(0).pid()), "GC.run").start().waitFor();
     System.out.printf(
         "abuse: %-24s p99 of puts %5.1f ms, heap %3.0f MiB, %.0f threads%n",
         abuse,

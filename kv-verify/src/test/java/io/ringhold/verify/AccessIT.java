@@ -119,10 +119,7 @@ class AccessIT extends WithUsers {
           List.of(
               () -> editor.put("", key, new byte[5_000], Condition.NONE),
               () -> editor.get("", key, ReadLevel.LINEARIZABLE),
-              () ->
-                  editor
-                      .scan("", ScanRange.prefix(key), ReadLevel.LINEARIZABLE)
-                      .forEachRemaining(_ -> {}));
+              () -> editor.scan("", ScanRange.prefix(key), ReadLevel.LINEARIZABLE).next());
       for (int i = 0; i < large.size(); i++) {
         Quota quota = new Quota(1_000 + i, 1);
         change(access, epoch -> access.limitUser("editor", quota, epoch));

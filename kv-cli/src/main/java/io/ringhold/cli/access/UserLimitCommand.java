@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
     name = "limit",
     header = "Limits how many operations and bytes a user may use per second.",
     description = {
-      "Each node counts separately. It refuses requests above a limit, and says when to retry.",
+      "Limits apply per node: three nodes allow three times as much.",
       "A limit that you leave out stays as it is. 0 removes a limit."
     })
 final class UserLimitCommand extends AccessChange {
@@ -29,7 +29,7 @@ final class UserLimitCommand extends AccessChange {
   @Option(
       names = "--bytes",
       paramLabel = "N",
-      description = "Bytes of keys and values per second, written and read together.")
+      description = "Bytes of keys and values per second, reads plus writes.")
   private @Nullable Long bytes;
 
   private Access.Quota quota = new Access.Quota(0, 0);

@@ -36,7 +36,7 @@ final class UserPasswordCommand extends AccessChange {
     } catch (KvException e) {
       if (e.kind() == KvException.Kind.INDETERMINATE) {
         console.say(
-            "kv: this password may have been set. Try it before you make another one, which could end the password in use");
+            "kv: this password may have been set. Try it first: making another one could end the password that your clients use");
         console.line(password);
       }
       throw e;

@@ -37,7 +37,7 @@ import picocli.CommandLine.Parameters;
       "key_base64 and value_base64. Times to live are not written.",
       "",
       "This is not a snapshot: writes that happen during the export may be missing. FILE appears",
-      "only when it is complete, but a device, pipe or symbolic link is written to directly. FILE is",
+      "only when it is complete, but a device or a pipe is written to directly. FILE is",
       "compressed if its name ends in .gz."
     })
 public final class ExportCommand implements Callable<Integer> {
@@ -110,8 +110,14 @@ public final class ExportCommand implements Callable<Integer> {
     console.say("kv: interrupted; " + Units.count(written.done()) + " records were written");
   }
 
-  private Path part() {
-    return Path.of(file + ".part");
+  /// The file that is replaced: not a symbolic link, but what it points to.
+  private Path replaced() throws IOException {
+    Path path = Path.of(file);
+    return Files.exists(path) ? path.toRealPath() : path;
+  }
+
+  private Path part() throws IOException {
+    return Path.of(replaced() + ".part");
   }
 
   private void exportToFile(KvClient client, Path target, Meter written) throws IOException {
@@ -122,8 +128,8 @@ public final class ExportCommand implements Callable<Integer> {
     if (directory == null || !Files.isDirectory(directory)) {
       throw Failure.usage("cannot write " + file + ": its directory does not exist");
     }
-    // A rename would put a file in place of the device, pipe or link, such as /dev/null.
-    if (Files.exists(target, NOFOLLOW_LINKS) && !Files.isRegularFile(target, NOFOLLOW_LINKS)) {
+    // A rename would put a file in place of a pipe, or of a device such as /dev/null.
+    if (Files.exists(target, NOFOLLOW_LINKS) && !Files.isRegularFile(target)) {
       try (OutputStream out = open(target)) {
         export(client, out, written);
       }
@@ -134,7 +140,7 @@ public final class ExportCommand implements Callable<Integer> {
       try (OutputStream out = open(part)) {
         export(client, out, written);
       }
-      Files.move(part, target, StandardCopyOption.REPLACE_EXISTING);
+      Files.move(part, replaced(), StandardCopyOption.REPLACE_EXISTING);
     } finally {
       Files.deleteIfExists(part);
     }

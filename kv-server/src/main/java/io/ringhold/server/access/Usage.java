@@ -72,7 +72,7 @@ public final class Usage {
         : now + Math.max(0, before - now) + used * 1_000_000_000 / perSecond;
   }
 
-  private Quota quotaOf(Identity caller) {
+  public Quota quotaOf(Identity caller) {
     Access.User user = caller.isTrusted() ? null : access.get().users().get(caller.name());
     return user == null ? Quota.NONE : user.quota();
   }

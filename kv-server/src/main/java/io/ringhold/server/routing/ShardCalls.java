@@ -15,6 +15,7 @@ import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.storage.Bytes;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 
@@ -135,13 +136,18 @@ public final class ShardCalls {
         .sum();
   }
 
-  private static long bytes(Answer answer) {
-    return switch (answer) {
-      case Answer.Value(var _, var found) -> found == null ? 0 : found.value().length();
-      case Answer.Page page ->
-          page.rows().stream().mapToLong(row -> row.key().length() + row.value().length()).sum();
-      case Answer.Refused _ -> 0;
-    };
+  /// How many bytes a page of a scan may have for this caller: the quota of one second.
+  public int pageBytes(Caller caller, int atMost) {
+    long quota = usage.quotaOf(caller.who()).bytesPerSecond();
+    return quota == 0 ? atMost : (int) Math.min(atMost, quota);
+  }
+
+  /// A scan is charged for the pages that its caller gets, not for what [#scan] reads ahead.
+  public void chargePage(Caller caller, List<Answer.Row> rows) {
+    usage.charge(
+        caller.who(),
+        1,
+        () -> rows.stream().mapToLong(row -> row.key().length() + row.value().length()).sum());
   }
 
   /// Whether all keys of a write are still in one shard. After a split they may be in two, unless
@@ -158,13 +164,20 @@ public final class ShardCalls {
       throws InterruptedException {
     Bytes key = keyspace.storageKey(userKey);
     access.requireRead(caller.who(), key);
-    return read(
-        () -> shardOf(userKey),
-        new Query.Get(key),
-        level,
-        caller,
-        (node, _, asked) -> others.get(node, keyspace, userKey, asked, caller.deadline()),
-        ShardCalls::isPassing);
+    admit(caller);
+    usage.charge(caller.who(), 1, userKey::length);
+    Answer answer =
+        read(
+            () -> shardOf(userKey),
+            new Query.Get(key),
+            level,
+            caller,
+            (node, _, asked) -> others.get(node, keyspace, userKey, asked, caller.deadline()),
+            ShardCalls::isPassing);
+    if (answer instanceof Answer.Value(var _, var found) && found != null) {
+      usage.charge(caller.who(), 0, found.value()::length);
+    }
+    return answer;
   }
 
   /// A page that is refused because the shard was split is not tried again: the scan has to go on
@@ -174,6 +187,7 @@ public final class ShardCalls {
   public Answer scan(int shard, Query.Scan page, ReadLevel level, Caller caller)
       throws InterruptedException {
     access.requireRead(caller.who(), page.range());
+    admit(caller);
     return read(
         () -> shard,
         page,
@@ -195,31 +209,26 @@ public final class ShardCalls {
       RemoteRead remote,
       Predicate<Refusal> isPassing)
       throws InterruptedException {
-    admit(caller);
-    usage.charge(caller.who(), 1, () -> 0);
-    Answer result =
-        untilLed(
-            caller,
-            () -> {
-              int shard = shardNow.getAsInt();
-              // A receipt says something about its own shard only: any other one must be fresh.
-              ReadLevel asked =
-                  level instanceof ReadLevel.Session(var receipt) && receipt.shard() != shard
-                      ? new ReadLevel.Linearizable()
-                      : level;
-              Route route = routes.forRead(shard, caller.endsHere());
-              Answer answer = read(route, shard, query, asked, caller, remote);
-              if (caller.endsHere() || !mayLeaderKnow(answer)) {
-                return answer;
-              }
-              Route toLeader = routes.forWrite(shard, false);
-              return toLeader.equals(route)
-                  ? answer
-                  : read(toLeader, shard, query, asked, caller, remote);
-            },
-            answer -> answer instanceof Answer.Refused(var refusal) && isPassing.test(refusal));
-    usage.charge(caller.who(), 0, () -> bytes(result));
-    return result;
+    return untilLed(
+        caller,
+        () -> {
+          int shard = shardNow.getAsInt();
+          // A receipt says something about its own shard only: any other one must be fresh.
+          ReadLevel asked =
+              level instanceof ReadLevel.Session(var receipt) && receipt.shard() != shard
+                  ? new ReadLevel.Linearizable()
+                  : level;
+          Route route = routes.forRead(shard, caller.endsHere());
+          Answer answer = read(route, shard, query, asked, caller, remote);
+          if (caller.endsHere() || !mayLeaderKnow(answer)) {
+            return answer;
+          }
+          Route toLeader = routes.forWrite(shard, false);
+          return toLeader.equals(route)
+              ? answer
+              : read(toLeader, shard, query, asked, caller, remote);
+        },
+        answer -> answer instanceof Answer.Refused(var refusal) && isPassing.test(refusal));
   }
 
   /// A follower cannot answer when it is behind, when the time matters, or when it is damaged.

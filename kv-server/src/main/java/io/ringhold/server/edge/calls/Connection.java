@@ -9,13 +9,16 @@ import java.util.concurrent.TimeUnit;
 /// One connection to the gRPC port. It is the first handler of its channel, so it sees the bytes
 /// before TLS and HTTP/2 do.
 ///
-/// Until a call on it has logged in, it is read slowly. That limits every flood of frames alike,
-/// whatever the frames are.
+/// Until a call on it has logged in, it may send only a few bytes. That ends every flood of frames
+/// alike, whatever the frames are.
 final class Connection extends ChannelDuplexHandler {
   /// Enough for a handshake and the headers of the first calls.
   static final int BYTES_AT_ONCE = 16 * 1024;
 
   static final int BYTES_PER_SECOND = 4 * 1024;
+
+  /// Time for the calls that were read to log in, or to get their errors.
+  static final int CLOSE_AFTER_SECONDS = 2;
 
   private final Channel channel;
   private volatile boolean isLoggedIn;
@@ -57,7 +60,7 @@ final class Connection extends ChannelDuplexHandler {
       readAtNanos = now;
       unpaidBytes = Math.max(0, unpaidBytes - paid) + bytes.readableBytes();
       if (unpaidBytes > BYTES_AT_ONCE && !isPaused) {
-        pause((unpaidBytes - BYTES_AT_ONCE) * 1_000 / BYTES_PER_SECOND);
+        pause();
       }
     }
     context.fireChannelRead(message);
@@ -71,10 +74,19 @@ final class Connection extends ChannelDuplexHandler {
     }
   }
 
-  private void pause(long millis) {
+  private void pause() {
     isPaused = true;
     channel.config().setAutoRead(false);
-    var _ = channel.eventLoop().schedule(this::resume, millis, TimeUnit.MILLISECONDS);
+    var _ =
+        channel
+            .eventLoop()
+            .schedule(this::closeUnlessLoggedIn, CLOSE_AFTER_SECONDS, TimeUnit.SECONDS);
+  }
+
+  private void closeUnlessLoggedIn() {
+    if (!isLoggedIn) {
+      close();
+    }
   }
 
   private void resume() {

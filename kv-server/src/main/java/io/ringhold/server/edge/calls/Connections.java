@@ -7,18 +7,22 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.channel.Channel;
 import jakarta.inject.Singleton;
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Limits the connections to the gRPC port of a node with certificates.
 ///
 /// A new connection is never refused: whoever held all connections could then keep everybody out,
-/// also the other nodes. The one that was not used for the longest time is closed instead.
-/// Connections without a login are counted separately, so they only push out each other.
+/// also the other nodes. Instead, whoever has the most connections loses the one that was unused
+/// for the longest time. Connections without a login are counted separately, by their network
+/// address.
 @Singleton
 class Connections {
   private static final int WITHOUT_LOGIN_MAX = 1_000;
@@ -30,6 +34,9 @@ class Connections {
   /// Both ends: a client can use one port for several addresses of this node.
   private record Ends(@Nullable SocketAddress local, @Nullable SocketAddress remote) {}
 
+  /// @param owner a user, or before the login a network address
+  private record Owned(Ends ends, String owner, Connection connection) {}
+
   Connections(MeterRegistry registry) {
     withoutLogin = new Pool(WITHOUT_LOGIN_MAX, "no", registry);
     loggedIn =
@@ -39,38 +46,42 @@ class Connections {
   synchronized void opened(Channel channel) {
     Ends ends = new Ends(channel.localAddress(), channel.remoteAddress());
     Connection connection = new Connection(channel);
-    withoutLogin.add(ends, connection);
+    String address =
+        ends.remote() instanceof InetSocketAddress remote ? remote.getHostString() : "";
+    withoutLogin.add(new Owned(ends, address, connection));
     channel.closeFuture().addListener(_ -> closed(ends, connection));
   }
 
   private synchronized void closed(Ends ends, Connection connection) {
-    withoutLogin.open.remove(ends, connection);
-    loggedIn.open.remove(ends, connection);
-  }
-
-  /// A known caller makes a call.
-  void used(Attributes call) {
-    Ends ends =
-        new Ends(
-            call.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR), call.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
-    Connection connection = loggedIn.open.get(ends);
-    if (connection == null) {
-      logIn(ends);
-    } else {
-      connection.used();
+    for (Pool pool : List.of(withoutLogin, loggedIn)) {
+      pool.open.computeIfPresent(
+          ends, (_, known) -> known.connection().equals(connection) ? null : known);
     }
   }
 
-  private synchronized void logIn(Ends ends) {
-    Connection connection = withoutLogin.open.remove(ends);
-    if (connection != null) {
-      connection.used();
-      loggedIn.add(ends, connection);
+  /// A known caller makes a call.
+  void used(Attributes call, String user) {
+    Ends ends =
+        new Ends(
+            call.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR), call.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
+    Owned known = loggedIn.open.get(ends);
+    if (known == null) {
+      logIn(ends, user);
+    } else {
+      known.connection().used();
+    }
+  }
+
+  private synchronized void logIn(Ends ends, String user) {
+    Owned before = withoutLogin.open.remove(ends);
+    if (before != null) {
+      before.connection().used();
+      loggedIn.add(new Owned(ends, user, before.connection()));
     }
   }
 
   private static final class Pool {
-    final Map<Ends, Connection> open = new ConcurrentHashMap<>();
+    final Map<Ends, Owned> open = new ConcurrentHashMap<>();
     private final long limit;
     private final Counter evicted;
 
@@ -87,16 +98,17 @@ class Connections {
               .register(registry);
     }
 
-    void add(Ends ends, Connection connection) {
+    void add(Owned added) {
       if (open.size() >= limit) {
-        var oldest =
-            Collections.min(
-                open.entrySet(), Comparator.comparingLong(entry -> entry.getValue().usedAtNanos()));
-        open.remove(oldest.getKey());
-        oldest.getValue().close();
+        var byOwner = open.values().stream().collect(Collectors.groupingBy(Owned::owner));
+        List<Owned> most = Collections.max(byOwner.values(), Comparator.comparingInt(List::size));
+        Owned oldest =
+            Collections.min(most, Comparator.comparingLong(one -> one.connection().usedAtNanos()));
+        open.remove(oldest.ends());
+        oldest.connection().close();
         evicted.increment();
       }
-      open.put(ends, connection);
+      open.put(added.ends(), added);
     }
   }
 }

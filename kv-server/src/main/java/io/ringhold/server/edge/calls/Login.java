@@ -96,7 +96,7 @@ public class Login implements ServerInterceptor, Prioritized {
     if (need == Need.NOTHING) {
       return counted(caller, call, headers, next);
     }
-    connections.used(call.getAttributes());
+    connections.used(call.getAttributes(), caller.name());
     // What a node passes on was noted where it came from.
     return need == Need.ADMIN && !caller.equals(Identity.NODE)
         ? noted(caller, call, headers, next)

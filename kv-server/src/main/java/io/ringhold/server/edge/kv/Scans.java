@@ -75,6 +75,7 @@ final class Scans {
       }
       long rows = Math.min(left, Limits.PAGE_ROWS_MAX);
       ScatterScan.Page page = memory.answer(Limits.PAGE_BYTES_MAX, () -> next(node, scan, rows));
+      node.calls().chargePage(Calls.caller(), page.rows());
       left -= page.rows().size();
       more = page.more();
       sent = ScatterScan.bytes(page.rows());
@@ -87,7 +88,7 @@ final class Scans {
       throws InterruptedException {
     while (true) {
       try {
-        return scan.next(rows, Limits.PAGE_BYTES_MAX);
+        return scan.next(rows, node.calls().pageBytes(Calls.caller(), Limits.PAGE_BYTES_MAX));
       } catch (ScatterScan.RefusedException e) {
         if (e.refusal().reason() != Refusal.Reason.SHARD_SPLIT
             || Calls.deadline().remainingNanos() < SPLIT_PAUSE.toNanos()) {
