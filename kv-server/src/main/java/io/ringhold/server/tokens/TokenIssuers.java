@@ -99,6 +99,9 @@ public final class TokenIssuers {
         return issuer.verify(token);
       } catch (ParseException | BadJOSEException | JOSEException e) {
         why = String.valueOf(e.getMessage());
+      } catch (RuntimeException _) {
+        // The library throws these for a header with null in it.
+        why = "it is not a well-formed JSON Web Token";
       }
     }
     throw new Refused(why);

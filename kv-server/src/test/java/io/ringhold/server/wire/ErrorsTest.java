@@ -19,6 +19,7 @@ import io.ringhold.server.shard.Refusal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -77,6 +78,7 @@ class ErrorsTest {
     }
     errors.add(Errors.notReady("starting"));
     errors.add(Errors.denied("for nodes"));
+    errors.add(Errors.overQuota("too many", Duration.ofSeconds(1)));
     errors.add(Errors.unauthenticated("who?"));
     errors.add(Errors.indeterminate("lost"));
     errors.add(Errors.metaUnavailable("no majority"));
