@@ -335,7 +335,8 @@ class ClusterVerbsTest {
     assertThat(json("user password alice --only").get("password"))
         .isNotEqualTo(new Json.Text(password));
     assertThat(json("user list").toString())
-        .isEqualTo("{\"passwords\":1,\"roles\":[\"checkout\",\"ops\"],\"user\":\"alice\"}");
+        .isEqualTo(
+            "{\"passwords\":1,\"quota\":{\"bytes_per_second\":0,\"operations_per_second\":0},\"roles\":[\"checkout\",\"ops\"],\"user\":\"alice\"}");
     assertThat(kv("user drop alice").exitCode()).isZero();
     assertThat(kv("user list").out()).doesNotContain("alice");
   }
