@@ -88,7 +88,8 @@ final class NodeBoot {
     Optional<Roster> roster = enter(plan, self, data, view, manifest, peerCalls, peers);
     DiskGuard disk = new DiskGuard(root, config.diskFreeMibMin() << 20);
     RaftNode raft = raft(plan, data, view, peers, disk);
-    open(raft, view.state(), manifest, roster);
+    holder.opensShardsOf(raft);
+open(raft, view.state(), manifest, roster);
     serve(plan, self, roster, new Parts(view, manifest, raft, peers, peerCalls, disk));
     LOG.log(
         Level.INFO,

@@ -1,5 +1,6 @@
 package io.ringhold.server.cluster;
 
+import java.util.Comparator;
 import io.ringhold.server.cluster.Move.Phase;
 import java.util.ArrayList;
 import java.util.List;
@@ -330,6 +331,8 @@ public sealed interface NextStep {
         due.add(move);
       }
     }
-    return due;
+    // Moves that only add or remove a replica repair a shard, so they get a free slot first.
+due.sort(Comparator.comparing(move -> move.from() != null && move.to() != null));
+return due;
   }
 }

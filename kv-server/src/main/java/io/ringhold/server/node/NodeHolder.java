@@ -1,5 +1,7 @@
 package io.ringhold.server.node;
 
+import io.ringhold.server.raft.Replica;
+import io.ringhold.server.raft.RaftNode;
 import io.ringhold.server.membership.Founding;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -10,6 +12,7 @@ public final class NodeHolder {
   private final long startedAtNanos = System.nanoTime();
   private volatile Founding.@Nullable Introduction introduction;
   private volatile @Nullable ServingNode serving;
+private volatile @Nullable RaftNode raft;
   private volatile String waitingFor = "the node is starting";
   private volatile @Nullable Long stepBeganAtNanos = startedAtNanos;
 
@@ -38,14 +41,31 @@ public final class NodeHolder {
     stepBeganAtNanos = null;
   }
 
-  public void serve(Founding.Introduction self, ServingNode node) {
+  /// Replicas confirm their leaders' reads as soon as they are open, even while other shards of
+/// this node still read their logs.
+public void opensShardsOf(RaftNode started) { raft = started; }
+
+/// -1 when the shard is not open on this node.
+public long term(int shard) {
+RaftNode started = raft;
+Replica replica = started == null ? null : started.replica(shard);
+return replica == null ? -1 : replica.term();
+}
+
+/// False until the node has read its disk.
+public boolean hasDisk(String storeId) {
+Founding.Introduction self = introduction;
+return self != null && self.storeId().equals(storeId);
+}
+
+public void serve(Founding.Introduction self, ServingNode node) {
     introduction = self;
     serving = node;
   }
 
   public void stopServing() {
     waitingFor = "the node is stopping";
-    serving = null;
+    serving = null; raft = null;
   }
 
   public Founding.Introduction introduction() {

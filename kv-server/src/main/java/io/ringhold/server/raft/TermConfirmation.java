@@ -40,7 +40,7 @@ final class TermConfirmation implements AutoCloseable {
   static final Duration LATE_AFTER = Duration.ofMillis(10);
 
   private static final int ROUNDS_PER_CHOICE = 64;
-  private static final long ROUND_TIMEOUT_MS = 1_000;
+  
 
   /// The side of a replica that a round needs.
   interface Leader {
@@ -58,7 +58,8 @@ final class TermConfirmation implements AutoCloseable {
   private final BlockingQueue<Asked> waiting = new LinkedBlockingQueue<>();
   private final Duration lateAfter;
   private final Map<Integer, Set<String>> lastMajorities = new ConcurrentHashMap<>();
-  private final Thread dispatcher;
+  private final Map<String, TermCalls> callsByVoter = new HashMap<>();
+private final Thread dispatcher;
   private long rounds;
 
   TermConfirmation(String self, Peers peers, Duration lateAfter) {
@@ -165,20 +166,15 @@ final class TermConfirmation implements AutoCloseable {
 
   private CompletableFuture<?> call(String voter, List<Ballot> ballots) {
     int[] shards = ballots.stream().mapToInt(ballot -> ballot.leader.shard()).toArray();
-    return peers
-        .terms(voter, shards)
-        .orTimeout(ROUND_TIMEOUT_MS, TimeUnit.MILLISECONDS)
-        .handle((terms, failure) -> {
-          if (failure == null) {
+    return callsByVoter.computeIfAbsent(voter, _ -> new TermCalls(peers, voter)).terms(shards)
+        .thenAccept(terms -> {
             for (int i = 0; i < shards.length; i++) {
               // Nodes of older builds say 0 until they have read how they voted.
               if (terms[i] > 0 && terms[i] <= ballots.get(i).claim.term()) {
                 ballots.get(i).heard(voter);
               }
             }
-          }
-          return null;
-        });
+          });
   }
 
   /// The voters that a round has heard of one shard.

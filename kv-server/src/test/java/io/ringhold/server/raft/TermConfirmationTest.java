@@ -1,5 +1,6 @@
 package io.ringhold.server.raft;
 
+import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringhold.server.shard.Refusal;
@@ -98,7 +99,7 @@ class TermConfirmationTest {
     }
   }
 
-  private static final class FakeLeader implements TermConfirmation.Leader {
+  private static class FakeLeader implements TermConfirmation.Leader {
     private final int shard;
     volatile Standing standing;
     volatile boolean deposed;
@@ -275,7 +276,24 @@ class TermConfirmationTest {
     assertConfirmed(second);
   }
 
-  private void nobodyIsLate() {
+  @Test
+  void aSlowPeerGetsFewCallsAndLaterQuestionsShareTheNextOne() throws Exception {
+    TermCalls calls = new TermCalls(peers, "b");
+    var answers = Stream.generate(() -> calls.terms(new int[] {0})).limit(100).toList();
+    var waiting = answers.subList(TermCalls.CALLS_MAX, 100);
+    assertThat(peers.callsTo("b")).hasSize(TermCalls.CALLS_MAX);
+
+    for (int i = 0; i < TermCalls.CALLS_MAX; i++) {
+      peers.next("b").terms(TERM);
+    }
+    assertThat(waiting).noneMatch(CompletableFuture::isDone);
+    peers.next("b").terms(TERM + 1);
+
+    assertThat(waiting).allMatch(answer -> answer.resultNow()[0] == TERM + 1);
+    assertThat(peers.callsTo("b")).isEmpty();
+  }
+
+private void nobodyIsLate() {
     confirmation.close();
     confirmation = new TermConfirmation(SELF, peers, Duration.ofDays(1));
   }
@@ -287,9 +305,11 @@ class TermConfirmationTest {
 
   @Test
   void aRoundThatCannotBeginDeniesItsReadsAndNoOthers() throws Exception {
-    Caller<Confirmation> read = read(new FakeLeader(0, List.of(Set.of(SELF, "nobody knows", "b"))));
+    Caller<Confirmation> read = read(new FakeLeader(0, List.of()) {
+@Override public Standing standing() { throw new IllegalStateException("closed"); }
+});
     assertDenied(read, Refusal.Reason.NO_LEADER);
-    peers.callsTo("b").clear();
+    
     Caller<Confirmation> next = read(leader);
     peers.next("b").terms(TERM);
     assertConfirmed(next);

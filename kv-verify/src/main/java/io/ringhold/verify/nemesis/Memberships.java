@@ -1,5 +1,6 @@
 package io.ringhold.verify.nemesis;
 
+import java.util.concurrent.locks.Lock;
 import io.ringhold.client.ClusterState;
 import io.ringhold.client.Move;
 import io.ringhold.client.NodeStatus;
@@ -38,10 +39,12 @@ final class Memberships {
   private final Operator operator;
   private final Victims victims;
   private final FaultLog log;
-  private final int nodesAtFirst;
+  private final Lock newFaults;
+private final int nodesAtFirst;
   private final Fault join = new Fault(Kind.MEMBERSHIP, "join", 1, (fault, _) -> join(fault));
 
-  Memberships(ProcessCluster cluster, Operator operator, Victims victims, FaultLog log) {
+  /// @param newFaults no fault begins while this is held
+Memberships(ProcessCluster cluster, Operator operator, Victims victims, FaultLog log, Lock newFaults) {this.newFaults = newFaults;
     this.cluster = cluster;
     this.operator = operator;
     this.victims = victims;
@@ -74,7 +77,8 @@ final class Memberships {
     }
   }
 
-  /// Once. In the end every node has to lead a shard, whatever else goes wrong.
+  /// Once. The shards split and move under all other faults. Then every node has to lead a shard;
+/// new faults wait for that, because a node that was just killed cannot lead.
   private void grow(Fault fault, Random random) throws IOException {
     if (cluster.nodes().size() >= 2 * nodesAtFirst) {
       return;
@@ -88,8 +92,7 @@ final class Memberships {
       more.forEach(this::start);
       operator.change(operator.admin()::rebalance);
       operator.awaitSettled();
-      Operator.until(
-          "every node to lead a shard", () -> cluster.nodes().stream().allMatch(this::leads));
+      newFaults.lock(); try { Operator.until( "every node to lead a shard", () -> cluster.nodes().stream().allMatch(this::leads)); } finally { newFaults.unlock(); }
     }
   }
 

@@ -1,5 +1,7 @@
 package io.ringhold.verify.nemesis;
 
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.locks.Lock;
 import io.ringhold.client.KvClient;
 import io.ringhold.verify.ProcessCluster;
 import io.ringhold.verify.ServerProcess;
@@ -66,7 +68,8 @@ public final class Nemesis implements AutoCloseable {
 
   private final List<Intended> intended = new ArrayList<>();
   private final Placements placements;
-  private volatile boolean stopping;
+  private final Lock newFaults = new ReentrantLock();
+private volatile boolean stopping;
   private final List<String> failures = new CopyOnWriteArrayList<>();
 
   /// @param network null when the nodes share one
@@ -126,7 +129,7 @@ public final class Nemesis implements AutoCloseable {
         seed + 5);
     var operator = new Operator(client.admin());
     placements = Placements.watching(operator);
-    var members = new Memberships(cluster, operator, victims, log);
+    var members = new Memberships(cluster, operator, victims, log, newFaults);
     add(
         uninterruptedLanes,
         members.faults(),
@@ -183,8 +186,8 @@ public final class Nemesis implements AutoCloseable {
         Fault fault = order.draw();
         long rest = restMillis.applyAsLong(random);
         Thread.sleep(met.add(fault.kind()) ? Math.min(rest, FIRST_REST_MILLIS_MAX) : rest);
-        if (!stopping) {
-          play(fault, random);
+        newFaults.lockInterruptibly(); newFaults.unlock();
+if (!stopping) { play(fault, random);
         }
       }
     } catch (InterruptedException _) {

@@ -29,12 +29,11 @@ public class AddressedCalls implements ServerInterceptor {
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
     String storeId = headers.get(PeerClients.STORE_ID);
     ServingNode node = nodes.servingOrNull();
-    if (storeId == null || node == null || isMe(node, storeId, headers)) {
+    if (storeId == null || (node == null ? nodes.hasDisk(storeId) : isMe(node, storeId, headers))) {
       return next.startCall(call, headers);
     }
     Errors.close(
-        call,
-        Errors.refused(
+        call, node == null ? Errors.notReady(nodes.waitingFor()) : Errors.refused(
             Refusal.of(
                 Refusal.Reason.NOT_READY,
                 "the call is for disk %s, and here is node %s of cluster %s with disk %s; nothing was done"

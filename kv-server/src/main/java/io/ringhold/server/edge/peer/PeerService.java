@@ -80,12 +80,10 @@ public class PeerService extends PeerGrpc.PeerImplBase {
   @Override
   public void confirmTerms(
       ConfirmTermsRequest request, StreamObserver<ConfirmTermsResponse> answer) {
-    ServingNode node = nodes.servingOrNull();
     ConfirmTermsResponse.Builder response =
         ConfirmTermsResponse.newBuilder().setAnsweredAtMs(System.currentTimeMillis());
     for (int shard : request.getShardsList()) {
-      Replica replica = node == null ? null : node.raft().replica(shard);
-      response.addTerms(replica == null ? -1 : replica.term());
+      response.addTerms(nodes.term(shard));
     }
     answer.onNext(response.build());
     answer.onCompleted();
