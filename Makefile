@@ -12,7 +12,7 @@ menu:
 	@echo "make check   format, warnings as errors, module walls"
 	@echo "make fmt     format the sources"
 	@echo "make e2e     tests on the Kubernetes of KUBECONFIG; says why when it skips"
-	@echo "make crds    write the definition of KvCluster anew from its classes"
+	@echo "make crds    write the definitions in crds/ anew from their classes"
 	@echo "make image   container images of the server and the operator, with docker, podman or buildah"
 	@echo "make manifests  copy the CRD, the operator's rights and the alerts to where charts and kustomize need them"
 	@echo "make sbom    the libraries that Ringhold contains, as CycloneDX, in target/bom.json"

@@ -382,13 +382,25 @@ spec:
                 - message: "storage.size is an amount of bytes, for example 10Gi"
                   rule: "isQuantity(string(self.size)) && quantity(string(self.size)).isGreaterThan(quantity('0'))"
               tls:
-                description: "Encrypts everything that the members send and receive, and asks callers who they are. tls: {} is enough: the operator then makes and renews the certificates. If not set, whoever reaches a member can read and change everything. You cannot change it later."
+                description: "Encrypts everything that the members send and receive, and asks callers who they are. tls: {} is enough: the operator then makes and renews the certificates. If not set, whoever reaches a member can read and change everything. To add it to a running cluster, see allowPlaintext. You cannot remove it."
                 properties:
+                  allowPlaintext:
+                    description: "If true, members also accept connections without TLS, and these can read and change everything. Use it to add TLS to a running cluster, and set it to false when all applications use TLS. A change restarts the members one by one.\nDefault: false"
+                    default: false
+                    type: "boolean"
+                  rotateTime:
+                    description: "Set it to the current time to replace the certificate authority and all certificates. The operator adds a new authority, replaces the certificates 5 minutes later, and removes the old authority after 5 more. No member restarts."
+                    maxLength: 64
+                    type: "string"
+                    format: "date-time"
                   secretName:
                     description: "Name of a Secret with ca.crt, tls.crt and tls.key, for example from cert-manager. The certificate needs the URI ringhold://NAMESPACE.NAME/node and the host names of the cluster's services. If not set, the operator makes the certificates."
                     maxLength: 253
                     type: "string"
                 type: "object"
+                x-kubernetes-validations:
+                - message: "rotateTime is for the operator's certificates; replace your own in their Secret"
+                  rule: "!(has(self.secretName) && has(self.rotateTime))"
               topology:
                 description: "How the members are spread over zones and machines. A change restarts them one by one."
                 default:
@@ -434,8 +446,10 @@ spec:
               rule: "self.replicationFactor == oldSelf.replicationFactor"
             - message: "storage.storageClassName is fixed when the cluster is made"
               rule: "has(self.storage.storageClassName) == has(oldSelf.storage.storageClassName) && (!has(self.storage.storageClassName) || self.storage.storageClassName == oldSelf.storage.storageClassName)"
-            - message: "tls is fixed when the cluster is made; you can change what is in the Secret"
-              rule: "has(self.tls) == has(oldSelf.tls) && (!has(self.tls) || (has(self.tls.secretName) == has(oldSelf.tls.secretName) && (!has(self.tls.secretName) || self.tls.secretName == oldSelf.tls.secretName)))"
+            - message: "you cannot remove tls or change its secretName; you can change what is in the Secret"
+              rule: "!has(oldSelf.tls) || (has(self.tls) && self.tls.?secretName == oldSelf.tls.?secretName)"
+            - message: "tls would lock out the applications that use this cluster now. Add it with allowPlaintext: true, and set that to false when they all use TLS"
+              rule: "has(oldSelf.tls) || !has(self.tls) || self.tls.allowPlaintext"
           status:
             description: "The state of the cluster when the operator last checked it, and what the operator is doing."
             properties:
@@ -616,6 +630,236 @@ spec:
         statusReplicasPath: ".status.replicas"
       status: {}
 ---
+apiVersion: "apiextensions.k8s.io/v1"
+kind: "CustomResourceDefinition"
+metadata:
+  name: "kvroles.ringhold.io"
+spec:
+  group: "ringhold.io"
+  names:
+    kind: "KvRole"
+    plural: "kvroles"
+    singular: "kvrole"
+  scope: "Namespaced"
+  versions:
+  - additionalPrinterColumns:
+    - jsonPath: ".spec.cluster"
+      name: "Cluster"
+      priority: 0
+      type: "string"
+      description: "Name of the KvCluster. You cannot change it later."
+    - jsonPath: ".status.conditions[0].status"
+      name: "Ready"
+      priority: 0
+      type: "string"
+    - jsonPath: ".status.conditions[0].message"
+      name: "Status"
+      priority: 0
+      type: "string"
+    name: "v1alpha1"
+    schema:
+      openAPIV3Schema:
+        description: "A role in a KvCluster of the same namespace. The role has the name of this resource."
+        properties:
+          spec:
+            description: "What the role permits. The operator undoes changes that you make with kv role."
+            properties:
+              cluster:
+                description: "Name of the KvCluster. You cannot change it later."
+                maxLength: 40
+                minLength: 1
+                type: "string"
+              grants:
+                description: "The role permits all that its grants permit."
+                default: []
+                items:
+                  properties:
+                    from:
+                      description: "Only the keys from this one on."
+                      type: "string"
+                    keyspace:
+                      description: "Name of a keyspace, or * for all. If not set, the keyspace default."
+                      type: "string"
+                    permissions:
+                      description: "What a grant allows.\nRead: Get and scan keys.\nWrite: Put keys. Deletes and conditions also need Read.\nAudit: Allows nothing, but logs each read and write of the keys.\nObserve: See nodes, shards, keyspaces and their health.\nAdmin: Everything."
+                      items:
+                        enum:
+                        - "Admin"
+                        - "Audit"
+                        - "Observe"
+                        - "Read"
+                        - "Write"
+                        type: "string"
+                      maxItems: 5
+                      minItems: 1
+                      type: "array"
+                    prefix:
+                      description: "Only the keys that begin with this text."
+                      type: "string"
+                    to:
+                      description: "Only the keys before this one."
+                      type: "string"
+                  required:
+                  - "permissions"
+                  type: "object"
+                  x-kubernetes-validations:
+                  - message: "use either prefix, or from and to"
+                    rule: "!has(self.prefix) || !(has(self.from) || has(self.to))"
+                  - message: "Observe and Admin apply to the whole cluster, not to a keyspace or its keys"
+                    rule: "!self.permissions.exists(p, p == 'Observe' || p == 'Admin') || !(has(self.keyspace) || has(self.prefix) || has(self.from) || has(self.to))"
+                maxItems: 64
+                type: "array"
+            required:
+            - "cluster"
+            type: "object"
+            x-kubernetes-validations:
+            - message: "you cannot change cluster; make a new KvRole"
+              rule: "self.cluster == oldSelf.cluster"
+          status:
+            description: "Whether the cluster has the user or the role as this resource describes it."
+            properties:
+              conditions:
+                description: "One condition, Ready. If it is false, its message says why."
+                items:
+                  properties:
+                    lastTransitionTime:
+                      type: "string"
+                    message:
+                      type: "string"
+                    observedGeneration:
+                      type: "integer"
+                    reason:
+                      type: "string"
+                    status:
+                      type: "string"
+                    type:
+                      type: "string"
+                  type: "object"
+                  required:
+                  - "type"
+                type: "array"
+                x-kubernetes-list-type: "map"
+                x-kubernetes-list-map-keys:
+                - "type"
+            type: "object"
+        type: "object"
+        required:
+        - "spec"
+    served: true
+    storage: true
+    subresources:
+      status: {}
+---
+apiVersion: "apiextensions.k8s.io/v1"
+kind: "CustomResourceDefinition"
+metadata:
+  name: "kvusers.ringhold.io"
+spec:
+  group: "ringhold.io"
+  names:
+    kind: "KvUser"
+    plural: "kvusers"
+    singular: "kvuser"
+  scope: "Namespaced"
+  versions:
+  - additionalPrinterColumns:
+    - jsonPath: ".spec.cluster"
+      name: "Cluster"
+      priority: 0
+      type: "string"
+      description: "Name of the KvCluster. You cannot change it later."
+    - jsonPath: ".status.conditions[0].status"
+      name: "Ready"
+      priority: 0
+      type: "string"
+    - jsonPath: ".status.conditions[0].message"
+      name: "Status"
+      priority: 0
+      type: "string"
+    name: "v1alpha1"
+    schema:
+      openAPIV3Schema:
+        description: "A user of a KvCluster of the same namespace. It logs in with a service account, or with the name of this resource and a password."
+        properties:
+          spec:
+            description: "Who the user is and what it may do. The operator undoes changes that you make with kv user."
+            properties:
+              applicationNamespace:
+                description: "Namespace of the application, if it is not that of the cluster. The operator copies the ConfigMap CLUSTER-ca there. That namespace must agree, with the annotation ringhold.io/clusters: NAMESPACE.CLUSTER."
+                maxLength: 63
+                pattern: "^[a-z0-9][-a-z0-9]*$"
+                type: "string"
+              bytesPerSecond:
+                description: "Bytes of keys and values per second on each member. 0 means no limit.\nDefault: 0"
+                default: 0
+                minimum: 0.0
+                type: "integer"
+              cluster:
+                description: "Name of the KvCluster. You cannot change it later."
+                maxLength: 40
+                minLength: 1
+                type: "string"
+              operationsPerSecond:
+                description: "Gets, puts, deletes and scan pages per second on each member. 0 means no limit.\nDefault: 0"
+                default: 0
+                minimum: 0.0
+                type: "integer"
+              roles:
+                description: "Names of the user's roles."
+                default: []
+                items:
+                  type: "string"
+                maxItems: 64
+                type: "array"
+              serviceAccount:
+                description: "Name of a service account in the application's namespace. If not set, the operator makes a password, and writes it to the Secret CLUSTER-user-NAME in that namespace."
+                maxLength: 160
+                minLength: 1
+                type: "string"
+            required:
+            - "cluster"
+            type: "object"
+            x-kubernetes-validations:
+            - message: "you cannot change cluster, serviceAccount or applicationNamespace; make a new KvUser"
+              rule: "self.cluster == oldSelf.cluster && self.?serviceAccount == oldSelf.?serviceAccount && self.?applicationNamespace == oldSelf.?applicationNamespace"
+          status:
+            description: "Whether the cluster has the user or the role as this resource describes it."
+            properties:
+              conditions:
+                description: "One condition, Ready. If it is false, its message says why."
+                items:
+                  properties:
+                    lastTransitionTime:
+                      type: "string"
+                    message:
+                      type: "string"
+                    observedGeneration:
+                      type: "integer"
+                    reason:
+                      type: "string"
+                    status:
+                      type: "string"
+                    type:
+                      type: "string"
+                  type: "object"
+                  required:
+                  - "type"
+                type: "array"
+                x-kubernetes-list-type: "map"
+                x-kubernetes-list-map-keys:
+                - "type"
+            type: "object"
+        type: "object"
+        x-kubernetes-validations:
+        - message: "the names admin, node and anonymous are reserved"
+          rule: "!(self.metadata.name in ['admin', 'node', 'anonymous'])"
+        required:
+        - "spec"
+    served: true
+    storage: true
+    subresources:
+      status: {}
+---
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -632,7 +876,10 @@ rules:
   resources: [kvclusters]
   verbs: [get, list, watch]
 - apiGroups: [ringhold.io]
-  resources: [kvclusters/status]
+  resources: [kvroles, kvusers]
+  verbs: [get, list, watch, patch, update]
+- apiGroups: [ringhold.io]
+  resources: [kvclusters/status, kvroles/status, kvusers/status]
   verbs: [get, patch, update]
 - apiGroups: [ringhold.io]
   resources: [kvclusters/finalizers]
@@ -654,7 +901,7 @@ rules:
   verbs: [get, list, watch, create, patch]
 - apiGroups: [""]
   resources: [secrets]
-  verbs: [get, create, patch]
+  verbs: [get, create, patch, delete]
 - apiGroups: [policy]
   resources: [poddisruptionbudgets]
   verbs: [get, list, watch, create, patch, delete]
@@ -674,6 +921,9 @@ rules:
 - apiGroups: [storage.k8s.io]
   resources: [storageclasses]
   verbs: [get]
+- apiGroups: [""]
+  resources: [namespaces]
+  verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -692,7 +942,7 @@ metadata:
   labels: {rbac.authorization.k8s.io/aggregate-to-view: "true", rbac.authorization.k8s.io/aggregate-to-edit: "true", rbac.authorization.k8s.io/aggregate-to-admin: "true"}
 rules:
 - apiGroups: [ringhold.io]
-  resources: [kvclusters, kvclusters/status, kvclusters/scale]
+  resources: [kvclusters, kvclusters/status, kvclusters/scale, kvroles, kvusers]
   verbs: [get, list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -702,7 +952,7 @@ metadata:
   labels: {rbac.authorization.k8s.io/aggregate-to-edit: "true", rbac.authorization.k8s.io/aggregate-to-admin: "true"}
 rules:
 - apiGroups: [ringhold.io]
-  resources: [kvclusters]
+  resources: [kvclusters, kvroles, kvusers]
   verbs: [get, list, watch, create, update, patch, delete, deletecollection]
 - apiGroups: [ringhold.io]
   resources: [kvclusters/scale]

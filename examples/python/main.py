@@ -1,6 +1,8 @@
 """Puts a key, gets it, and scans all keys that begin with "example/"."""
 
+import os
 import sys
+from pathlib import Path
 
 import grpc
 from google.rpc.error_details_pb2 import ErrorInfo
@@ -10,8 +12,22 @@ from ringhold.v1.kv_pb2 import GetRequest, PutRequest, ScanRequest
 from ringhold.v1.kv_pb2_grpc import KvStub
 
 
+def connect(address):
+    """With RINGHOLD_CACERT it uses TLS, and logs in with the token in RINGHOLD_TOKEN_FILE."""
+    if "RINGHOLD_CACERT" not in os.environ:
+        return grpc.insecure_channel(address)
+    token = Path(os.environ["RINGHOLD_TOKEN_FILE"])
+
+    def log_in(_context, send):
+        # Kubernetes renews the file, so read it for each call.
+        send([("authorization", "Bearer " + token.read_text().strip())], None)
+
+    tls = grpc.ssl_channel_credentials(Path(os.environ["RINGHOLD_CACERT"]).read_bytes())
+    return grpc.secure_channel(address, grpc.composite_channel_credentials(tls, grpc.metadata_call_credentials(log_in)))
+
+
 def main(address="127.0.0.1:7400", keyspace="default"):
-    with grpc.insecure_channel(address) as channel:
+    with connect(address) as channel:
         kv = KvStub(channel)
         put = kv.Put(PutRequest(keyspace=keyspace, key=b"example/python", value=b"hello"))
         print("put: version", put.version)

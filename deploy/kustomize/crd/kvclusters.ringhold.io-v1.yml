@@ -374,13 +374,25 @@ spec:
                 - message: "storage.size is an amount of bytes, for example 10Gi"
                   rule: "isQuantity(string(self.size)) && quantity(string(self.size)).isGreaterThan(quantity('0'))"
               tls:
-                description: "Encrypts everything that the members send and receive, and asks callers who they are. tls: {} is enough: the operator then makes and renews the certificates. If not set, whoever reaches a member can read and change everything. You cannot change it later."
+                description: "Encrypts everything that the members send and receive, and asks callers who they are. tls: {} is enough: the operator then makes and renews the certificates. If not set, whoever reaches a member can read and change everything. To add it to a running cluster, see allowPlaintext. You cannot remove it."
                 properties:
+                  allowPlaintext:
+                    description: "If true, members also accept connections without TLS, and these can read and change everything. Use it to add TLS to a running cluster, and set it to false when all applications use TLS. A change restarts the members one by one.\nDefault: false"
+                    default: false
+                    type: "boolean"
+                  rotateTime:
+                    description: "Set it to the current time to replace the certificate authority and all certificates. The operator adds a new authority, replaces the certificates 5 minutes later, and removes the old authority after 5 more. No member restarts."
+                    maxLength: 64
+                    type: "string"
+                    format: "date-time"
                   secretName:
                     description: "Name of a Secret with ca.crt, tls.crt and tls.key, for example from cert-manager. The certificate needs the URI ringhold://NAMESPACE.NAME/node and the host names of the cluster's services. If not set, the operator makes the certificates."
                     maxLength: 253
                     type: "string"
                 type: "object"
+                x-kubernetes-validations:
+                - message: "rotateTime is for the operator's certificates; replace your own in their Secret"
+                  rule: "!(has(self.secretName) && has(self.rotateTime))"
               topology:
                 description: "How the members are spread over zones and machines. A change restarts them one by one."
                 default:
@@ -426,8 +438,10 @@ spec:
               rule: "self.replicationFactor == oldSelf.replicationFactor"
             - message: "storage.storageClassName is fixed when the cluster is made"
               rule: "has(self.storage.storageClassName) == has(oldSelf.storage.storageClassName) && (!has(self.storage.storageClassName) || self.storage.storageClassName == oldSelf.storage.storageClassName)"
-            - message: "tls is fixed when the cluster is made; you can change what is in the Secret"
-              rule: "has(self.tls) == has(oldSelf.tls) && (!has(self.tls) || (has(self.tls.secretName) == has(oldSelf.tls.secretName) && (!has(self.tls.secretName) || self.tls.secretName == oldSelf.tls.secretName)))"
+            - message: "you cannot remove tls or change its secretName; you can change what is in the Secret"
+              rule: "!has(oldSelf.tls) || (has(self.tls) && self.tls.?secretName == oldSelf.tls.?secretName)"
+            - message: "tls would lock out the applications that use this cluster now. Add it with allowPlaintext: true, and set that to false when they all use TLS"
+              rule: "has(oldSelf.tls) || !has(self.tls) || self.tls.allowPlaintext"
           status:
             description: "The state of the cluster when the operator last checked it, and what the operator is doing."
             properties:

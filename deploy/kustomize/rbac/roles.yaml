@@ -9,7 +9,10 @@ rules:
   resources: [kvclusters]
   verbs: [get, list, watch]
 - apiGroups: [ringhold.io]
-  resources: [kvclusters/status]
+  resources: [kvroles, kvusers]
+  verbs: [get, list, watch, patch, update]
+- apiGroups: [ringhold.io]
+  resources: [kvclusters/status, kvroles/status, kvusers/status]
   verbs: [get, patch, update]
 - apiGroups: [ringhold.io]
   resources: [kvclusters/finalizers]
@@ -31,7 +34,7 @@ rules:
   verbs: [get, list, watch, create, patch]
 - apiGroups: [""]
   resources: [secrets]
-  verbs: [get, create, patch]
+  verbs: [get, create, patch, delete]
 - apiGroups: [policy]
   resources: [poddisruptionbudgets]
   verbs: [get, list, watch, create, patch, delete]
@@ -51,6 +54,9 @@ rules:
 - apiGroups: [storage.k8s.io]
   resources: [storageclasses]
   verbs: [get]
+- apiGroups: [""]
+  resources: [namespaces]
+  verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -69,7 +75,7 @@ metadata:
   labels: {rbac.authorization.k8s.io/aggregate-to-view: "true", rbac.authorization.k8s.io/aggregate-to-edit: "true", rbac.authorization.k8s.io/aggregate-to-admin: "true"}
 rules:
 - apiGroups: [ringhold.io]
-  resources: [kvclusters, kvclusters/status, kvclusters/scale]
+  resources: [kvclusters, kvclusters/status, kvclusters/scale, kvroles, kvusers]
   verbs: [get, list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -79,7 +85,7 @@ metadata:
   labels: {rbac.authorization.k8s.io/aggregate-to-edit: "true", rbac.authorization.k8s.io/aggregate-to-admin: "true"}
 rules:
 - apiGroups: [ringhold.io]
-  resources: [kvclusters]
+  resources: [kvclusters, kvroles, kvusers]
   verbs: [get, list, watch, create, update, patch, delete, deletecollection]
 - apiGroups: [ringhold.io]
   resources: [kvclusters/scale]

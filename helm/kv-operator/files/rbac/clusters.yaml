@@ -2,8 +2,12 @@
 - apiGroups: [ringhold.io]
   resources: [kvclusters]
   verbs: [get, list, watch]
+# They get a finalizer.
 - apiGroups: [ringhold.io]
-  resources: [kvclusters/status]
+  resources: [kvroles, kvusers]
+  verbs: [get, list, watch, patch, update]
+- apiGroups: [ringhold.io]
+  resources: [kvclusters/status, kvroles/status, kvusers/status]
   verbs: [get, patch, update]
 # OpenShift lets only him name an owner whose deletion waits for what is owned.
 - apiGroups: [ringhold.io]
@@ -24,10 +28,10 @@
 - apiGroups: [""]
   resources: [services, configmaps, serviceaccounts]
   verbs: [get, list, watch, create, patch]
-# For the certificates of clusters with spec.tls.
+# For the certificates of clusters with spec.tls, and the passwords of KvUsers.
 - apiGroups: [""]
   resources: [secrets]
-  verbs: [get, create, patch]
+  verbs: [get, create, patch, delete]
 - apiGroups: [policy]
   resources: [poddisruptionbudgets]
   verbs: [get, list, watch, create, patch, delete]

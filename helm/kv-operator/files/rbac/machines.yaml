@@ -5,3 +5,7 @@
 - apiGroups: [storage.k8s.io]
   resources: [storageclasses]
   verbs: [get]
+# Whether a namespace accepts the objects of a KvUser.
+- apiGroups: [""]
+  resources: [namespaces]
+  verbs: [get]

@@ -1,3 +1,3 @@
 - apiGroups: [ringhold.io]
-  resources: [kvclusters, kvclusters/status, kvclusters/scale]
+  resources: [kvclusters, kvclusters/status, kvclusters/scale, kvroles, kvusers]
   verbs: [get, list, watch]

@@ -50,6 +50,12 @@ final class Main implements Callable<Integer> {
   private boolean withRheaKv;
 
   @Option(
+      names = "--tls",
+      description =
+          "Ringhold with TLS, a password and a role, beside Ringhold without. Needs openssl.")
+  private boolean withTls;
+
+  @Option(
       names = "--workloads",
       split = ",",
       defaultValue = "PUT,GET,SCAN,MIX",
@@ -139,6 +145,10 @@ final class Main implements Callable<Integer> {
     subjects.add(RingholdCluster.start("ringhold", home, servers));
     if (other != null) {
       subjects.add(RingholdCluster.start("other", other.toAbsolutePath(), servers));
+      return;
+    }
+    if (withTls) {
+      subjects.addFirst(TlsCluster.start(subjects.getFirst(), servers));
       return;
     }
     if (withRheaKv) {

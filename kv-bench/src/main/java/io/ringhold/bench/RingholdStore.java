@@ -16,7 +16,11 @@ final class RingholdStore implements Store {
   private final KvClient client;
 
   RingholdStore(List<String> endpoints) {
-    client = KvClient.connect(KvClientOptions.to(endpoints.toArray(String[]::new)));
+    this(KvClientOptions.to(endpoints.toArray(String[]::new)));
+  }
+
+  RingholdStore(KvClientOptions options) {
+    client = KvClient.connect(options);
   }
 
   @Override

@@ -17,6 +17,8 @@ public record Access(List<Role> roles, List<User> users, long epoch) {
     READ,
     /// Put and delete keys.
     WRITE,
+    /// Permits nothing: the user's reads and writes of these keys go to the audit log.
+    AUDIT,
     /// See how the cluster is.
     OBSERVE,
     /// Everything.

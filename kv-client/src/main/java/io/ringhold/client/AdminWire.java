@@ -2,6 +2,7 @@ package io.ringhold.client;
 
 import io.ringhold.api.admin.v1.ClusterResponse;
 import io.ringhold.api.admin.v1.HealthResponse;
+import io.ringhold.api.admin.v1.KeyspaceSize;
 import io.ringhold.api.admin.v1.Member;
 import io.ringhold.api.admin.v1.NodeHealth;
 import io.ringhold.api.admin.v1.RebalanceResponse;
@@ -64,7 +65,17 @@ final class AdminWire {
 
   static Keyspace keyspace(io.ringhold.api.admin.v1.Keyspace wire) {
     return new Keyspace(
-        wire.getName(), wire.getId(), wire.getKeyBytesMax(), wire.getValueBytesMax());
+        wire.getName(),
+        wire.getId(),
+        wire.getKeyBytesMax(),
+        wire.getValueBytesMax(),
+        size(wire.getQuota()),
+        wire.hasUsed() ? size(wire.getUsed()) : null,
+        wire.getFull());
+  }
+
+  private static Keyspace.Size size(KeyspaceSize wire) {
+    return new Keyspace.Size(wire.getBytes(), wire.getKeys());
   }
 
   static Move.Plan plan(RebalanceResponse wire) {

@@ -56,6 +56,7 @@ public final class KvAccess {
         switch (wire.getPermission()) {
           case READ -> Access.Permission.READ;
           case WRITE -> Access.Permission.WRITE;
+          case AUDIT -> Access.Permission.AUDIT;
           case OBSERVE -> Access.Permission.OBSERVE;
           case ADMIN -> Access.Permission.ADMIN;
           case PERMISSION_UNSPECIFIED, UNRECOGNIZED -> Access.Permission.UNKNOWN;
@@ -83,6 +84,7 @@ public final class KvAccess {
     return switch (permission) {
       case READ -> Grant.Permission.READ;
       case WRITE -> Grant.Permission.WRITE;
+      case AUDIT -> Grant.Permission.AUDIT;
       case OBSERVE -> Grant.Permission.OBSERVE;
       case ADMIN -> Grant.Permission.ADMIN;
       case UNKNOWN -> throw new IllegalArgumentException("a grant of a newer server");

@@ -8,6 +8,7 @@ import io.ringhold.api.admin.v1.CreateKeyspaceRequest;
 import io.ringhold.api.admin.v1.DropKeyspaceRequest;
 import io.ringhold.api.admin.v1.FlushRequest;
 import io.ringhold.api.admin.v1.HealthRequest;
+import io.ringhold.api.admin.v1.KeyspaceSize;
 import io.ringhold.api.admin.v1.LimitKeyspaceRequest;
 import io.ringhold.api.admin.v1.LimitMovesRequest;
 import io.ringhold.api.admin.v1.MarkDigestRequest;
@@ -17,6 +18,7 @@ import io.ringhold.api.admin.v1.NodeRequest;
 import io.ringhold.api.admin.v1.ReadDigestRequest;
 import io.ringhold.api.admin.v1.RebalanceRequest;
 import io.ringhold.api.admin.v1.ReplaceNodeRequest;
+import io.ringhold.api.admin.v1.SetKeyspaceQuotaRequest;
 import io.ringhold.api.admin.v1.SplitShardRequest;
 import io.ringhold.api.admin.v1.StatusRequest;
 import io.ringhold.api.admin.v1.TransferLeaderRequest;
@@ -202,6 +204,19 @@ public final class KvAdmin {
   public long dropKeyspace(String name, long epoch) {
     var request = DropKeyspaceRequest.newBuilder().setName(name).setEpoch(epoch).build();
     return meta.change(AdminGrpc.getDropKeyspaceMethod(), request).getEpoch();
+  }
+
+  /// Replaces the quota of a keyspace. The cluster counts the keyspace from time to time, so puts
+  /// can exceed the quota until the next count.
+  public Keyspace setKeyspaceQuota(String name, Keyspace.Size quota, long epoch) {
+    var request =
+        SetKeyspaceQuotaRequest.newBuilder()
+            .setName(name)
+            .setQuota(KeyspaceSize.newBuilder().setBytes(quota.bytes()).setKeys(quota.keys()))
+            .setEpoch(epoch)
+            .build();
+    return AdminWire.keyspace(
+        meta.change(AdminGrpc.getSetKeyspaceQuotaMethod(), request).getKeyspace());
   }
 
   public Keyspace limitKeyspace(String name, Keyspace.Limits limits, long epoch) {

@@ -51,18 +51,20 @@ public final class KvClient implements AutoCloseable {
   ///
   /// @throws IllegalArgumentException when a file for TLS or for the login cannot be used
   public static KvClient connect(KvClientOptions options) {
+    return new KvClient(options, channels(options));
+  }
+
+  /// Makes gRPC channels with the TLS and the login of these options, for programs that call one
+  /// node directly. The function takes `host:port`.
+  public static Function<String, ManagedChannelBuilder<?>> channels(KvClientOptions options) {
     var credentials = new Credentials(options.tls());
     var headers = options.login() == null ? null : new LoginHeader(options.login());
-    return new KvClient(
-        options,
-        address -> {
-          var connection =
-              connecting(
-                  options.connectTo().getOrDefault(address, address),
-                  address,
-                  credentials.current());
-          return headers == null ? connection : connection.intercept(headers);
-        });
+    return address -> {
+      var connection =
+          connecting(
+              options.connectTo().getOrDefault(address, address), address, credentials.current());
+      return headers == null ? connection : connection.intercept(headers);
+    };
   }
 
   /// @param address where to connect

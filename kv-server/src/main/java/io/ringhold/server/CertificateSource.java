@@ -2,6 +2,7 @@ package io.ringhold.server;
 
 import io.ringhold.server.disk.StartRefused;
 import io.ringhold.server.tls.Certificates;
+import io.ringhold.server.tls.Plaintext;
 import io.ringhold.server.tokens.TokenIssuers;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Produces;
@@ -26,7 +27,8 @@ public class CertificateSource {
         .tlsDir()
         .map(directory -> {
           try {
-            return new Certificates(Path.of(directory), config.cluster());
+            return new Certificates(
+                Path.of(directory), config.cluster(), Plaintext.of(config.plaintext()));
           } catch (StartRefused e) {
             System.err.println("ringhold: " + e.why());
             System.exit(Startup.EXIT_REFUSED);

@@ -89,7 +89,7 @@ final class NodeBoot {
     DiskGuard disk = new DiskGuard(root, config.diskFreeMibMin() << 20);
     RaftNode raft = raft(plan, data, view, peers, disk);
     holder.opensShardsOf(raft);
-open(raft, view.state(), manifest, roster);
+    open(raft, view.state(), manifest, roster);
     serve(plan, self, roster, new Parts(view, manifest, raft, peers, peerCalls, disk));
     LOG.log(
         Level.INFO,

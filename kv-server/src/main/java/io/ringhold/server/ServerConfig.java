@@ -69,6 +69,10 @@ public interface ServerConfig {
   /// See [io.ringhold.server.tls.Certificates].
   Optional<String> tlsDir();
 
+  /// See [io.ringhold.server.tls.Plaintext].
+  @WithDefault("refuse")
+  String plaintext();
+
   /// Below this much free disk the node takes no writes.
   @WithDefault("256")
   long diskFreeMibMin();

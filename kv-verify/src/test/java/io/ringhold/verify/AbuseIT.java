@@ -1,32 +1,48 @@
 package io.ringhold.verify;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.MethodDescriptor;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ClientCalls;
+import io.ringhold.api.v1.KvGrpc;
+import io.ringhold.api.v1.PutRequest;
+import io.ringhold.api.v1.ScanRequest;
+import io.ringhold.client.Access.Quota;
 import io.ringhold.client.Condition;
+import io.ringhold.client.KvAccess;
 import io.ringhold.client.KvClient;
 import java.io.BufferedOutputStream;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// Callers without credentials abuse the gRPC port, while a user goes on writing. Prints what each
-/// abuse costs.
+/// Some callers abuse a node, while another one goes on writing. Prints what each abuse costs; for
+/// figures of a warm JVM, add `-Dabuse.puts=5000`.
 class AbuseIT extends WithUsers {
   private static final int HEADERS = 1;
   private static final int RESET = 3;
@@ -40,7 +56,7 @@ class AbuseIT extends WithUsers {
   /// Far more than the buffers of the kernel hold.
   private static final long FLOOD_BYTES = 32 << 20;
 
-  private static final int PUTS = 500;
+  private static final int PUTS = Integer.getInteger("abuse.puts", 200);
 
   private final List<Socket> sockets = new ArrayList<>();
 
@@ -59,16 +75,12 @@ class AbuseIT extends WithUsers {
   void aUserIsServedThroughEachAbuse() throws Exception {
     start(1);
     try (KvClient user = admin()) {
-      write(user, "warm-up");
+      for (int i = 0; i < 5; i++) {
+        write(user, "warm-up");
+      }
       write(user, "none");
 
-      for (int i = 0; i < 10_000; i++) {
-        Socket idle = new Socket(InetAddress.getLoopbackAddress(), port("GRPC"));
-        sockets.add(idle);
-        if (i % 2 == 0) {
-          idle.getOutputStream().write(22); // the first byte of a handshake
-        }
-      }
+      openIdle("GRPC");
       assertThat(metric("ringhold_connections{login=\"no\"")).isLessThanOrEqualTo(1_000);
       assertThat(metric("ringhold_connections_evicted_total{login=\"no\"")).isPositive();
       try (KvClient newcomer = admin()) {
@@ -91,15 +103,165 @@ class AbuseIT extends WithUsers {
                   ? frame(HEADERS, END_HEADERS, i + 1, REQUEST)
                   : frame(RESET, 0, i, new byte[4]));
       flood(user, "frames of no known type", _ -> frame(99, 0, 0, new byte[1_000]));
+      for (String port : List.of("RAFT", "HTTP", "MANAGEMENT")) {
+        openIdle(port);
+        write(user, "10,000 idle on " + port);
+        closeSockets();
+      }
+      users();
+      slowClients(user);
+      badMessages(user);
+      aboveTheQuota(user);
       write(user, "none");
     }
     assertThat(metric("ringhold_connections_evicted_total{login=\"yes\"")).isZero();
     assertThat(cluster.node(0).output()).as("the log is not flooded").hasSizeLessThan(200);
   }
 
-  private void flood(KvClient user, String name, IntFunction<byte[]> frames) throws Exception {
-    Socket socket = TlsIT.connect(port("GRPC"), authority.trusting(null, "TLSv1.3"));
+  @Test
+  void aNodeThatLetsStrangersSendWithoutLimitIsCaught() throws Exception {
+    start(new Defect("edge/calls/Connection.java", "unpaidBytes > BYTES_AT_ONCE", "false"));
+    try (KvClient user = admin()) {
+      assertThatThrownBy(
+              () -> flood(user, "flood without the limit", _ -> frame(99, 0, 0, new byte[1_000])))
+          .hasMessageContaining("that the node took");
+    }
+  }
+
+  private void openIdle(String port) throws IOException {
+    for (int i = 0; i < 10_000; i++) {
+      Socket idle = new Socket(InetAddress.getLoopbackAddress(), port(port));
+      sockets.add(idle);
+      if (i % 2 == 0) {
+        idle.getOutputStream().write(22); // the first byte of a handshake
+      }
+    }
+  }
+
+  private Socket connect(SSLContext context) throws IOException {
+    Socket socket = TlsIT.connect(port("GRPC"), context);
     sockets.add(socket);
+    return socket;
+  }
+
+  private void slowClients(KvClient user) throws Exception {
+    SSLContext editor =
+        authority.trusting(
+            authority.identity(clusters.directory(), "uri:ringhold://verify/user/editor"),
+            "TLSv1.3");
+    for (int i = 0; i < 100; i++) {
+      OutputStream out = connect(editor).getOutputStream();
+      out.write(TlsIT.HELLO);
+      out.write(frame(SETTINGS, 0, 0, new byte[0]));
+      out.write(frame(HEADERS, 0, 1, REQUEST));
+    }
+    write(user, "100 unfinished headers");
+
+    try (var slow = new SlowConnection(connect(editor))) {
+      for (int i = 0; i < 100; i++) {
+        slow.trickle("Put", SlowConnection.message(put(200_000)));
+      }
+      write(user, "100 unfinished bodies");
+    }
+
+    for (int i = 0; i < 20; i++) {
+      user.put("", (INSIDE + i).getBytes(UTF_8), new byte[200_000], Condition.NONE);
+    }
+    var scan =
+        ScanRequest.newBuilder()
+            .setStart(ByteString.copyFromUtf8(INSIDE))
+            .setEnd(ByteString.copyFromUtf8(INSIDE + "a"))
+            .build();
+    try (var slow = new SlowConnection(connect(editor))) {
+      for (int i = 0; i < 200; i++) {
+        slow.ask("Scan", scan);
+      }
+      write(user, "200 unread scans");
+    }
+  }
+
+  private static PutRequest put(int valueBytes) {
+    return PutRequest.newBuilder()
+        .setKey(ByteString.copyFromUtf8(INSIDE))
+        .setValue(ByteString.copyFrom(new byte[valueBytes]))
+        .build();
+  }
+
+  private Channel editor() throws IOException {
+    return AccessMatrix.as(channel(""), "editor", passwords.getOrDefault("editor", ""));
+  }
+
+  private void badMessages(KvClient user) throws Exception {
+    byte[] huge = put(9 << 20).toByteArray();
+    byte[] nested = new byte[100_000];
+    Arrays.fill(nested, (byte) (15 << 3 | 3)); // each byte opens a group
+    badMessage(user, "oversized", 1, huge, CallOptions.DEFAULT);
+    badMessage(user, "compressed bomb", 1, huge, CallOptions.DEFAULT.withCompression("gzip"));
+    badMessage(user, "truncated", 20, Arrays.copyOf(huge, 100), CallOptions.DEFAULT);
+    badMessage(user, "deeply nested", 20, nested, CallOptions.DEFAULT);
+  }
+
+  private void badMessage(
+      KvClient user, String name, int perSecond, byte[] message, CallOptions options)
+      throws Exception {
+    var raw =
+        new MethodDescriptor.Marshaller<InputStream>() {
+          @Override
+          public InputStream stream(InputStream bytes) {
+            return bytes;
+          }
+
+          @Override
+          public InputStream parse(InputStream bytes) {
+            return bytes;
+          }
+        };
+    var method = KvGrpc.getPutMethod().toBuilder(raw, raw).build();
+    Channel editor = editor();
+    Set<String> answers =
+        repeat(
+            user,
+            name,
+            perSecond,
+            () ->
+                ClientCalls.blockingUnaryCall(
+                    editor, method, options, new ByteArrayInputStream(message)));
+    assertThat(answers).doesNotContain("OK").noneMatch(answer -> answer.contains("Exception"));
+  }
+
+  private void aboveTheQuota(KvClient user) throws Exception {
+    KvAccess access = user.admin().access();
+    change(access, epoch -> access.limitUser("editor", new Quota(10, 0), epoch));
+    var editor = KvGrpc.newBlockingStub(editor());
+    repeat(user, "20 times the quota", 200, () -> editor.put(put(256)));
+  }
+
+  /// Makes a call again and again while the user writes, and returns the different answers.
+  private Set<String> repeat(KvClient user, String name, int perSecond, Supplier<?> call)
+      throws Exception {
+    Set<String> answers = ConcurrentHashMap.newKeySet();
+    try (var timer = Executors.newSingleThreadScheduledExecutor()) {
+      var _ =
+          timer.scheduleAtFixedRate(
+              () -> {
+                try {
+                  var _ = call.get();
+                  answers.add("OK");
+                } catch (StatusRuntimeException e) {
+                  answers.add(String.valueOf(e.getMessage()));
+                }
+              },
+              0,
+              1_000 / perSecond,
+              TimeUnit.MILLISECONDS);
+      write(user, "%s, %d/s".formatted(name, perSecond));
+    }
+    assertThat(answers).isNotEmpty();
+    return answers;
+  }
+
+  private void flood(KvClient user, String name, IntFunction<byte[]> frames) throws Exception {
+    Socket socket = connect(authority.trusting(null, "TLSv1.3"));
     socket.getOutputStream().write(TlsIT.HELLO);
     AtomicLong sent = new AtomicLong();
     Thread flooder =
@@ -140,10 +302,9 @@ class AbuseIT extends WithUsers {
       nanos[i] = System.nanoTime() - began;
     }
     Arrays.sort(nanos);
-    String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-    new ProcessBuilder(jcmd, Long.toString(cluster.node(0).pid()), "GC.run").start().waitFor();
+    jcmd("GC.run");
     System.out.printf(
-        "abuse: %-24s p99 of puts %5.1f ms, heap %3.0f MiB, %.0f threads%n",
+        "abuse: %-28s p99 of puts %5.1f ms, heap %3.0f MiB, %.0f threads%n",
         abuse,
         nanos[PUTS * 99 / 100] / 1e6,
         metric("jvm_memory_used_bytes{area=\"heap\"") / (1 << 20),
@@ -152,20 +313,12 @@ class AbuseIT extends WithUsers {
 
   /// The sum of the series that begin like this.
   private double metric(String prefix) throws Exception {
-    var request =
-        HttpRequest.newBuilder(
-                URI.create("https://127.0.0.1:%d/q/metrics".formatted(port("MANAGEMENT"))))
-            .build();
-    try (var http =
-        HttpClient.newBuilder().sslContext(authority.trusting(null, "TLSv1.3")).build()) {
-      return http.send(request, BodyHandlers.ofString())
-          .body()
-          .lines()
-          .filter(line -> line.startsWith(prefix))
-          .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
-          .reduce(Double::sum)
-          .orElseThrow();
-    }
+    return management("/q/metrics")
+        .lines()
+        .filter(line -> line.startsWith(prefix))
+        .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+        .reduce(Double::sum)
+        .orElseThrow();
   }
 
   private int port(String name) {

@@ -8,7 +8,10 @@ import static org.awaitility.Awaitility.await;
 import io.grpc.Status;
 import io.ringhold.api.v1.ClusterMapRequest;
 import io.ringhold.api.v1.KvGrpc;
+import io.ringhold.client.Access.Grant;
+import io.ringhold.client.Access.Permission;
 import io.ringhold.client.Access.Quota;
+import io.ringhold.client.Access.Role;
 import io.ringhold.client.Condition;
 import io.ringhold.client.KvAccess;
 import io.ringhold.client.KvClient;
@@ -17,7 +20,6 @@ import io.ringhold.client.ReadLevel;
 import io.ringhold.client.ScanRange;
 import io.ringhold.verify.Authority.Identity;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -140,17 +142,97 @@ class AccessIT extends WithUsers {
 
   @Test
   void aServerThatForgetsToLookAtScansIsCaught() throws Exception {
-    Path home = clusters.directory();
-    new Defect("routing/ShardCalls.java", "access.requireRead(caller.who(), page.range());", "")
-        .build(home);
-    String before = System.getProperty("ringhold.home", "..");
-    System.setProperty("ringhold.home", home.toString());
-    try {
-      start(1);
-      users();
-      assertThat(letIn("reader")).contains("scan outside", "scan all");
-    } finally {
-      System.setProperty("ringhold.home", before);
+    start(
+        new Defect(
+            "routing/ShardCalls.java", "access.requireRead(caller.who(), page.range());", ""));
+    users();
+
+    assertThat(letIn("reader")).contains("scan outside", "scan all");
+  }
+
+  @Test
+  void onlyAValidTokenLogsInAndTheNodeShowsNoSecret() throws Exception {
+    start(1);
+    users();
+    Duration hour = Duration.ofHours(1);
+    String good = issuer.token("editor", "verify", hour);
+    List<String> bad =
+        List.of(
+            new Issuer().token("editor", "verify", hour),
+            issuer.token("editor", "verify", hour.negated()),
+            issuer.token("editor", "other", hour),
+            Issuer.unsigned(good),
+            "CANARY.token");
+
+    assertThat(
+            matrix.letIn(
+                AccessMatrix.with(channel(""), "Bearer " + good), Status.Code.PERMISSION_DENIED))
+        .isEqualTo(letIn("editor"));
+    for (String token : bad) {
+      assertThat(
+              matrix.letIn(
+                  AccessMatrix.with(channel(""), "Bearer " + token), Status.Code.UNAUTHENTICATED))
+          .isEmpty();
+    }
+
+    assertThat(everythingShown())
+        .contains("the token was refused", "ringhold_connections")
+        .doesNotContain(good)
+        .doesNotContain(bad)
+        .doesNotContain(passwords.values())
+        .doesNotContain(Files.readAllLines(files.resolve("tls.key")).get(2));
+  }
+
+  @Test
+  void aRoleAuditsItsKeysButNoValues() throws Exception {
+    start(1);
+    users();
+    byte[] key = "order:vip1".getBytes(UTF_8);
+    byte[] value = "CANARY".getBytes(UTF_8);
+    try (var boss = admin();
+        var editor = client("editor", passwords.getOrDefault("editor", ""));
+        var guesser = client("editor", "CANARY")) {
+      KvAccess access = boss.admin().access();
+      var audit =
+          new Grant(Permission.AUDIT, "default", ScanRange.prefix("order:vip".getBytes(UTF_8)));
+      change(access, epoch -> access.setRole(new Role("idle", List.of(audit)), epoch));
+      change(access, epoch -> access.setUser("editor", List.of("editor", "idle"), epoch));
+
+      editor.put("", "order:plain".getBytes(UTF_8), value, Condition.NONE);
+      editor.put("", key, value, Condition.NONE);
+      assertThatThrownBy(() -> editor.put("", key, value, Condition.IF_ABSENT))
+          .hasMessageNotContaining("CANARY");
+      assertThatThrownBy(() -> editor.put("", new byte[1], value, Condition.NONE))
+          .hasMessageNotContaining("CANARY");
+      assertRefused(guesser, key, "UNAUTHENTICATED");
+      assertThat(editor.get("", key, ReadLevel.LINEARIZABLE).toString()).doesNotContain("CANARY");
+      editor.scan("", ScanRange.prefix(INSIDE.getBytes(UTF_8)), ReadLevel.LINEARIZABLE).next();
+      editor.delete("", key, Condition.NONE);
+    }
+
+    assertThat(everythingShown().replace("\"", ""))
+        .containsSubsequence(
+            "user:editor,method:put,outcome:OK,request:'order:vip1' in default",
+            "method:put,outcome:CONDITION_FAILED",
+            "method:get,outcome:OK",
+            "method:scan,outcome:OK,request:'order:' to 'order;'",
+            "method:delete,outcome:OK")
+        .doesNotContain("order:plain", "CANARY");
+    try (var onlyAudited = client("idle", passwords.getOrDefault("idle", ""))) {
+      assertRefused(onlyAudited, key, "PERMISSION_DENIED");
+    }
+  }
+
+  /// Metrics, health, status, a thread dump and the log.
+  private String everythingShown() throws Exception {
+    try (var boss = admin()) {
+      return management("/q/metrics")
+          + management("/q/health")
+          + boss.admin().cluster()
+          + boss.admin().health()
+          + boss.admin().access().list()
+          + jcmd("Thread.print")
+          + cluster.node(0).output();
     }
   }
 

@@ -135,9 +135,13 @@ final class AccessMatrix {
 
   /// Adds a password to each call of a channel.
   static Channel as(Channel channel, String user, String password) {
-    var headers = new Metadata();
     byte[] pair = (user + ":" + password).getBytes(UTF_8);
-    headers.put(AUTHORIZATION, "Basic " + Base64.getEncoder().encodeToString(pair));
+    return with(channel, "Basic " + Base64.getEncoder().encodeToString(pair));
+  }
+
+  static Channel with(Channel channel, String authorization) {
+    var headers = new Metadata();
+    headers.put(AUTHORIZATION, authorization);
     return ClientInterceptors.intercept(
         channel, MetadataUtils.newAttachHeadersInterceptor(headers));
   }

@@ -3,6 +3,7 @@ package io.ringhold.verify;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import com.google.protobuf.MessageLite;
+import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -49,21 +50,30 @@ final class SlowConnection implements AutoCloseable {
   private volatile boolean closed;
 
   SlowConnection(String endpoint) throws IOException {
-    this(endpoint, PREFACE);
+    this(connect(endpoint), PREFACE);
   }
 
-  private SlowConnection(String endpoint, byte[] preface) throws IOException {
+  SlowConnection(Socket socket) throws IOException {
+    this(socket, PREFACE);
+  }
+
+  private static Socket connect(String endpoint) throws IOException {
     int colon = endpoint.lastIndexOf(':');
-    socket =
-        new Socket(endpoint.substring(0, colon), Integer.parseInt(endpoint.substring(colon + 1)));
-    out = new DataOutputStream(socket.getOutputStream());
+    return new Socket(
+        endpoint.substring(0, colon), Integer.parseInt(endpoint.substring(colon + 1)));
+  }
+
+  private SlowConnection(Socket socket, byte[] preface) throws IOException {
+    this.socket = socket;
+    out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
     out.write(preface);
+    out.flush();
     Thread.ofVirtual().start(preface.length == 0 ? this::waitForTheEnd : this::listen);
   }
 
   /// One that never says a word, not even who it is.
   static SlowConnection silent(String endpoint) throws IOException {
-    return new SlowConnection(endpoint, new byte[0]);
+    return new SlowConnection(connect(endpoint), new byte[0]);
   }
 
   private void waitForTheEnd() {

@@ -158,7 +158,7 @@ class TlsIT {
     return Integer.parseInt(node.environment().get("RINGHOLD_" + name + "_PORT"));
   }
 
-  private static boolean plain(int port) throws IOException {
+  static boolean plain(int port) throws IOException {
     try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
       return answers(socket);
     }

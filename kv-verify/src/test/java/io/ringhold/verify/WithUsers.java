@@ -18,6 +18,10 @@ import io.ringhold.client.ScanRange;
 import io.ringhold.client.TlsFiles;
 import io.ringhold.verify.Authority.Identity;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,16 +46,35 @@ abstract class WithUsers {
 
   private final List<ManagedChannel> channels = new ArrayList<>();
   final Map<String, String> passwords = new LinkedHashMap<>();
+  final Issuer issuer = new Issuer();
   Path files;
   Authority authority;
   ProcessCluster cluster;
 
-  void start(int nodes) throws Exception {
+  void makeCertificates() throws Exception {
     files = clusters.directory();
     authority = new Authority(clusters.directory());
     Files.writeString(files.resolve("ca.crt"), authority.pem());
     write("tls", "uri:ringhold://verify/node,ip:127.0.0.1");
     write("admin", "uri:ringhold://verify/admin");
+    Files.writeString(files.resolve("issuers.json"), issuer.file());
+  }
+
+  /// One node, with a protection removed.
+  void start(Defect defect) throws Exception {
+    Path home = clusters.directory();
+    defect.build(home);
+    String before = System.getProperty("ringhold.home", "..");
+    System.setProperty("ringhold.home", home.toString());
+    try {
+      start(1);
+    } finally {
+      System.setProperty("ringhold.home", before);
+    }
+  }
+
+  void start(int nodes) throws Exception {
+    makeCertificates();
     cluster = clusters.prepare(nodes, 2);
     for (ServerProcess node : cluster.nodes()) {
       node.set("RINGHOLD_TLS_DIR", files.toString());
@@ -60,6 +83,7 @@ abstract class WithUsers {
     try (var client = admin()) {
       await()
           .atMost(Duration.ofSeconds(90))
+          .failFast(() -> !cluster.node(0).isRunning())
           .ignoreExceptions()
           .until(() -> client.put("", new byte[1], new byte[0], Condition.NONE) != null);
     }
@@ -138,5 +162,20 @@ abstract class WithUsers {
       user(access, "boss", Grant.of(Permission.ADMIN));
       user(access, "idle");
     }
+  }
+
+  /// A page of the first node's management port.
+  String management(String path) throws Exception {
+    URI uri = URI.create("https://127.0.0.1:" + TlsIT.port(cluster.node(0), "MANAGEMENT") + path);
+    try (var http =
+        HttpClient.newBuilder().sslContext(authority.trusting(null, "TLSv1.3")).build()) {
+      return http.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString()).body();
+    }
+  }
+
+  String jcmd(String command) throws IOException {
+    String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+    var process = new ProcessBuilder(jcmd, Long.toString(cluster.node(0).pid()), command).start();
+    return new String(process.getInputStream().readAllBytes(), UTF_8);
   }
 }

@@ -25,7 +25,8 @@ final class GrantOptions {
       split = ",",
       description = {
         "read, write: for keys. A delete, or a put with a condition, needs both, because its answer",
-        "tells whether the key exists. observe: see how the cluster is. admin: everything."
+        "tells whether the key exists. observe: see how the cluster is. admin: everything.",
+        "audit: permits nothing, but logs each read and write of the keys."
       })
   private List<String> permissions = List.of();
 
@@ -45,7 +46,7 @@ final class GrantOptions {
     List<Grant> grants = new ArrayList<>();
     for (String name : permissions) {
       Permission permission = permission(name);
-      boolean forKeys = permission == Permission.READ || permission == Permission.WRITE;
+      boolean forKeys = permission != Permission.OBSERVE && permission != Permission.ADMIN;
       if (!forKeys && (keyspace != null || !range.isAll())) {
         throw Failure.usage(name + " is for the whole cluster, not for a keyspace or its keys");
       }
@@ -61,11 +62,12 @@ final class GrantOptions {
     return switch (name.toLowerCase(Locale.ROOT)) {
       case "read" -> Permission.READ;
       case "write" -> Permission.WRITE;
+      case "audit" -> Permission.AUDIT;
       case "observe" -> Permission.OBSERVE;
       case "admin" -> Permission.ADMIN;
       default ->
           throw Failure.usage(
-              "'" + name + "' is no permission; there are read, write, observe and admin");
+              "'" + name + "' is no permission; there are read, write, audit, observe and admin");
     };
   }
 }

@@ -4,6 +4,7 @@ import io.ringhold.cli.console.Console;
 import io.ringhold.cli.console.Json;
 import io.ringhold.cli.console.Units;
 import io.ringhold.client.Keyspace;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -22,7 +23,8 @@ public final class KeyspaceCommand {
         .addSubcommand(new KeyspaceCreateCommand(console))
         .addSubcommand(new KeyspaceListCommand(console))
         .addSubcommand(new KeyspaceDropCommand(console))
-        .addSubcommand(new KeyspaceLimitsCommand(console));
+        .addSubcommand(new KeyspaceLimitsCommand(console))
+        .addSubcommand(new KeyspaceQuotaCommand(console));
   }
 
   static final class LimitOptions {
@@ -46,11 +48,31 @@ public final class KeyspaceCommand {
   }
 
   static Json json(Keyspace keyspace) {
-    return Json.object()
-        .with("keyspace", keyspace.name())
-        .with("id", keyspace.id())
-        .with("key_bytes_max", keyspace.keyBytesMax())
-        .with("value_bytes_max", keyspace.valueBytesMax());
+    Json.Struct json =
+        Json.object()
+            .with("keyspace", keyspace.name())
+            .with("id", keyspace.id())
+            .with("key_bytes_max", keyspace.keyBytesMax())
+            .with("value_bytes_max", keyspace.valueBytesMax());
+    if (!keyspace.quota().equals(Keyspace.Size.NONE)) {
+      json.with("quota", json(keyspace.quota())).with("full", keyspace.full());
+    }
+    return keyspace.used() == null ? json : json.with("used", json(keyspace.used()));
+  }
+
+  private static Json json(Keyspace.Size size) {
+    return Json.object().with("bytes", size.bytes()).with("keys", size.keys());
+  }
+
+  static String quota(Keyspace keyspace) {
+    var limits = new StringJoiner(", ").setEmptyValue("none");
+    if (keyspace.quota().bytes() > 0) {
+      limits.add(Units.bytes(keyspace.quota().bytes()));
+    }
+    if (keyspace.quota().keys() > 0) {
+      limits.add(Units.count(keyspace.quota().keys()) + " keys");
+    }
+    return limits.toString();
   }
 
   static String line(Keyspace keyspace) {

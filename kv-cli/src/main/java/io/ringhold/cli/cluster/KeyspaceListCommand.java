@@ -7,6 +7,7 @@ import io.ringhold.cli.console.Table;
 import io.ringhold.cli.console.Units;
 import io.ringhold.client.Keyspace;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -28,16 +29,24 @@ final class KeyspaceListCommand implements Callable<Integer> {
         keyspaces.forEach(keyspace -> console.line(KeyspaceCommand.json(keyspace)));
         return ExitCode.OK;
       }
-      var table = new Table("KEYSPACE", "ID", "KEYS UP TO", "VALUES UP TO");
+      var table = new Table("KEYSPACE", "ID", "KEYS UP TO", "VALUES UP TO", "QUOTA", "USED");
       for (Keyspace keyspace : keyspaces) {
         table.line(
             keyspace.name(),
             keyspace.id(),
             Units.bytes(keyspace.keyBytesMax()),
-            Units.bytes(keyspace.valueBytesMax()));
+            Units.bytes(keyspace.valueBytesMax()),
+            KeyspaceCommand.quota(keyspace),
+            used(keyspace.used()) + (keyspace.full() ? " (full)" : ""));
       }
       table.printTo(console);
     }
     return ExitCode.OK;
+  }
+
+  private static String used(Keyspace.@Nullable Size size) {
+    return size == null
+        ? "-"
+        : "%s, %s keys".formatted(Units.bytes(size.bytes()), Units.count(size.keys()));
   }
 }

@@ -1,6 +1,7 @@
 package io.ringhold.cli.command;
 
 import io.ringhold.cli.console.Console;
+import io.ringhold.cli.console.CredentialOptions;
 import io.ringhold.cli.console.Failure;
 import io.ringhold.cli.console.JsonOption;
 import io.ringhold.cli.local.LastCluster;

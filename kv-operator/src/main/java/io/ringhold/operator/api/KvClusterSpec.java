@@ -40,8 +40,13 @@ import org.jspecify.annotations.Nullable;
     message = "storage.storageClassName is fixed when the cluster is made")
 @ValidationRule(
     value =
-        "has(self.tls) == has(oldSelf.tls) && (!has(self.tls) || (has(self.tls.secretName) == has(oldSelf.tls.secretName) && (!has(self.tls.secretName) || self.tls.secretName == oldSelf.tls.secretName)))",
-    message = "tls is fixed when the cluster is made; you can change what is in the Secret")
+        "!has(oldSelf.tls) || (has(self.tls) && self.tls.?secretName == oldSelf.tls.?secretName)",
+    message =
+        "you cannot remove tls or change its secretName; you can change what is in the Secret")
+@ValidationRule(
+    value = "has(oldSelf.tls) || !has(self.tls) || self.tls.allowPlaintext",
+    message =
+        "tls would lock out the applications that use this cluster now. Add it with allowPlaintext: true, and set that to false when they all use TLS")
 public final class KvClusterSpec {
   /// Of members.
   public static final int REPLICAS_MAX = 200;
@@ -96,7 +101,8 @@ public final class KvClusterSpec {
 
   /// Encrypts everything that the members send and receive, and asks callers who they are. `tls:
   /// {}` is enough: the operator then makes and renews the certificates. If not set, whoever
-  /// reaches a member can read and change everything. You cannot change it later.
+  /// reaches a member can read and change everything. To add it to a running cluster, see
+  /// allowPlaintext. You cannot remove it.
   public @Nullable Tls tls;
 
   @Default("{}")
@@ -171,12 +177,27 @@ public final class KvClusterSpec {
   }
 
   /// Certificates of the members.
+  @ValidationRule(
+      value = "!(has(self.secretName) && has(self.rotateTime))",
+      message = "rotateTime is for the operator's certificates; replace your own in their Secret")
   public static final class Tls {
     /// Name of a Secret with ca.crt, tls.crt and tls.key, for example from cert-manager. The
     /// certificate needs the URI ringhold://NAMESPACE.NAME/node and the host names of the cluster's
     /// services. If not set, the operator makes the certificates.
     @Size(max = 253)
     public @Nullable String secretName;
+
+    /// If true, members also accept connections without TLS, and these can read and change
+    /// everything. Use it to add TLS to a running cluster, and set it to false when all
+    /// applications use TLS. A change restarts the members one by one.
+    @Default("false")
+    public boolean allowPlaintext;
+
+    /// Set it to the current time to replace the certificate authority and all certificates. The
+    /// operator adds a new authority, replaces the certificates 5 minutes later, and removes the
+    /// old authority after 5 more. No member restarts.
+    @Size(max = 64)
+    public @Nullable String rotateTime;
   }
 
   /// The volume of each member.

@@ -89,7 +89,7 @@ public final class Names {
   }
 
   /// What others trust, a ConfigMap; and the key of the authority, a Secret.
-  static String trust(KvCluster cluster) {
+  public static String trust(KvCluster cluster) {
     return cluster.getMetadata().getName() + "-ca";
   }
 

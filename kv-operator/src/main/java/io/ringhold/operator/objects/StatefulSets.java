@@ -56,7 +56,12 @@ public final class StatefulSets {
   /// @param replicas members for now
   /// @param founders members that found the cluster, the first `founders` ordinals, for ever
   public static StatefulSet of(KvCluster cluster, int replicas, int founders) {
-    PodTemplateSpec template = template(cluster, founders);
+    return of(cluster, replicas, founders, TlsStage.goal(cluster));
+  }
+
+  /// The set of a cluster that may still be on its way to TLS.
+  public static StatefulSet of(KvCluster cluster, int replicas, int founders, TlsStage tls) {
+    PodTemplateSpec template = template(cluster, founders, tls);
     String revision = hash(template);
     template.getMetadata().getAnnotations().put(Names.REVISION, revision);
     var metadata = Names.owned(cluster, cluster.getMetadata().getName());
@@ -106,7 +111,7 @@ public final class StatefulSets {
         : set.getSpec().getTemplate().getMetadata().getAnnotations().get(Names.REVISION);
   }
 
-  private static PodTemplateSpec template(KvCluster cluster, int founders) {
+  private static PodTemplateSpec template(KvCluster cluster, int founders, TlsStage tls) {
     KvClusterSpec spec = cluster.getSpec();
     Map<String, String> labels = new LinkedHashMap<>(spec.pod.labels);
     labels.putAll(Names.selector(cluster));
@@ -136,7 +141,7 @@ public final class StatefulSets {
             .withType("RuntimeDefault")
             .endSeccompProfile()
             .endSecurityContext()
-            .withContainers(container(cluster, founders))
+            .withContainers(container(cluster, founders, tls))
             .addNewVolume()
             .withName("cluster-info")
             .withNewConfigMap()
@@ -196,7 +201,7 @@ public final class StatefulSets {
         .build();
   }
 
-  private static Container container(KvCluster cluster, int founders) {
+  private static Container container(KvCluster cluster, int founders, TlsStage tls) {
     KvClusterSpec spec = cluster.getSpec();
     return new ContainerBuilder()
         .withName(Names.CONTAINER)
@@ -207,7 +212,7 @@ public final class StatefulSets {
             port("raft", Names.RAFT),
             port("http", Names.HTTP),
             port("management", Names.MANAGEMENT))
-        .withEnv(environment(cluster, founders))
+        .withEnv(environment(cluster, founders, tls))
         .withResources(spec.resources)
         // Half an hour: it reads logs, and says that it is stuck when it makes no progress.
         .withStartupProbe(probe(spec, "started", 1, 1800))
@@ -236,7 +241,7 @@ public final class StatefulSets {
         .build();
   }
 
-  private static List<EnvVar> environment(KvCluster cluster, int founders) {
+  private static List<EnvVar> environment(KvCluster cluster, int founders, TlsStage tls) {
     KvClusterSpec spec = cluster.getSpec();
     String name = cluster.getMetadata().getName();
     List<EnvVar> environment = new ArrayList<>();
@@ -257,7 +262,12 @@ public final class StatefulSets {
     environment.add(value("RINGHOLD_ADVERTISE", addresses(cluster, "$(RINGHOLD_NODE)")));
     environment.add(value("QUARKUS_SHUTDOWN_DELAY", SHUTDOWN_DELAY));
     if (spec.tls != null) {
-      environment.add(value("RINGHOLD_TLS_DIR", TLS_DIR));
+      environment.add(value(TlsStage.DIRECTORY_VARIABLE, TLS_DIR));
+    }
+    if (tls == TlsStage.SEND || tls == TlsStage.ACCEPT) {
+      environment.add(value(TlsStage.PLAINTEXT_VARIABLE, tls.name()));
+    }
+    if (tls == TlsStage.ACCEPT || tls == TlsStage.REFUSE) {
       // For kv, when somebody runs it in the pod.
       environment.add(value("RINGHOLD_CACERT", TLS_DIR + "/" + TlsObjects.AUTHORITIES));
       environment.add(value("RINGHOLD_CERT", TLS_DIR + "/" + TlsObjects.CERTIFICATE));

@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -59,7 +60,7 @@ public final class TlsObjects {
     }
     Identity known = identity(kube, Names.trust(cluster));
     Authority authority =
-        known != null && new Authority(known).isGood(now)
+        known != null && new Authority(known).isGood(rotated(cluster, now), now)
             ? new Authority(known)
             : Authority.make(Names.trust(cluster), now);
     List<X509Certificate> authorities = authorities(cluster, kube, authority, now);
@@ -77,15 +78,29 @@ public final class TlsObjects {
         trust(cluster, trusted(nodes, kube)));
   }
 
-  /// The present one first, then those from before until they end. So a new authority, also one in
-  /// the place of a lost one, is trusted everywhere before anybody shows a certificate of it.
+  /// `spec.tls.rotateTime`, once it has come. Certificates know only whole seconds.
+  private static Instant rotated(KvCluster cluster, Instant now) {
+    return Optional.ofNullable(cluster.getSpec().tls)
+        .map(tls -> tls.rotateTime)
+        .map(time -> Instant.parse(time).truncatedTo(ChronoUnit.SECONDS))
+        .filter(time -> !time.isAfter(now))
+        .orElse(Instant.MIN);
+  }
+
+  /// The present one first, then those from before until they end or a rotation is complete. So a
+  /// new authority, also one in the place of a lost one, is trusted everywhere before anybody shows
+  /// a certificate of it.
   private static List<X509Certificate> authorities(
       KvCluster cluster, Kube kube, Authority present, Instant now) {
+    Identity inUse = identity(kube, Names.certificate(cluster));
+    Instant oldest =
+        inUse != null && present.hasTakenOver(inUse, now) ? rotated(cluster, now) : Instant.MIN;
     Stream<X509Certificate> earlier =
         secret(kube, Names.certificate(cluster))
             .map(nodes -> Identity.certificates(text(nodes, AUTHORITIES)))
             .orElse(List.of())
             .stream()
+            .filter(authority -> !Authority.madeAt(authority).isBefore(oldest))
             .filter(authority -> authority.getNotAfter().toInstant().isAfter(now));
     return Stream.concat(Stream.of(present.own().certificate()), earlier).distinct().toList();
   }
@@ -99,7 +114,7 @@ public final class TlsObjects {
     /// @param role `node` or `admin`
     Secret secret(String name, String role, List<String> hosts) {
       Identity issued = identity(kube, name);
-      if (issued == null || !authority.isGood(issued, authorities, now)) {
+      if (issued == null || !authority.isGood(issued, authorities, rotated(cluster, now), now)) {
         String uri = "ringhold://" + Names.clusterName(cluster) + "/" + role;
         issued = authority.issue(name, List.of(uri), hosts, now);
       }

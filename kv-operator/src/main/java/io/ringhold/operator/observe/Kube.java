@@ -3,6 +3,7 @@ package io.ringhold.operator.observe;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.ringhold.operator.objects.TlsStage;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -35,8 +36,9 @@ public record Kube(
 
   /// @param certificate the Secret that the nodes use; null while there is none
   /// @param issuers whose tokens the nodes shall believe; null when nobody knows
-  public record Tls(@Nullable Secret certificate, @Nullable String issuers) {
-    public static final Tls NONE = new Tls(null, null);
+  /// @param lowest of all pods and their template; the last stage if there are none
+  public record Tls(@Nullable Secret certificate, @Nullable String issuers, TlsStage lowest) {
+    public static final Tls NONE = new Tls(null, null, TlsStage.OFF);
   }
 
   /// What there is of an object.

@@ -4,12 +4,14 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.ringhold.operator.admin.AdminClient;
+import io.ringhold.operator.admin.Credentials;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.objects.Names;
 import io.ringhold.operator.objects.Objects;
 import io.ringhold.operator.objects.Owner;
 import io.ringhold.operator.objects.StatefulSets;
 import io.ringhold.operator.objects.TlsObjects;
+import io.ringhold.operator.objects.TlsStage;
 import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
@@ -44,7 +46,9 @@ public final class Observer {
   /// Ready members first.
   public static AdminClient admin(KvCluster cluster, Kube kube) {
     return new AdminClient(
-        TlsReader.credentials(cluster, kube.tls()),
+        kube.tls().lowest() == TlsStage.OFF
+            ? Credentials.PLAIN
+            : TlsReader.credentials(cluster, kube.tls().certificate()),
         kube.pods().stream()
             .filter(pod -> pod.address() != null && !pod.terminating())
             .sorted(Comparator.comparing(Kube.Pod::ready).reversed())
@@ -57,7 +61,7 @@ public final class Observer {
     List<HasMetadata> there = objects(cluster);
     List<HasMetadata> ours =
         there.stream().filter(object -> Owner.of(cluster, object) == Owner.CLUSTER).toList();
-    List<Kube.Pod> pods =
+    List<Pod> members =
         client
             .pods()
             .inNamespace(namespace)
@@ -66,8 +70,8 @@ public final class Observer {
             .getItems()
             .stream()
             .filter(pod -> isMember(cluster, ours, pod))
-            .map(PodReader::read)
             .toList();
+    List<Kube.Pod> pods = members.stream().map(PodReader::read).toList();
     VolumeReader volumes = new VolumeReader(client, pods);
     return new Kube(
         ours,
@@ -77,7 +81,7 @@ public final class Observer {
         volumes.read(cluster),
         client.nodes().list().getItems().stream().map(MachineReader::read).toList(),
         volumes.canGrow(cluster),
-        TlsReader.read(client, cluster, ours));
+        TlsReader.read(client, cluster, ours, members));
   }
 
   /// All that there is under a name that the cluster needs, whosever it is.

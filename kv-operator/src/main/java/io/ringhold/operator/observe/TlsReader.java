@@ -1,7 +1,10 @@
 package io.ringhold.operator.observe;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.grpc.ChannelCredentials;
 import io.grpc.Grpc;
@@ -10,43 +13,61 @@ import io.ringhold.operator.admin.Credentials;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.objects.Names;
 import io.ringhold.operator.objects.TlsObjects;
+import io.ringhold.operator.objects.TlsStage;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Looks at what a cluster with `spec.tls` has for it.
-final class TlsReader {
+public final class TlsReader {
   private TlsReader() {}
 
   /// @param ours the cluster's objects
-  static Kube.Tls read(KubernetesClient client, KvCluster cluster, List<HasMetadata> ours) {
+  static Kube.Tls read(
+      KubernetesClient client, KvCluster cluster, List<HasMetadata> ours, List<Pod> pods) {
     if (cluster.getSpec().tls == null) {
       return Kube.Tls.NONE;
     }
     String issuers = TokenIssuer.read(client, cluster);
+    Stream<PodSpec> template =
+        ours.stream()
+            .filter(StatefulSet.class::isInstance)
+            .map(set -> ((StatefulSet) set).getSpec().getTemplate().getSpec());
+    TlsStage lowest =
+        Stream.concat(template, pods.stream().map(Pod::getSpec))
+            .map(TlsStage::of)
+            .min(Comparator.naturalOrder())
+            .orElse(TlsStage.REFUSE);
     return new Kube.Tls(
-        client
+        certificate(client, cluster), issuers == null ? TlsObjects.issuers(ours) : issuers, lowest);
+  }
+
+  /// The Secret that the nodes use; null when there is none.
+  public static @Nullable Secret certificate(KubernetesClient client, KvCluster cluster) {
+    return cluster.getSpec().tls == null
+        ? null
+        : client
             .secrets()
             .inNamespace(cluster.getMetadata().getNamespace())
             .withName(Names.certificate(cluster))
-            .get(),
-        issuers == null ? TlsObjects.issuers(ours) : issuers);
+            .get();
   }
 
   /// The operator shows what the nodes show to each other: whoever has that may do everything.
-  static Credentials credentials(KvCluster cluster, Kube.Tls tls) {
-    if (tls.certificate() == null) {
+  public static Credentials credentials(KvCluster cluster, @Nullable Secret certificate) {
+    if (certificate == null) {
       return Credentials.PLAIN;
     }
     try {
       ChannelCredentials credentials =
           TlsChannelCredentials.newBuilder()
-              .trustManager(in(tls.certificate(), TlsObjects.AUTHORITIES))
-              .keyManager(
-                  in(tls.certificate(), TlsObjects.CERTIFICATE),
-                  in(tls.certificate(), TlsObjects.KEY))
+              .trustManager(in(certificate, TlsObjects.AUTHORITIES))
+              .keyManager(in(certificate, TlsObjects.CERTIFICATE), in(certificate, TlsObjects.KEY))
               .build();
       // Only this looks at the key.
       Grpc.newChannelBuilder("localhost", credentials);

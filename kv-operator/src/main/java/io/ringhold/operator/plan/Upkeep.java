@@ -9,6 +9,7 @@ import io.ringhold.operator.objects.Objects;
 import io.ringhold.operator.objects.Owner;
 import io.ringhold.operator.objects.StatefulSets;
 import io.ringhold.operator.objects.TlsObjects;
+import io.ringhold.operator.objects.TlsStage;
 import io.ringhold.operator.observe.Kube;
 import io.ringhold.operator.observe.Observed;
 import java.util.ArrayList;
@@ -68,16 +69,32 @@ public final class Upkeep {
   private static Optional<Plan> set(Observed seen) {
     Optional<StatefulSet> actual = seen.kube().set();
     if (actual.isEmpty()) {
-      return Optional.of(
-          apply(seen, StatefulSets.of(seen.cluster(), firstSize(seen), founders(seen))));
+      return Optional.of(apply(seen, wanted(seen, firstSize(seen))));
     }
     if (actual.get().isMarkedForDeletion()) {
       return Optional.of(awaitGone(actual.get()));
+    }
+    if (tls(seen) == TlsStage.SEND && seen.kube().tls().certificate() == null) {
+      return Optional.of(
+          Plan.await(
+              Operation.Type.Blocked,
+              "",
+              "NoCertificate",
+              "the Secret %s does not exist, so no member is restarted with TLS. Create it"
+                  .formatted(Names.certificate(seen.cluster()))));
     }
     StatefulSet wanted = sized(seen, actual.get().getSpec().getReplicas());
     return isAsWanted(seen, wanted, actual.get())
         ? Optional.empty()
         : Optional.of(apply(seen, wanted));
+  }
+
+  private static StatefulSet wanted(Observed seen, int replicas) {
+    return StatefulSets.of(seen.cluster(), replicas, founders(seen), tls(seen));
+  }
+
+  private static TlsStage tls(Observed seen) {
+    return TlsStage.next(seen.cluster(), seen.kube().tls().lowest());
   }
 
   private static boolean isAsWanted(Observed seen, HasMetadata wanted, HasMetadata there) {
@@ -103,8 +120,8 @@ public final class Upkeep {
             .set()
             .filter(
                 set -> StatefulSets.wish(seen.cluster()).equals(annotations(set).get(Names.WISH)))
-            .filter(set ->
-                !revision(set).equals(revision(StatefulSets.of(seen.cluster(), 0, founders(seen)))))
+            .filter(set -> TlsStage.of(set.getSpec().getTemplate().getSpec()) == tls(seen))
+            .filter(set -> !revision(set).equals(revision(wanted(seen, 0))))
             .isPresent();
   }
 
@@ -112,7 +129,7 @@ public final class Upkeep {
   /// and so does that of its pods while a rollout waits for the user's word.
   static StatefulSet sized(Observed seen, int replicas) {
     StatefulSet actual = seen.kube().set().orElseThrow();
-    StatefulSet sized = StatefulSets.of(seen.cluster(), replicas, founders(seen));
+    StatefulSet sized = wanted(seen, replicas);
     return withVolumesOf(
         isDeferred(seen)
             ? sized.edit().editSpec().withTemplate(actual.getSpec().getTemplate()).endSpec().build()

@@ -36,7 +36,7 @@ public record Authority(Identity own) {
   private static final Duration AUTHORITY_RENEWED_BEFORE = Duration.ofDays(365);
 
   /// Kubernetes renews the files in pods within two minutes.
-  private static final Duration SPREADS_IN = Duration.ofMinutes(15);
+  private static final Duration SPREADS_IN = Duration.ofMinutes(5);
 
   /// Clocks differ: a certificate is valid a little before it is made.
   private static final Duration CLOCKS_DIFFER = Duration.ofHours(1);
@@ -108,19 +108,39 @@ public record Authority(Identity own) {
   }
 
   /// Whether it can go on to issue certificates. Its successor is trusted long before it ends.
-  public boolean isGood(Instant now) {
-    return own.isValidFor(AUTHORITY_RENEWED_BEFORE, now);
+  ///
+  /// @param rotated what was made before this time has to be replaced
+  public boolean isGood(Instant rotated, Instant now) {
+    return !madeAt(own.certificate()).isBefore(rotated)
+        && own.isValidFor(AUTHORITY_RENEWED_BEFORE, now);
   }
 
   /// Whether a certificate needs no successor yet. One of this authority has to wait until
   /// everybody trusts it.
   ///
   /// @param authorities one of them has issued the certificate, or it is no good
-  public boolean isGood(Identity issued, List<X509Certificate> authorities, Instant now) {
-    Instant trusted =
-        own.certificate().getNotBefore().toInstant().plus(CLOCKS_DIFFER).plus(SPREADS_IN);
-    return issued.isValidFor(now.isBefore(trusted) ? SPREADS_IN : RENEWED_BEFORE, now)
-        && authorities.stream().anyMatch(issued::isFrom);
+  public boolean isGood(
+      Identity issued, List<X509Certificate> authorities, Instant rotated, Instant now) {
+    if (!hasSpread(own, now)) {
+      return issued.isValidFor(SPREADS_IN, now) && authorities.stream().anyMatch(issued::isFrom);
+    }
+    return issued.isValidFor(RENEWED_BEFORE, now)
+        && authorities.stream()
+            .filter(one -> !madeAt(one).isBefore(rotated))
+            .anyMatch(issued::isFrom);
+  }
+
+  /// Whether all nodes use a certificate of this authority by now.
+  public boolean hasTakenOver(Identity nodes, Instant now) {
+    return nodes.isFrom(own.certificate()) && hasSpread(nodes, now);
+  }
+
+  private static boolean hasSpread(Identity identity, Instant now) {
+    return !now.isBefore(madeAt(identity.certificate()).plus(SPREADS_IN));
+  }
+
+  public static Instant madeAt(X509Certificate certificate) {
+    return certificate.getNotBefore().toInstant().plus(CLOCKS_DIFFER);
   }
 
   private static KeyPair keys() {

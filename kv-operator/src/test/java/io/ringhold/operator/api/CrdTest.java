@@ -9,53 +9,70 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
 import io.fabric8.crdv2.generator.CRDGenerator;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.StreamSupport;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// `crds/` is what the classes say. With `-Dringhold.rewrite=true` it is written anew.
 final class CrdTest {
-  private static final Path CHECKED_IN =
-      Path.of("..", "crds", "kvclusters.ringhold.io-v1.yml").toAbsolutePath().normalize();
-
   private static final ObjectMapper YAML =
       new ObjectMapper(new YAMLFactory().disable(YAMLGenerator.Feature.SPLIT_LINES));
 
   private static final List<String> COLUMNS =
-      List.of("Version", "Desired", "Ready", "Shards", "Operation", "Available", "Status", "Age");
+      List.of(
+          "Cluster",
+          "Version",
+          "Desired",
+          "Ready",
+          "Shards",
+          "Operation",
+          "Available",
+          "Status",
+          "Age");
 
-  @Test
-  void theDefinitionThatIsCheckedInIsTheOneOfTheClasses(@TempDir Path out) throws Exception {
+  @ParameterizedTest
+  @ValueSource(classes = {KvCluster.class, KvRole.class, KvUser.class})
+  void theDefinitionThatIsCheckedInIsTheOneOfTheClasses(
+      Class<? extends HasMetadata> kind, @TempDir Path out) throws Exception {
+    String file = HasMetadata.getFullResourceName(kind) + "-v1.yml";
+    Path checkedIn = Path.of("..", "crds", file);
     new CRDGenerator()
-        .customResourceClasses(KvCluster.class)
+        .customResourceClasses(kind)
         .forCRDVersions("v1")
         .inOutputDir(out.toFile())
         .generate();
-    JsonNode definition = YAML.readTree(out.resolve("kvclusters.ringhold.io-v1.yml").toFile());
-    ObjectNode cluster = (ObjectNode) definition.at("/spec/versions/0/schema/openAPIV3Schema");
-    new Descriptions().describe(cluster);
-    ObjectNode status = (ObjectNode) cluster.at("/properties/status");
+    JsonNode definition = YAML.readTree(out.resolve(file).toFile());
+    ObjectNode schema = (ObjectNode) definition.at("/spec/versions/0/schema/openAPIV3Schema");
+    new Descriptions().describeResource(kind, schema);
+    ObjectNode status = (ObjectNode) schema.at("/properties/status");
     // What the generator has no annotation for; without it one writer replaces all conditions.
     byKey(status, "conditions", "type");
-    isTime(cluster.at("/properties/spec"), "restartTime");
-    isTime(status.at("/properties/operation"), "startTime");
-    isTime(status.at("/properties/lostMembers/items"), "lostTime");
-    isTime(status.at("/properties/operation"), "stepTime");
+    if (kind == KvCluster.class) {
+      isTime(schema.at("/properties/spec"), "restartTime");
+      isTime(schema.at("/properties/spec/properties/tls"), "rotateTime");
+      isTime(status.at("/properties/operation"), "startTime");
+      isTime(status.at("/properties/lostMembers/items"), "lostTime");
+      isTime(status.at("/properties/operation"), "stepTime");
+    } else {
+      schema.putArray("required").add("spec");
+    }
     ArrayNode columns = (ArrayNode) definition.at("/spec/versions/0/additionalPrinterColumns");
     inReadingOrder(columns);
-    Descriptions.describeColumns(columns, cluster);
+    Descriptions.describeColumns(columns, schema);
     String text =
         "# Generated from io.ringhold.operator.api; `make crds` writes it anew.\n"
             + YAML.writeValueAsString(definition);
     if (Boolean.getBoolean("ringhold.rewrite")) {
-      Files.createDirectories(CHECKED_IN.getParent());
-      Files.writeString(CHECKED_IN, text);
+      Files.createDirectories(checkedIn.getParent());
+      Files.writeString(checkedIn, text);
     }
-    assertThat(CHECKED_IN).as("run `make crds`").hasContent(text);
+    assertThat(checkedIn).as("run `make crds`").hasContent(text);
   }
 
   /// The generator sorts them by their paths.

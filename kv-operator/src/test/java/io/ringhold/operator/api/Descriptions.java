@@ -76,10 +76,11 @@ final class Descriptions {
   }
 
   /// Every type and field of ours. What is in Kubernetes' own types is described by Kubernetes.
-  void describe(ObjectNode cluster) throws NoSuchFieldException {
-    putFirst(cluster, comment("KvCluster", KvCluster.class));
-    describe(KvClusterSpec.class, (ObjectNode) cluster.at("/properties/spec"));
-    describe(KvClusterStatus.class, (ObjectNode) cluster.at("/properties/status"));
+  void describeResource(Class<?> kind, ObjectNode schema) throws NoSuchFieldException {
+    var parts = ((ParameterizedType) kind.getGenericSuperclass()).getActualTypeArguments();
+    putFirst(schema, comment(kind.getSimpleName(), kind));
+    describe((Class<?>) parts[0], (ObjectNode) schema.at("/properties/spec"));
+    describe((Class<?>) parts[1], (ObjectNode) schema.at("/properties/status"));
   }
 
   private void describe(Class<?> type, ObjectNode schema) throws NoSuchFieldException {

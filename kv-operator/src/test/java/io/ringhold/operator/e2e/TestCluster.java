@@ -222,6 +222,16 @@ final class TestCluster implements AutoCloseable {
   /// Begins to load and to judge the cluster from inside, for so long. Returns when the load is
   /// under way: what was disturbed and mended before would show nothing.
   void beginChecking(double minutes, long seed) {
+    beginChecking(minutes, seed, "");
+  }
+
+  /// The same as an administrator, over TLS.
+  void beginCheckingWithTls(double minutes, long seed) {
+    beginChecking(
+        minutes, seed, "--cacert /tls/ca.crt --cert /tls/tls.crt --cert-key /tls/tls.key");
+  }
+
+  private void beginChecking(double minutes, long seed, String options) {
     System.out.println("e2e: checking with seed " + seed);
     if (client.pods().inNamespace(namespace).withName(CHECKER).get() == null) {
       client.resource(checker()).create();
@@ -231,8 +241,8 @@ final class TestCluster implements AutoCloseable {
     in(
         CHECKER,
         CHECKER,
-        "rm -rf /tmp/*; (%s --endpoints %s:7400 --minutes %s --seed %d --clients 32 --rate 200 --out /tmp/out >/tmp/log 2>&1; echo $? >/tmp/exit) >/dev/null 2>&1 &"
-            .formatted("/opt/ringhold/verify/verify", NAME, minutes, seed));
+        "rm -rf /tmp/*; (%s %s --endpoints %s:7400 --minutes %s --seed %d --clients 32 --rate 200 --out /tmp/out >/tmp/log 2>&1; echo $? >/tmp/exit) >/dev/null 2>&1 &"
+            .formatted("/opt/ringhold/verify/verify", options, NAME, minutes, seed));
     Awaitility.await("the load is under way")
         .atMost(TIMEOUT)
         .pollInterval(Duration.ofSeconds(1))
@@ -262,6 +272,16 @@ final class TestCluster implements AutoCloseable {
       throw new AssertionError(log + "; the history is in " + keepEvidence());
     }
     return log;
+  }
+
+  /// Why operations of the last check did not succeed, each reason once.
+  List<String> failureReasons() {
+    return in(
+            CHECKER,
+            CHECKER,
+            "grep -oE '\"(fail|unknown)\":\"[^\"]*' /tmp/out/history.jsonl | cut -d'\"' -f4 | sort -u")
+        .lines()
+        .toList();
   }
 
   private Path keepEvidence() {
@@ -322,6 +342,10 @@ final class TestCluster implements AutoCloseable {
         .withImagePullPolicy("IfNotPresent")
         .withCommand("sleep", "infinity")
         .addNewVolumeMount()
+        .withName("tls")
+        .withMountPath("/tls")
+        .endVolumeMount()
+        .addNewVolumeMount()
         .withName("tmp")
         .withMountPath("/tmp")
         .endVolumeMount()
@@ -333,6 +357,13 @@ final class TestCluster implements AutoCloseable {
         .endCapabilities()
         .endSecurityContext()
         .endContainer()
+        .addNewVolume()
+        .withName("tls")
+        .withNewSecret()
+        .withSecretName(NAME + "-admin")
+        .withOptional(true)
+        .endSecret()
+        .endVolume()
         .addNewVolume()
         .withName("tmp")
         .withNewEmptyDir()

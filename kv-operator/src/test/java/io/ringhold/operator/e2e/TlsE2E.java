@@ -1,61 +1,230 @@
 package io.ringhold.operator.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.Event;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.ServiceAccountBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import io.fabric8.kubernetes.client.utils.Serialization;
+import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.api.KvClusterSpec;
+import io.ringhold.operator.api.KvRole;
+import io.ringhold.operator.api.KvUser;
+import io.ringhold.operator.objects.TlsObjects;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// A cluster with certificates of the operator, and an application that has nothing but its service
-/// account, as in docs/security.md.
+/// What docs/security.md promises on Kubernetes.
 final class TlsE2E {
-  private KubernetesClient client;
-  private TestCluster cluster;
+  private final KubernetesClient client = new KubernetesClientBuilder().build();
+  private final TestCluster cluster = new TestCluster(client, "ringhold-tls");
 
-  @BeforeEach
-  void make() {
-    client = new KubernetesClientBuilder().build();
-    cluster = new TestCluster(client, "ringhold-tls");
-    cluster.create(3, spec -> spec.tls = new KvClusterSpec.Tls());
-    cluster.awaitReady("created with TLS");
-  }
+  /// Only its namespace is used.
+  private final TestCluster web = new TestCluster(client, "ringhold-web");
 
   @AfterEach
   void end() {
+    web.close();
     cluster.close();
     client.close();
   }
 
+  private void createWithTls() {
+    cluster.create(3, spec -> spec.tls = new KvClusterSpec.Tls());
+    cluster.awaitReady("created with TLS");
+  }
+
   @Test
-  void anApplicationNeedsNothingButItsServiceAccount() {
-    String namespace = cluster.namespace;
-    client
-        .resource(
-            new ServiceAccountBuilder()
-                .withNewMetadata()
-                .withName("checkout")
-                .withNamespace(namespace)
-                .endMetadata()
-                .build())
-        .create();
-    client.resource(Serialization.unmarshal(pod(), Pod.class)).inNamespace(namespace).create();
-    client.pods().inNamespace(namespace).withName("checkout").waitUntilReady(2, TimeUnit.MINUTES);
-    assertThat(application("kv put order:1 x 2>&1 || true"))
-        .contains("there is no user 'system:serviceaccount:");
-    cluster.kv("role grant checkout read,write --prefix order:");
-    cluster.kv("user set system:serviceaccount:%s:checkout checkout".formatted(namespace));
+  void applicationsGetUsersAndRolesFromResources() {
+    createWithTls();
+    create("KvRole", "writer", "grants: [{permissions: [Read, Write], prefix: 'order:'}]");
+    create(
+        "KvUser",
+        "checkout",
+        "roles: [writer], applicationNamespace: ringhold-web, serviceAccount: checkout");
+    awaitUser("checkout", "has not agreed");
+    assertThat(client.configMaps().inNamespace(web.namespace).withName("orders-ca").get()).isNull();
+    startApplication();
+
     application("kv put order:1 hello");
     assertThat(application("kv get order:1")).contains("hello");
-    assertThat(application("kv put stock:1 x 2>&1 || true"))
-        .contains("user 'system:serviceaccount:%s:checkout' may not write".formatted(namespace));
-    assertThat(application("kv nodes 2>&1 || true")).contains("observe");
+    assertThat(application("! kv put stock:1 x"))
+        .contains("user 'system:serviceaccount:ringhold-web:checkout' may not write");
+    assertThat(application("! kv nodes")).contains("observe");
+
+    create("KvUser", "twin", "applicationNamespace: ringhold-web, serviceAccount: checkout");
+    awaitUser("twin", "already describes");
+    delete(KvUser.class, "twin");
+    application("kv get order:1");
+
+    var secret = client.secrets().inNamespace(web.namespace).withName("orders-user-report");
+    client
+        .resource(yaml("{apiVersion: v1, kind: Secret, metadata: {name: orders-user-report}}"))
+        .inNamespace(web.namespace)
+        .create();
+    create("KvUser", "report", "roles: [writer], applicationNamespace: ringhold-web");
+    awaitUser("report", "belongs to somebody else");
+    secret.delete();
+    awaitUser("report", "applied");
+    String password = TlsObjects.text(secret.get(), "RINGHOLD_PASSWORD");
+    String get = "RINGHOLD_PASSWORD=%s kv get order:1 --user report".formatted(password);
+    assertThat(application(get)).contains("hello");
+    assertThat(everythingReadable())
+        .contains("report")
+        .doesNotContain(password, application("cat $RINGHOLD_TOKEN_FILE"), "PRIVATE KEY");
+
+    delete(KvUser.class, "report");
+    assertThat(application("! " + get)).contains("there is no user");
+    assertThat(secret.get()).isNull();
+    delete(KvRole.class, "writer");
+    assertThat(application("! kv get order:1")).contains("may not read");
+  }
+
+  @Test
+  void aPlainClusterIsLockedUnderLoad() {
+    cluster.create(3);
+    cluster.awaitReady("created");
+    var tls = new KvClusterSpec.Tls();
+    assertThatThrownBy(() -> cluster.edit(resource -> resource.getSpec().tls = tls))
+        .hasMessageContaining("allowPlaintext");
+
+    cluster.beginChecking(5, 2101);
+    tls.allowPlaintext = true;
+    cluster.edit(resource -> resource.getSpec().tls = tls);
+    cluster.awaitReady("the members use TLS");
+    cluster.requireLoad();
+    cluster.requireVerdict();
+
+    cluster.beginCheckingWithTls(3, 2102);
+    tls.allowPlaintext = false;
+    cluster.edit(resource -> resource.getSpec().tls = tls);
+    cluster.awaitReady("the members refuse plain text");
+    cluster.requireLoad();
+    cluster.requireVerdict();
+    assertThat(
+            cluster.in("orders-0", "! RINGHOLD_CACERT= RINGHOLD_CERT= RINGHOLD_CERT_KEY= kv get x"))
+        .contains("if the nodes speak TLS");
+  }
+
+  @Test
+  void theAuthorityIsReplacedWithoutAFailedOperation() {
+    createWithTls();
+    create("KvRole", "writer", "grants: [{permissions: [Write]}]");
+    create(
+        "KvUser",
+        "checkout",
+        "roles: [writer], applicationNamespace: ringhold-web, serviceAccount: checkout");
+    startApplication();
+    cluster.in("orders-0", "cp $RINGHOLD_CERT $RINGHOLD_CERT_KEY /tmp");
+    String withOldCertificate = "kv put stolen x --cert /tmp/tls.crt --cert-key /tmp/tls.key";
+    cluster.in("orders-0", withOldCertificate);
+    // A cold JVM is slow enough for timeouts.
+    cluster.beginCheckingWithTls(0.5, 2103);
+    cluster.requireVerdict();
+
+    cluster.beginCheckingWithTls(13, 2104);
+    var tls = new KvClusterSpec.Tls();
+    tls.rotateTime = Instant.now().toString();
+    cluster.edit(resource -> resource.getSpec().tls = tls);
+    await("the old certificate is refused")
+        .atMost(Duration.ofMinutes(13))
+        .pollInterval(Duration.ofSeconds(15))
+        .until(() -> {
+          application("kv put order:1 x"); // on a new connection
+          return cluster
+              .in("orders-0", withOldCertificate + " || echo REFUSED")
+              .contains("REFUSED");
+        });
+
+    cluster.requireLoad();
+    cluster.requireVerdict();
+    assertThat(cluster.failureReasons()).containsOnly("CONDITION_FAILED");
+    client
+        .pods()
+        .inNamespace(cluster.namespace)
+        .withName("orders-1")
+        .withTimeout(2, TimeUnit.MINUTES)
+        .delete();
+    cluster.awaitReady("a member has connected again");
+  }
+
+  private static HasMetadata yaml(String text) {
+    return new KubernetesSerialization().unmarshal("---\n" + text);
+  }
+
+  private void create(String kind, String name, String spec) {
+    client
+        .resource(
+            yaml(
+                "{apiVersion: ringhold.io/v1alpha1, kind: %s, metadata: {name: %s}, spec: {cluster: orders, %s}}"
+                    .formatted(kind, name, spec)))
+        .inNamespace(cluster.namespace)
+        .create();
+  }
+
+  private void delete(Class<? extends HasMetadata> kind, String name) {
+    client
+        .resources(kind)
+        .inNamespace(cluster.namespace)
+        .withName(name)
+        .withTimeout(1, TimeUnit.MINUTES)
+        .delete();
+  }
+
+  private void awaitUser(String name, String message) {
+    var user = client.resources(KvUser.class).inNamespace(cluster.namespace).withName(name);
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .ignoreExceptions()
+        .untilAsserted(() ->
+            assertThat(user.get().getStatus().conditions.getFirst().getMessage())
+                .contains(message));
+  }
+
+  private void startApplication() {
+    client
+        .resource(
+            yaml(
+                "{apiVersion: v1, kind: Namespace, metadata: {name: ringhold-web, annotations: {ringhold.io/clusters: ringhold-tls.orders}}}"))
+        .fieldManager("owner")
+        .serverSideApply();
+    awaitUser("checkout", "applied");
+    client
+        .resource(yaml("{apiVersion: v1, kind: ServiceAccount, metadata: {name: checkout}}"))
+        .inNamespace(web.namespace)
+        .create();
+    client.resource(yaml(pod())).inNamespace(web.namespace).create();
+    client
+        .pods()
+        .inNamespace(web.namespace)
+        .withName("checkout")
+        .waitUntilReady(2, TimeUnit.MINUTES);
+  }
+
+  /// What somebody sees who cannot read Secrets.
+  private String everythingReadable() {
+    var all = new StringBuilder();
+    for (var kind :
+        List.<Class<? extends HasMetadata>>of(
+            KvCluster.class, KvUser.class, Event.class, ConfigMap.class, Pod.class)) {
+      all.append(
+          Serialization.asJson(
+              client.resources(kind).inNamespace(cluster.namespace).list().getItems()));
+    }
+    for (String namespace : List.of(cluster.namespace, "kv-operator")) {
+      client.pods().inNamespace(namespace).resources().forEach(pod -> all.append(pod.getLog()));
+    }
+    return all.toString();
   }
 
   private String pod() {
@@ -99,6 +268,6 @@ final class TlsE2E {
   }
 
   private String application(String command) {
-    return cluster.in("checkout", "checkout", command);
+    return web.in("checkout", "checkout", command);
   }
 }

@@ -1,5 +1,6 @@
 package io.ringhold.operator.objects;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
@@ -9,6 +10,7 @@ import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.api.KvClusterSpec;
 import io.ringhold.operator.observe.Kube;
 import io.ringhold.operator.tls.Identity;
+import java.security.SignatureException;
 import java.security.cert.CertPathValidator;
 import java.security.cert.CertificateFactory;
 import java.security.cert.PKIXParameters;
@@ -16,8 +18,11 @@ import java.security.cert.TrustAnchor;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -40,7 +45,7 @@ final class TlsObjectsTest {
   }
 
   private List<HasMetadata> next(List<HasMetadata> there, Instant at) {
-    return TlsObjects.of(cluster, kube(there, new Kube.Tls(null, "{}")), at);
+    return TlsObjects.of(cluster, kube(there, new Kube.Tls(null, "{}", TlsStage.REFUSE)), at);
   }
 
   private static Identity identity(HasMetadata secret) throws Exception {
@@ -148,12 +153,75 @@ final class TlsObjectsTest {
     KvClusterSpec.Tls tls = new KvClusterSpec.Tls();
     tls.secretName = "mine";
     cluster.getSpec().tls = tls;
-    assertThat(TlsObjects.of(cluster, kube(List.of(), new Kube.Tls(theirs, null)), now))
+    assertThat(
+            TlsObjects.of(
+                cluster, kube(List.of(), new Kube.Tls(theirs, null, TlsStage.REFUSE)), now))
         .singleElement()
         .isInstanceOfSatisfying(
             ConfigMap.class, trust -> assertThat(trust.getData()).containsOnlyKeys("ca.crt"));
     assertThat(StatefulSets.of(cluster, 3, 3).toString())
         .contains("mine")
         .doesNotContain("orders-tls");
+  }
+
+  @Test
+  void aRotationReplacesEverythingWhilePodsWithOlderFilesStillTrustEachOther() throws Exception {
+    List<List<HasMetadata>> minutes = new ArrayList<>(List.of(next(List.of(), now)));
+    requireNonNull(cluster.getSpec().tls).rotateTime = now.plusSeconds(90).toString();
+    for (int minute = 1; minute <= 15; minute++) {
+      minutes.add(next(minutes.getLast(), now.plusSeconds(60L * minute)));
+    }
+
+    assertThat(minutes.get(1)).as("before its time").isEqualTo(minutes.getFirst());
+    for (int late = 0; late + 4 < minutes.size(); late++) {
+      assertThat(trusts(minutes.get(late), minutes.get(late + 4).get(1))).isTrue();
+      assertThat(trusts(minutes.get(late + 4), minutes.get(late).get(1))).isTrue();
+    }
+    assertThat(trusts(minutes.getLast(), minutes.getFirst().get(1))).isFalse();
+    assertThat(trusts(minutes.getLast(), minutes.getFirst().get(2))).isFalse();
+    assertThat(next(minutes.getLast(), now.plus(DAY))).isEqualTo(minutes.getLast());
+  }
+
+  private static boolean trusts(List<HasMetadata> objects, HasMetadata shown) throws Exception {
+    for (var authority :
+        Identity.certificates(TlsObjects.text((Secret) objects.get(1), "ca.crt"))) {
+      try {
+        identity(shown).certificate().verify(authority.getPublicKey());
+        return true;
+      } catch (SignatureException _) {
+        // Try the next one.
+      }
+    }
+    return false;
+  }
+
+  @Test
+  void podsGoToTlsOneStageAtATime() {
+    UnaryOperator<TlsStage> restarted =
+        lowest ->
+            TlsStage.of(
+                StatefulSets.of(cluster, 3, 3, TlsStage.next(cluster, lowest))
+                    .getSpec()
+                    .getTemplate()
+                    .getSpec());
+
+    assertThat(Stream.iterate(TlsStage.OFF, restarted).limit(4)).containsExactly(TlsStage.values());
+    requireNonNull(cluster.getSpec().tls).allowPlaintext = true;
+    assertThat(Stream.of(TlsStage.ACCEPT, TlsStage.REFUSE).map(restarted))
+        .containsOnly(TlsStage.ACCEPT);
+  }
+
+  @Test
+  void aRotationWithAnEarlierTimeAlsoReplacesWhatTheOldAuthorityIssuedSince() throws Exception {
+    Instant later = now.plus(DAY.multipliedBy(61));
+    List<HasMetadata> renewed = next(next(List.of(), now), later);
+    requireNonNull(cluster.getSpec().tls).rotateTime = now.plus(DAY).toString();
+
+    List<HasMetadata> after = renewed;
+    for (int minute = 0; minute <= 10; minute += 5) {
+      after = next(after, later.plusSeconds(60L * minute));
+    }
+
+    assertThat(trusts(after, renewed.get(1))).isFalse();
   }
 }

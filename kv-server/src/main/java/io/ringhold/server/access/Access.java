@@ -64,18 +64,29 @@ public record Access(Map<String, List<Grant>> roles, Map<String, User> users) {
     return anyOf(caller, grant -> grant.covers(wanted, keyspace, keys.from(), keys.to()));
   }
 
+  public boolean audits(Identity caller) {
+    return has(caller, grant -> grant.permission() == Permission.AUDIT);
+  }
+
+  /// Whether a role of the caller audits at least one of the keys.
+  public boolean audits(Identity caller, String keyspace, KeyRange keys) {
+    return has(caller, grant -> grant.overlaps(Permission.AUDIT, keyspace, keys));
+  }
+
   /// Whoever is trusted or is an administrator may do everything.
   private boolean anyOf(Identity caller, Predicate<Grant> wanted) {
-    if (caller.isTrusted()) {
-      return true;
-    }
-    User user = users.get(caller.name());
+    return caller.isTrusted()
+        || has(caller, grant -> grant.permission() == Permission.ADMIN || wanted.test(grant));
+  }
+
+  private boolean has(Identity caller, Predicate<Grant> wanted) {
+    User user = caller.isTrusted() ? null : users.get(caller.name());
     if (user == null) {
       return false;
     }
     for (String role : user.roles()) {
       for (Grant grant : roles.getOrDefault(role, List.of())) {
-        if (grant.permission() == Permission.ADMIN || wanted.test(grant)) {
+        if (wanted.test(grant)) {
           return true;
         }
       }

@@ -28,6 +28,12 @@ public record Grant(Permission permission, String keyspace, KeyRange keys) {
         && (keys.to() == null || key.compareTo(keys.to()) < 0);
   }
 
+  boolean overlaps(Permission wanted, String inKeyspace, KeyRange other) {
+    return isFor(wanted, inKeyspace)
+        && (other.to() == null || keys.from().compareTo(other.to()) < 0)
+        && (keys.to() == null || other.from().compareTo(keys.to()) < 0);
+  }
+
   private boolean isFor(Permission wanted, String inKeyspace) {
     return permission == wanted && (keyspace.equals(inKeyspace) || keyspace.equals(EVERY_KEYSPACE));
   }

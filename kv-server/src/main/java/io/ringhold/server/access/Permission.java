@@ -6,6 +6,8 @@ public enum Permission {
   READ(true),
   /// Put and delete keys.
   WRITE(true),
+  /// Permits nothing: the user's reads and writes of these keys go to the audit log.
+  AUDIT(true),
   /// See how the cluster is: its nodes, shards, keyspaces and their sizes.
   OBSERVE(false),
   /// Everything, also to give permissions.

@@ -4,6 +4,7 @@ import static io.ringhold.server.cluster.Decision.refused;
 
 import io.ringhold.server.access.Access;
 import io.ringhold.server.access.Grant;
+import io.ringhold.server.access.Permission;
 import io.ringhold.server.access.Quota;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +17,8 @@ import java.util.regex.Pattern;
 public final class AccessVerbs {
   /// Older builds would lose the users when they write the document.
   static final int FEATURE_LEVEL = 4;
+
+  private static final int AUDIT_FEATURE_LEVEL = 5;
 
   private static final Pattern ROLE = Pattern.compile("[a-z0-9]([-_.a-z0-9]{0,61}[a-z0-9])?");
 
@@ -52,6 +55,10 @@ public final class AccessVerbs {
           name);
     }
     for (Grant grant : grants) {
+      if (grant.permission() == Permission.AUDIT && state.featureLevel() < AUDIT_FEATURE_LEVEL) {
+        return refused(
+            "BUILD_TOO_OLD", "some nodes run a version that cannot audit keys; upgrade them first");
+      }
       if (grant.permission().isForKeys()
           && !grant.keyspace().equals(Grant.EVERY_KEYSPACE)
           && state.keyspace(grant.keyspace()).isEmpty()) {

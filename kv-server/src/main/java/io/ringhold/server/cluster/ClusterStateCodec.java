@@ -63,12 +63,15 @@ public final class ClusterStateCodec {
     for (Keyspace keyspace : state.keyspaces()) {
       lines.add(
           line(
-              "keyspace",
-              keyspace.name(),
-              keyspace.id(),
-              keyspace.keyBytesMax(),
-              keyspace.valueBytesMax(),
-              keyspace.dropped()));
+                  "keyspace",
+                  keyspace.name(),
+                  keyspace.id(),
+                  keyspace.keyBytesMax(),
+                  keyspace.valueBytesMax(),
+                  keyspace.dropped())
+              + (keyspace.hasQuota()
+                  ? line("", keyspace.quota().bytes(), keyspace.quota().keys(), keyspace.full())
+                  : ""));
     }
     lines.addAll(access(state.access()));
     Moves moves = state.moves();
@@ -226,12 +229,17 @@ public final class ClusterStateCodec {
   }
 
   private static Keyspace keyspace(String[] fields) {
+    boolean hasQuota = fields.length > 6;
     return new Keyspace(
         fields[1],
         Integer.parseInt(fields[2]),
         Integer.parseInt(fields[3]),
         Integer.parseInt(fields[4]),
-        Boolean.parseBoolean(fields[5]));
+        Boolean.parseBoolean(fields[5]),
+        hasQuota
+            ? new KeyspaceSize(Long.parseLong(fields[6]), Long.parseLong(fields[7]))
+            : KeyspaceSize.NONE,
+        hasQuota && Boolean.parseBoolean(fields[8]));
   }
 
   private static Access access(List<String[]> lines) {

@@ -8,8 +8,29 @@ import io.ringhold.storage.KeyRange;
 /// ids are never given out again.
 ///
 /// @param dropped its name is free, its keys are still being deleted
-public record Keyspace(String name, int id, int keyBytesMax, int valueBytesMax, boolean dropped) {
+/// @param full it had reached its quota when it was last counted, and takes no puts
+public record Keyspace(
+    String name,
+    int id,
+    int keyBytesMax,
+    int valueBytesMax,
+    boolean dropped,
+    KeyspaceSize quota,
+    boolean full) {
   public static final String DEFAULT = "default";
+
+  /// Without a quota.
+  public Keyspace(String name, int id, int keyBytesMax, int valueBytesMax, boolean dropped) {
+    this(name, id, keyBytesMax, valueBytesMax, dropped, KeyspaceSize.NONE, false);
+  }
+
+  public boolean hasQuota() {
+    return !quota.equals(KeyspaceSize.NONE);
+  }
+
+  Keyspace withQuota(KeyspaceSize next, boolean isFull) {
+    return new Keyspace(name, id, keyBytesMax, valueBytesMax, dropped, next, isFull);
+  }
 
   private Bytes prefix() {
     return StorageKeys.prefix(id);

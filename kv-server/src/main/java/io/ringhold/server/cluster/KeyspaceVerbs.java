@@ -11,6 +11,9 @@ public final class KeyspaceVerbs {
   private static final Pattern NAME = Pattern.compile("[a-z0-9]([-_a-z0-9]{0,61}[a-z0-9])?");
   private static final int KEYSPACES_MAX = 1_000;
 
+  /// Older builds would lose the quotas when they write the document.
+  private static final int QUOTA_FEATURE_LEVEL = 5;
+
   /// Largest key and value that the server takes at all.
   public record Ceiling(int keyBytes, int valueBytes) {}
 
@@ -84,10 +87,41 @@ public final class KeyspaceVerbs {
                   old.id(),
                   keyBytesMax == 0 ? old.keyBytesMax() : keyBytesMax,
                   valueBytesMax == 0 ? old.valueBytesMax() : valueBytesMax,
-                  false);
+                  false,
+                  old.quota(),
+                  old.full());
           return within(limited, change(old, limited), state.nextId());
         })
         .orElseGet(() -> unknown(name));
+  }
+
+  /// With a new quota the keyspace takes puts until it has been counted again.
+  public Decision setQuota(String name, KeyspaceSize quota) {
+    if (quota.bytes() < 0 || quota.keys() < 0) {
+      return refused("LIMIT_EXCEEDED", "a limit cannot be negative; 0 means no limit");
+    }
+    if (state.featureLevel() < QUOTA_FEATURE_LEVEL) {
+      return refused(
+          "BUILD_TOO_OLD",
+          "some nodes run a version that does not know quotas of keyspaces; upgrade them first");
+    }
+    return state
+        .keyspace(name)
+        .map(old ->
+            replaced(state, old, old.withQuota(quota, old.full() && quota.equals(old.quota()))))
+        .orElseGet(() -> unknown(name));
+  }
+
+  /// Changes nothing if somebody has changed the keyspace while it was counted.
+  public static Decision counted(ClusterState state, Keyspace counted, boolean full) {
+    return replaced(state, counted, counted.withQuota(counted.quota(), full));
+  }
+
+  private static Decision replaced(ClusterState state, Keyspace old, Keyspace changed) {
+    List<Keyspace> next =
+        state.keyspaces().stream().map(one -> one.equals(old) ? changed : one).toList();
+    return new Decision.Accepted(
+        next.equals(state.keyspaces()) ? state : state.withKeyspaces(next, state.nextId()));
   }
 
   private Decision unknown(String name) {

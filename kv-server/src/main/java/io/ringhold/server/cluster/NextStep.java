@@ -1,8 +1,8 @@
 package io.ringhold.server.cluster;
 
-import java.util.Comparator;
 import io.ringhold.server.cluster.Move.Phase;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
@@ -332,7 +332,7 @@ public sealed interface NextStep {
       }
     }
     // Moves that only add or remove a replica repair a shard, so they get a free slot first.
-due.sort(Comparator.comparing(move -> move.from() != null && move.to() != null));
-return due;
+    due.sort(Comparator.comparing(move -> move.from() != null && move.to() != null));
+    return due;
   }
 }

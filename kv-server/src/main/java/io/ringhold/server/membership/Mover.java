@@ -35,6 +35,7 @@ public final class Mover implements AutoCloseable {
   private static final Logger LOG = System.getLogger(Mover.class.getName());
   private static final Duration PERIOD = Duration.ofMillis(250);
   private static final Duration MEND_PERIOD = Duration.ofSeconds(10);
+  private static final Duration QUOTA_PERIOD = Duration.ofSeconds(2);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /// Where tests stop a mover, as a kill would.
@@ -63,6 +64,7 @@ public final class Mover implements AutoCloseable {
   private final PeerCalls peerCalls;
   private final InstantSource clock;
   private final Seam seam;
+  private final KeyspaceQuotas quotas;
   private final Map<Long, String> notes = new ConcurrentHashMap<>();
 
   /// Shards whose voters are being changed by an order from here.
@@ -79,8 +81,12 @@ public final class Mover implements AutoCloseable {
     this.peerCalls = peerCalls;
     this.clock = clock;
     this.seam = seam;
+    this.quotas = new KeyspaceQuotas(meta, peerCalls);
     this.threads =
         List.of(
+            Thread.ofVirtual()
+                .name("quotas")
+                .unstarted(() -> run(quotas::check, QUOTA_PERIOD, KeyspaceQuotas::areSet)),
             Thread.ofVirtual().name("mover").unstarted(() -> run(this::move, PERIOD, Mover::isDue)),
             Thread.ofVirtual()
                 .name("mender")
@@ -109,9 +115,14 @@ public final class Mover implements AutoCloseable {
 
   private void look(Round round, Predicate<ClusterState> due) throws InterruptedException {
     try {
-      if (!meta.isLedHere() || meta.own().filter(due.negate()).isPresent()) {
+      if (!meta.isLedHere()) {
         notes.clear();
-      } else if (meta.confirmed(Deadline.in(TIMEOUT)) instanceof MetaGroup.Result.Done(var now)) {
+        return;
+      }
+      if (meta.own().filter(due.negate()).isPresent()) {
+        return;
+      }
+      if (meta.confirmed(Deadline.in(TIMEOUT)) instanceof MetaGroup.Result.Done(var now)) {
         round.on(now);
       } else {
         meta.found(founding, Deadline.in(TIMEOUT));
@@ -345,6 +356,10 @@ public final class Mover implements AutoCloseable {
 
   private static Optional<Member> member(ClusterState state, String storeId) {
     return state.store(storeId).filter(Member::belongs);
+  }
+
+  public KeyspaceQuotas quotas() {
+    return quotas;
   }
 
   /// What each open move waits for; known only where the meta group is led.

@@ -1,6 +1,8 @@
 package io.ringhold.server.membership;
 
+import io.ringhold.ring.Arc;
 import io.ringhold.server.cluster.ClusterState;
+import io.ringhold.server.cluster.KeyspaceSize;
 import io.ringhold.server.cluster.Member;
 import io.ringhold.server.cluster.NextStep;
 import io.ringhold.server.raft.GroupReport;
@@ -43,6 +45,9 @@ public interface PeerCalls {
 
   /// Free space on a node's disk; 0 when it does not answer.
   long freeBytes(Member at);
+
+  /// How much a keyspace holds in one shard; empty when the node cannot say.
+  Optional<KeyspaceSize> count(Member at, int shard, Arc arc, int keyspaceId);
 
   /// Asks the leader of a shard to change the voters.
   ///

@@ -1,8 +1,8 @@
 package io.ringhold.server.node;
 
-import io.ringhold.server.raft.Replica;
-import io.ringhold.server.raft.RaftNode;
 import io.ringhold.server.membership.Founding;
+import io.ringhold.server.raft.RaftNode;
+import io.ringhold.server.raft.Replica;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +12,7 @@ public final class NodeHolder {
   private final long startedAtNanos = System.nanoTime();
   private volatile Founding.@Nullable Introduction introduction;
   private volatile @Nullable ServingNode serving;
-private volatile @Nullable RaftNode raft;
+  private volatile @Nullable RaftNode raft;
   private volatile String waitingFor = "the node is starting";
   private volatile @Nullable Long stepBeganAtNanos = startedAtNanos;
 
@@ -42,30 +42,33 @@ private volatile @Nullable RaftNode raft;
   }
 
   /// Replicas confirm their leaders' reads as soon as they are open, even while other shards of
-/// this node still read their logs.
-public void opensShardsOf(RaftNode started) { raft = started; }
+  /// this node still read their logs.
+  public void opensShardsOf(RaftNode started) {
+    raft = started;
+  }
 
-/// -1 when the shard is not open on this node.
-public long term(int shard) {
-RaftNode started = raft;
-Replica replica = started == null ? null : started.replica(shard);
-return replica == null ? -1 : replica.term();
-}
+  /// -1 when the shard is not open on this node.
+  public long term(int shard) {
+    RaftNode started = raft;
+    Replica replica = started == null ? null : started.replica(shard);
+    return replica == null ? -1 : replica.term();
+  }
 
-/// False until the node has read its disk.
-public boolean hasDisk(String storeId) {
-Founding.Introduction self = introduction;
-return self != null && self.storeId().equals(storeId);
-}
+  /// False until the node has read its disk.
+  public boolean hasDisk(String storeId) {
+    Founding.Introduction self = introduction;
+    return self != null && self.storeId().equals(storeId);
+  }
 
-public void serve(Founding.Introduction self, ServingNode node) {
+  public void serve(Founding.Introduction self, ServingNode node) {
     introduction = self;
     serving = node;
   }
 
   public void stopServing() {
     waitingFor = "the node is stopping";
-    serving = null; raft = null;
+    serving = null;
+    raft = null;
   }
 
   public Founding.Introduction introduction() {

@@ -10,6 +10,7 @@ import java.util.function.Predicate;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcTlsConfig;
+import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
@@ -30,6 +31,7 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.thirdparty.io.grpc.netty.InternalProtocolNegotiators;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 /// read its log, and its start then fails (`previous != null`). A leader that wants to install a
 /// snapshot calls without a pause and hits that moment nearly each time; for the same reason its
 /// questions are answered slowly here.
-final class RaftCallFilter implements ServerInterceptor, GrpcServices.Customizer {
+final class RaftCallFilter implements ServerInterceptor {
   private static final long PAUSE_BETWEEN_QUESTIONS_MS = 50;
 
   private final RaftPeerId self;
@@ -65,25 +67,36 @@ final class RaftCallFilter implements ServerInterceptor, GrpcServices.Customizer
 
   Parameters parameters(Optional<Certificates> certificates) {
     Parameters parameters = new Parameters();
-    GrpcConfigKeys.Server.setServicesCustomizer(parameters, this);
-    certificates.ifPresent(ours ->
-        GrpcConfigKeys.TLS.setConf(
-            parameters,
-            GrpcTlsConfig.newBuilder()
-                .setKeyManager(ours.own())
-                .setTrustManager(ours.nodes())
-                .setMutualTls(true)
-                // As everywhere else in the node, so that all connections are checked alike.
-                .setSslProvider(SslProvider.JDK)
-                .setProtocols("TLSv1.3")
-                .build()));
+    GrpcConfigKeys.Server.setServicesCustomizer(
+        parameters,
+        new GrpcServices.Customizer() {
+          @Override
+          public NettyServerBuilder customize(
+              NettyServerBuilder builder, EnumSet<GrpcServices.Type> types) {
+            certificates
+                .filter(Certificates::acceptsPlaintext)
+                .map(ours -> GrpcUtil.buildSslContextForServer(tls(ours)))
+                .map(InternalProtocolNegotiators::serverTls)
+                // No method reference: the type of the parameter is not public.
+                .ifPresent(tls -> builder.protocolNegotiator(new OptionalTls(tls)));
+            return builder.intercept(RaftCallFilter.this);
+          }
+        });
+    certificates
+        .filter(Certificates::connectsWithTls)
+        .ifPresent(ours -> GrpcConfigKeys.TLS.setConf(parameters, tls(ours)));
     return parameters;
   }
 
-  @Override
-  public NettyServerBuilder customize(
-      NettyServerBuilder builder, EnumSet<GrpcServices.Type> types) {
-    return builder.intercept(this);
+  private static GrpcTlsConfig tls(Certificates ours) {
+    return GrpcTlsConfig.newBuilder()
+        .setKeyManager(ours.own())
+        .setTrustManager(ours.nodes())
+        .setMutualTls(true)
+        // As everywhere else in the node, so that all connections are checked alike.
+        .setSslProvider(SslProvider.JDK)
+        .setProtocols("TLSv1.3")
+        .build();
   }
 
   @Override

@@ -28,7 +28,8 @@ final class TermCalls {
     this.peer = peer;
   }
 
-  /// The peer's term in each shard, from a call that is sent after this method began; -1 without an answer.
+  /// The peer's term in each shard, from a call that is sent after this method began; -1 without an
+  /// answer.
   CompletableFuture<long[]> terms(int[] shards) {
     CompletableFuture<Map<Integer, Long>> answer;
     synchronized (this) {
@@ -36,7 +37,8 @@ final class TermCalls {
       answer = nextAnswer;
     }
     send();
-    return answer.thenApply(terms -> Arrays.stream(shards).mapToLong(shard -> terms.getOrDefault(shard, -1L)).toArray());
+    return answer.thenApply(terms ->
+        Arrays.stream(shards).mapToLong(shard -> terms.getOrDefault(shard, -1L)).toArray());
   }
 
   private void send() {
@@ -52,17 +54,19 @@ final class TermCalls {
       answer = nextAnswer;
       nextAnswer = new CompletableFuture<>();
     }
-    var _ = call(shards).whenComplete((terms, failure) -> {
-      synchronized (this) {
-        calls--;
-      }
-      Map<Integer, Long> byShard = new HashMap<>();
-      for (int i = 0; failure == null && i < Math.min(shards.length, terms.length); i++) {
-        byShard.put(shards[i], terms[i]);
-      }
-      answer.complete(byShard);
-      send();
-    });
+    var _ =
+        call(shards)
+            .whenComplete((terms, failure) -> {
+              synchronized (this) {
+                calls--;
+              }
+              Map<Integer, Long> byShard = new HashMap<>();
+              for (int i = 0; failure == null && i < Math.min(shards.length, terms.length); i++) {
+                byShard.put(shards[i], terms[i]);
+              }
+              answer.complete(byShard);
+              send();
+            });
   }
 
   private CompletableFuture<long[]> call(int[] shards) {

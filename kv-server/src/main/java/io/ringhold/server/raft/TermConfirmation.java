@@ -40,7 +40,6 @@ final class TermConfirmation implements AutoCloseable {
   static final Duration LATE_AFTER = Duration.ofMillis(10);
 
   private static final int ROUNDS_PER_CHOICE = 64;
-  
 
   /// The side of a replica that a round needs.
   interface Leader {
@@ -59,7 +58,7 @@ final class TermConfirmation implements AutoCloseable {
   private final Duration lateAfter;
   private final Map<Integer, Set<String>> lastMajorities = new ConcurrentHashMap<>();
   private final Map<String, TermCalls> callsByVoter = new HashMap<>();
-private final Thread dispatcher;
+  private final Thread dispatcher;
   private long rounds;
 
   TermConfirmation(String self, Peers peers, Duration lateAfter) {
@@ -166,15 +165,17 @@ private final Thread dispatcher;
 
   private CompletableFuture<?> call(String voter, List<Ballot> ballots) {
     int[] shards = ballots.stream().mapToInt(ballot -> ballot.leader.shard()).toArray();
-    return callsByVoter.computeIfAbsent(voter, _ -> new TermCalls(peers, voter)).terms(shards)
+    return callsByVoter
+        .computeIfAbsent(voter, _ -> new TermCalls(peers, voter))
+        .terms(shards)
         .thenAccept(terms -> {
-            for (int i = 0; i < shards.length; i++) {
-              // Nodes of older builds say 0 until they have read how they voted.
-              if (terms[i] > 0 && terms[i] <= ballots.get(i).claim.term()) {
-                ballots.get(i).heard(voter);
-              }
+          for (int i = 0; i < shards.length; i++) {
+            // Nodes of older builds say 0 until they have read how they voted.
+            if (terms[i] > 0 && terms[i] <= ballots.get(i).claim.term()) {
+              ballots.get(i).heard(voter);
             }
-          });
+          }
+        });
   }
 
   /// The voters that a round has heard of one shard.

@@ -23,6 +23,10 @@ final class KeyAccess {
     this.state = state;
   }
 
+  KeyAudit audit() {
+    return new KeyAudit(state);
+  }
+
   Access current() {
     return state.get().access();
   }
@@ -79,7 +83,7 @@ final class KeyAccess {
   }
 
   /// An end outside of the keyspace of its start is the end of that keyspace.
-  private static KeyRange userKeys(KeyRange range) {
+  static KeyRange userKeys(KeyRange range) {
     Bytes keyspace = range.from().slice(0, Integer.BYTES);
     Bytes to = range.to();
     return new KeyRange(
@@ -87,7 +91,7 @@ final class KeyAccess {
         to != null && to.startsWith(keyspace) ? Keyspace.userKey(to) : null);
   }
 
-  private static String keyspace(ClusterState state, Bytes key) {
+  static String keyspace(ClusterState state, Bytes key) {
     for (Keyspace keyspace : state.keyspaces()) {
       if (key.startsWith(StorageKeys.prefix(keyspace.id()))) {
         return keyspace.name();

@@ -77,7 +77,7 @@ public final class PeerClients implements Peers, AutoCloseable {
   /// @param certificates without them it speaks in plain text
   public PeerClients(AddressBook book, Optional<Certificates> certificates) {
     this.book = book;
-    this.tls = certificates.map(Certificates::forNodes);
+    this.tls = certificates.filter(Certificates::connectsWithTls).map(Certificates::forNodes);
   }
 
   private Channel channel(String address) {

@@ -90,9 +90,20 @@ public final class ShardCalls {
   ///   nothing is written and the answer is `SHARD_SPLIT`
   public Outcome write(Keyspace keyspace, Command.Write write, Caller caller)
       throws InterruptedException {
-    requirePermitted(write, caller);
+    requirePermitted(keyspace, write, caller);
     admit(caller);
     usage.charge(caller.who(), write.operations().size(), () -> bytes(write));
+    Outcome outcome = null;
+    try {
+      outcome = route(keyspace, write, caller);
+      return outcome;
+    } finally {
+      access.audit().wrote(caller.who(), write.operations(), outcome);
+    }
+  }
+
+  private Outcome route(Keyspace keyspace, Command.Write write, Caller caller)
+      throws InterruptedException {
     Bytes userKey = Keyspace.userKey(write.operations().getFirst().key());
     return untilLed(
         caller,
@@ -116,8 +127,12 @@ public final class ShardCalls {
   /// For whoever divides a write: it shall be refused as a whole.
   ///
   /// @throws io.ringhold.server.access.Denied when the caller may not do all of it
-  public void requirePermitted(Command.Write write, Caller caller) {
+  /// @throws KeyspaceFull when it has a put, and the keyspace has reached its quota
+  public void requirePermitted(Keyspace keyspace, Command.Write write, Caller caller) {
     access.requireWrite(caller.who(), write.operations());
+    if (keyspace.full() && write.operations().stream().anyMatch(Operation.Put.class::isInstance)) {
+      throw new KeyspaceFull(keyspace);
+    }
   }
 
   /// Checks the caller's quota. Whoever divides a request does so once for all parts: else the
@@ -131,7 +146,7 @@ public final class ShardCalls {
   private static long bytes(Command.Write write) {
     return write.operations().stream()
         .mapToLong(operation ->
-            operation.key().length()
+            Keyspace.userKey(operation.key()).length()
                 + (operation instanceof Operation.Put put ? put.value().length() : 0L))
         .sum();
   }
@@ -209,26 +224,29 @@ public final class ShardCalls {
       RemoteRead remote,
       Predicate<Refusal> isPassing)
       throws InterruptedException {
-    return untilLed(
-        caller,
-        () -> {
-          int shard = shardNow.getAsInt();
-          // A receipt says something about its own shard only: any other one must be fresh.
-          ReadLevel asked =
-              level instanceof ReadLevel.Session(var receipt) && receipt.shard() != shard
-                  ? new ReadLevel.Linearizable()
-                  : level;
-          Route route = routes.forRead(shard, caller.endsHere());
-          Answer answer = read(route, shard, query, asked, caller, remote);
-          if (caller.endsHere() || !mayLeaderKnow(answer)) {
-            return answer;
-          }
-          Route toLeader = routes.forWrite(shard, false);
-          return toLeader.equals(route)
-              ? answer
-              : read(toLeader, shard, query, asked, caller, remote);
-        },
-        answer -> answer instanceof Answer.Refused(var refusal) && isPassing.test(refusal));
+    Answer last =
+        untilLed(
+            caller,
+            () -> {
+              int shard = shardNow.getAsInt();
+              // A receipt says something about its own shard only: any other one must be fresh.
+              ReadLevel asked =
+                  level instanceof ReadLevel.Session(var receipt) && receipt.shard() != shard
+                      ? new ReadLevel.Linearizable()
+                      : level;
+              Route route = routes.forRead(shard, caller.endsHere());
+              Answer answer = read(route, shard, query, asked, caller, remote);
+              if (caller.endsHere() || !mayLeaderKnow(answer)) {
+                return answer;
+              }
+              Route toLeader = routes.forWrite(shard, false);
+              return toLeader.equals(route)
+                  ? answer
+                  : read(toLeader, shard, query, asked, caller, remote);
+            },
+            answer -> answer instanceof Answer.Refused(var refusal) && isPassing.test(refusal));
+    access.audit().read(caller.who(), query, last);
+    return last;
   }
 
   /// A follower cannot answer when it is behind, when the time matters, or when it is damaged.

@@ -47,6 +47,7 @@ public final class Certificates {
   private static final Integer URI = 6;
 
   private final Path directory;
+  private final Plaintext plaintext;
 
   /// Under this key a TLS session remembers who is at its other end.
   private static final String IDENTITY = "ringhold.identity";
@@ -66,7 +67,8 @@ public final class Certificates {
 
   /// @param cluster its name
   /// @throws StartRefused when the files cannot be used
-  public Certificates(Path directory, String cluster) throws StartRefused {
+  public Certificates(Path directory, String cluster, Plaintext plaintext) throws StartRefused {
+    this.plaintext = plaintext;
     this.directory = directory;
     this.home = "ringhold://" + cluster + "/";
     this.nodeUri = home + "node";
@@ -82,6 +84,11 @@ public final class Certificates {
       throw refused(e);
     } catch (GeneralSecurityException | IOException e) {
       throw new StartRefused("ringhold.tls-dir: the certificates cannot be used: " + e);
+    }
+    if (acceptsPlaintext()) {
+      LOG.log(
+          Level.WARNING,
+          "callers without TLS can still read and change everything; remove ringhold.plaintext when all nodes and clients use TLS");
     }
     var _ =
         rereading.scheduleWithFixedDelay(
@@ -149,6 +156,14 @@ public final class Certificates {
         LOG.log(Level.WARNING, "{0}; the node goes on with the {1}", why, current);
       }
     }
+  }
+
+  public boolean acceptsPlaintext() {
+    return plaintext != Plaintext.REFUSE;
+  }
+
+  public boolean connectsWithTls() {
+    return plaintext != Plaintext.SEND;
   }
 
   public X509ExtendedKeyManager own() {

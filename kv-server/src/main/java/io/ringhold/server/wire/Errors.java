@@ -66,6 +66,10 @@ public final class Errors {
     return error(Code.RESOURCE_EXHAUSTED, "QUOTA_EXCEEDED", message, Map.of(), retryAfter);
   }
 
+  public static StatusRuntimeException keyspaceFull(String message) {
+    return error(Code.RESOURCE_EXHAUSTED, "KEYSPACE_FULL", message, Map.of(), null);
+  }
+
   public static StatusRuntimeException unauthenticated(String message) {
     return error(Code.UNAUTHENTICATED, "UNAUTHENTICATED", message, Map.of(), null);
   }

@@ -3,7 +3,9 @@ package io.ringhold.server.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ringhold.ring.Arc;
 import io.ringhold.server.cluster.ClusterState;
+import io.ringhold.server.cluster.KeyspaceSize;
 import io.ringhold.server.cluster.Member;
 import io.ringhold.server.cluster.NextStep;
 import io.ringhold.server.cluster.States;
@@ -167,6 +169,11 @@ class NodeReconcilerTest {
     @Override
     public GroupReport group(Member at, int shard) {
       return new GroupReport.Unconfirmed("nobody is there");
+    }
+
+    @Override
+    public Optional<KeyspaceSize> count(Member at, int shard, Arc arc, int keyspaceId) {
+      return Optional.empty();
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.ringhold.server.raft;
 
+import io.ringhold.ring.Arc;
 import io.ringhold.server.cluster.ClusterState;
+import io.ringhold.server.cluster.KeyspaceSize;
 import io.ringhold.server.cluster.Member;
 import io.ringhold.server.cluster.NextStep;
 import io.ringhold.server.membership.PeerCalls;
@@ -69,6 +71,11 @@ final class InProcess {
       } catch (InterruptedException e) {
         throw interrupted(e);
       }
+    }
+
+    @Override
+    public Optional<KeyspaceSize> count(Member at, int shard, Arc arc, int keyspaceId) {
+      return Optional.empty();
     }
 
     @Override

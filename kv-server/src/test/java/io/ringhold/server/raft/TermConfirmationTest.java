@@ -1,6 +1,5 @@
 package io.ringhold.server.raft;
 
-import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringhold.server.shard.Refusal;
@@ -17,6 +16,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -293,7 +293,7 @@ class TermConfirmationTest {
     assertThat(peers.callsTo("b")).isEmpty();
   }
 
-private void nobodyIsLate() {
+  private void nobodyIsLate() {
     confirmation.close();
     confirmation = new TermConfirmation(SELF, peers, Duration.ofDays(1));
   }
@@ -305,11 +305,16 @@ private void nobodyIsLate() {
 
   @Test
   void aRoundThatCannotBeginDeniesItsReadsAndNoOthers() throws Exception {
-    Caller<Confirmation> read = read(new FakeLeader(0, List.of()) {
-@Override public Standing standing() { throw new IllegalStateException("closed"); }
-});
+    Caller<Confirmation> read =
+        read(
+            new FakeLeader(0, List.of()) {
+              @Override
+              public Standing standing() {
+                throw new IllegalStateException("closed");
+              }
+            });
     assertDenied(read, Refusal.Reason.NO_LEADER);
-    
+
     Caller<Confirmation> next = read(leader);
     peers.next("b").terms(TERM);
     assertConfirmed(next);

@@ -79,6 +79,7 @@ class ErrorsTest {
     errors.add(Errors.notReady("starting"));
     errors.add(Errors.denied("for nodes"));
     errors.add(Errors.overQuota("too many", Duration.ofSeconds(1)));
+    errors.add(Errors.keyspaceFull("full"));
     errors.add(Errors.unauthenticated("who?"));
     errors.add(Errors.indeterminate("lost"));
     errors.add(Errors.metaUnavailable("no majority"));

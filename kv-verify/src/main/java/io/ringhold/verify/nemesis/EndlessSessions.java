@@ -50,7 +50,7 @@ final class EndlessSessions {
   private void run(Fault fault, Random random) throws InterruptedException {
     var what = "%d clients, %,d operations a batch".formatted(CLIENTS, OPERATIONS_PER_BATCH);
     List<Thread> clients = new ArrayList<>();
-    try (var nodes = new Nodes(cluster.endpoints(), cluster::endpoints);
+    try (var nodes = new Nodes(cluster.options(), cluster.endpoints(), cluster::endpoints);
         var _ = log.begin(fault, what, Outage.NONE)) {
       for (int i = 1; i <= CLIENTS; i++) {
         var recorder = new Recorder(-i, history); // the others count from 0

@@ -1,6 +1,5 @@
 package io.ringhold.verify.nemesis;
 
-import java.util.concurrent.locks.Lock;
 import io.ringhold.client.ClusterState;
 import io.ringhold.client.Move;
 import io.ringhold.client.NodeStatus;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.locks.Lock;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -40,11 +40,13 @@ final class Memberships {
   private final Victims victims;
   private final FaultLog log;
   private final Lock newFaults;
-private final int nodesAtFirst;
+  private final int nodesAtFirst;
   private final Fault join = new Fault(Kind.MEMBERSHIP, "join", 1, (fault, _) -> join(fault));
 
   /// @param newFaults no fault begins while this is held
-Memberships(ProcessCluster cluster, Operator operator, Victims victims, FaultLog log, Lock newFaults) {this.newFaults = newFaults;
+  Memberships(
+      ProcessCluster cluster, Operator operator, Victims victims, FaultLog log, Lock newFaults) {
+    this.newFaults = newFaults;
     this.cluster = cluster;
     this.operator = operator;
     this.victims = victims;
@@ -78,7 +80,7 @@ Memberships(ProcessCluster cluster, Operator operator, Victims victims, FaultLog
   }
 
   /// Once. The shards split and move under all other faults. Then every node has to lead a shard;
-/// new faults wait for that, because a node that was just killed cannot lead.
+  /// new faults wait for that, because a node that was just killed cannot lead.
   private void grow(Fault fault, Random random) throws IOException {
     if (cluster.nodes().size() >= 2 * nodesAtFirst) {
       return;
@@ -92,7 +94,13 @@ Memberships(ProcessCluster cluster, Operator operator, Victims victims, FaultLog
       more.forEach(this::start);
       operator.change(operator.admin()::rebalance);
       operator.awaitSettled();
-      newFaults.lock(); try { Operator.until( "every node to lead a shard", () -> cluster.nodes().stream().allMatch(this::leads)); } finally { newFaults.unlock(); }
+      newFaults.lock();
+      try {
+        Operator.until(
+            "every node to lead a shard", () -> cluster.nodes().stream().allMatch(this::leads));
+      } finally {
+        newFaults.unlock();
+      }
     }
   }
 

@@ -1,7 +1,5 @@
 package io.ringhold.verify.nemesis;
 
-import java.util.concurrent.locks.ReentrantLock;
-import java.util.concurrent.locks.Lock;
 import io.ringhold.client.KvClient;
 import io.ringhold.verify.ProcessCluster;
 import io.ringhold.verify.ServerProcess;
@@ -14,6 +12,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import org.awaitility.core.ConditionTimeoutException;
@@ -69,7 +69,7 @@ public final class Nemesis implements AutoCloseable {
   private final List<Intended> intended = new ArrayList<>();
   private final Placements placements;
   private final Lock newFaults = new ReentrantLock();
-private volatile boolean stopping;
+  private volatile boolean stopping;
   private final List<String> failures = new CopyOnWriteArrayList<>();
 
   /// @param network null when the nodes share one
@@ -186,8 +186,10 @@ private volatile boolean stopping;
         Fault fault = order.draw();
         long rest = restMillis.applyAsLong(random);
         Thread.sleep(met.add(fault.kind()) ? Math.min(rest, FIRST_REST_MILLIS_MAX) : rest);
-        newFaults.lockInterruptibly(); newFaults.unlock();
-if (!stopping) { play(fault, random);
+        newFaults.lockInterruptibly();
+        newFaults.unlock();
+        if (!stopping) {
+          play(fault, random);
         }
       }
     } catch (InterruptedException _) {

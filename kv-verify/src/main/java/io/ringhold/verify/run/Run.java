@@ -48,14 +48,14 @@ public final class Run {
   /// Of a run's length, the part at its end in which all is healed and the load goes on.
   private static final int PARTS_HEALED = 12;
 
-  /// @param endpoints of a cluster that is there already and to which somebody else does things;
-  ///   empty = a new one of `nodes` nodes is started and harmed
+  /// @param foreign a cluster that is there already and to which somebody else does things; null =
+  ///   a new one of `nodes` nodes is started and harmed
   /// @param length of load and faults together
   /// @param level what the clients' reads ask for, though they are judged as linearizable
   /// @param out directory for history, fault log and the servers' data
   public record Plan(
       String commit,
-      List<String> endpoints,
+      @Nullable KvClientOptions foreign,
       int nodes,
       int shards,
       Duration length,
@@ -67,7 +67,7 @@ public final class Run {
       Path out) {
     /// Whether others may write to the cluster and do things to it.
     boolean isForeign() {
-      return !endpoints.isEmpty();
+      return foreign != null;
     }
   }
 
@@ -91,8 +91,8 @@ public final class Run {
   }
 
   Summary carryOut() throws IOException, InterruptedException {
-    if (plan.isForeign()) {
-      return visit();
+    if (plan.foreign != null) {
+      return visit(plan.foreign);
     }
     if (!Namespaces.arePossible()) {
       return on(null);
@@ -168,8 +168,8 @@ public final class Run {
   }
 
   /// In a keyspace of its own, since a history must know every write to its keys.
-  private Summary visit() throws IOException, InterruptedException {
-    KvClientOptions cluster = KvClientOptions.to(plan.endpoints.toArray(String[]::new));
+  private Summary visit(KvClientOptions cluster) throws IOException, InterruptedException {
+
     String keyspace =
         "verify-%d-%d".formatted(plan.seed, Instant.now().truncatedTo(SECONDS).getEpochSecond());
     try (var writer = HistoryWriter.create(plan.out.resolve("history.jsonl"));
@@ -179,7 +179,7 @@ public final class Run {
       int shards = client.clusterMap().shards().size();
       EpochRetry.change(
           admin, epoch -> admin.createKeyspace(keyspace, Keyspace.Limits.UNCHANGED, epoch));
-      watcher.phase("loading keyspace %s of %s".formatted(keyspace, plan.endpoints));
+      watcher.phase("loading keyspace %s of %s".formatted(keyspace, cluster.endpoints()));
       try (var load = new Load(cluster, options(keyspace), recording(writer))) {
         load.start();
         Thread.sleep(plan.length);

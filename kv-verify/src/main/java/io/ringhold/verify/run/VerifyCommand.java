@@ -1,11 +1,13 @@
 package io.ringhold.verify.run;
 
 import io.ringhold.cli.console.Console;
+import io.ringhold.cli.console.CredentialOptions;
 import io.ringhold.cli.console.ExitCode;
 import io.ringhold.cli.console.Failure;
 import io.ringhold.cli.console.Json;
 import io.ringhold.cli.console.JsonOption;
 import io.ringhold.cli.console.Units;
+import io.ringhold.client.KvClientOptions;
 import io.ringhold.client.ReadLevel;
 import io.ringhold.verify.check.Judgement;
 import io.ringhold.verify.check.SplitHistory;
@@ -121,7 +123,10 @@ final class VerifyCommand implements Callable<Integer> {
 
   @Mixin private final JsonOption output = new JsonOption();
 
+  @Mixin private final CredentialOptions credentials;
+
   VerifyCommand(Console console) {
+    this.credentials = new CredentialOptions(console);
     this.console = console;
   }
 
@@ -206,7 +211,9 @@ final class VerifyCommand implements Callable<Integer> {
     Directories.delete(directory.resolve("servers"));
     return new Run.Plan(
         commit(),
-        endpoints,
+        endpoints.isEmpty()
+            ? null
+            : credentials.in(KvClientOptions.to(endpoints.toArray(String[]::new))),
         nodes,
         shards,
         Duration.ofMillis((long) (minutes * 60_000)),

@@ -54,7 +54,7 @@ public final class Load implements AutoCloseable {
     this.map = retrying.clusterMap();
     var hasty = cluster.withDeadline(DEADLINE).withAttemptTimeout(ATTEMPT_TIMEOUT);
     this.kvs = Stream.generate(() -> KvClient.connect(hasty)).limit(MAPS).toList();
-    this.nodes = new Nodes(addresses(map), () -> addresses(kvs.getFirst().clusterMap()));
+    this.nodes = new Nodes(cluster, addresses(map), () -> addresses(kvs.getFirst().clusterMap()));
   }
 
   private static List<String> addresses(ClusterMap map) {

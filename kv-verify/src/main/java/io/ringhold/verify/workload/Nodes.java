@@ -11,6 +11,8 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.ClientCalls;
+import io.ringhold.client.KvClient;
+import io.ringhold.client.KvClientOptions;
 import io.ringhold.client.KvException;
 import io.ringhold.client.KvException.Kind;
 import io.ringhold.client.SendTracker;
@@ -20,6 +22,7 @@ import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -32,18 +35,20 @@ public final class Nodes implements AutoCloseable {
   /// Nodes come and go, and those that went a moment ago are worth asking too.
   private static final int CALLS_PER_LOOK = 200;
 
+  private final Function<String, ManagedChannelBuilder<?>> connecting;
   private final Supplier<List<String>> addresses;
   private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
 
   /// @param known host:port of all nodes
   /// @param addresses the same later on; may throw [KvException]
-  public Nodes(List<String> known, Supplier<List<String>> addresses) {
+  public Nodes(KvClientOptions options, List<String> known, Supplier<List<String>> addresses) {
+    this.connecting = KvClient.channels(options);
     this.addresses = addresses;
     connect(known);
   }
 
   private void connect(List<String> addresses) {
-    addresses.forEach(address -> channels.computeIfAbsent(address, Nodes::connect));
+    addresses.forEach(address -> channels.computeIfAbsent(address, this::connect));
     channels.forEach((address, node) -> {
       if (!addresses.contains(address) && channels.remove(address, node)) {
         node.shutdown();
@@ -51,10 +56,9 @@ public final class Nodes implements AutoCloseable {
     });
   }
 
-  private static ManagedChannel connect(String address) {
-    return ManagedChannelBuilder.forTarget(address)
-        .usePlaintext()
-        .disableRetry()
+  private ManagedChannel connect(String address) {
+    return connecting
+        .apply(address)
         .keepAliveTime(10, TimeUnit.SECONDS)
         .keepAliveTimeout(3, TimeUnit.SECONDS)
         .build();

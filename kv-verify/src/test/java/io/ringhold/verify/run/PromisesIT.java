@@ -224,7 +224,7 @@ class PromisesIT {
   private Run.Plan plan(Broken broken, int seconds) {
     return new Run.Plan(
         "",
-        List.of(),
+        null,
         broken.nodes,
         broken.nodes,
         Duration.ofSeconds(seconds),

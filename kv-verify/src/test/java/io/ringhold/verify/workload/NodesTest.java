@@ -14,6 +14,7 @@ import io.grpc.stub.StreamObserver;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.api.v1.PutRequest;
 import io.ringhold.api.v1.PutResponse;
+import io.ringhold.client.KvClientOptions;
 import io.ringhold.client.KvException;
 import io.ringhold.client.KvException.Kind;
 import java.io.IOException;
@@ -54,7 +55,8 @@ class NodesTest {
 
   private KvException failure() {
     List<String> addresses = List.of("127.0.0.1:" + port);
-    try (var nodes = new Nodes(addresses, () -> addresses)) {
+    try (var nodes =
+        new Nodes(KvClientOptions.to(addresses.getFirst()), addresses, () -> addresses)) {
       return catchThrowableOfType(
           KvException.class,
           () -> nodes.ask(KvGrpc.getPutMethod(), PutRequest.getDefaultInstance(), new Random(1)));

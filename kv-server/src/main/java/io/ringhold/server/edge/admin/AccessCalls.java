@@ -79,6 +79,7 @@ final class AccessCalls {
                 switch (grant.permission()) {
                   case READ -> io.ringhold.api.admin.v1.Grant.Permission.READ;
                   case WRITE -> io.ringhold.api.admin.v1.Grant.Permission.WRITE;
+                  case AUDIT -> io.ringhold.api.admin.v1.Grant.Permission.AUDIT;
                   case OBSERVE -> io.ringhold.api.admin.v1.Grant.Permission.OBSERVE;
                   case ADMIN -> io.ringhold.api.admin.v1.Grant.Permission.ADMIN;
                 })
@@ -95,6 +96,7 @@ final class AccessCalls {
         switch (wire.getPermission()) {
           case READ -> Permission.READ;
           case WRITE -> Permission.WRITE;
+          case AUDIT -> Permission.AUDIT;
           case OBSERVE -> Permission.OBSERVE;
           case ADMIN -> Permission.ADMIN;
           case PERMISSION_UNSPECIFIED, UNRECOGNIZED ->

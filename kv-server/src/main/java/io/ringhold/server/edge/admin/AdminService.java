@@ -32,6 +32,7 @@ import io.ringhold.api.admin.v1.ReadDigestResponse;
 import io.ringhold.api.admin.v1.RebalanceRequest;
 import io.ringhold.api.admin.v1.RebalanceResponse;
 import io.ringhold.api.admin.v1.ReplaceNodeRequest;
+import io.ringhold.api.admin.v1.SetKeyspaceQuotaRequest;
 import io.ringhold.api.admin.v1.SetRoleRequest;
 import io.ringhold.api.admin.v1.SetUserRequest;
 import io.ringhold.api.admin.v1.SplitShardRequest;
@@ -216,6 +217,15 @@ public class AdminService extends AdminGrpc.AdminImplBase {
   @Override
   public void limitKeyspace(LimitKeyspaceRequest request, StreamObserver<KeyspaceResponse> answer) {
     verb(answer, node -> KeyspaceCalls.limit(node, request), stub -> stub.limitKeyspace(request));
+  }
+
+  @Override
+  public void setKeyspaceQuota(
+      SetKeyspaceQuotaRequest request, StreamObserver<KeyspaceResponse> answer) {
+    verb(
+        answer,
+        node -> KeyspaceCalls.setQuota(node, request),
+        stub -> stub.setKeyspaceQuota(request));
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.ringhold.server.edge.admin;
 
 import io.ringhold.api.admin.v1.ClusterResponse;
 import io.ringhold.api.admin.v1.Keyspace;
+import io.ringhold.api.admin.v1.KeyspaceSize;
 import io.ringhold.api.admin.v1.Member;
 import io.ringhold.api.admin.v1.Move;
 import io.ringhold.server.cluster.ClusterState;
@@ -44,7 +45,11 @@ final class ClusterAnswers {
     }
     state.keyspaces().stream()
         .filter(keyspace -> !keyspace.dropped())
-        .forEach(keyspace -> answer.addKeyspaces(keyspace(keyspace)));
+        .forEach(keyspace -> {
+          Keyspace.Builder wire = keyspace(keyspace);
+          node.mover().quotas().lastSize(keyspace).ifPresent(used -> wire.setUsed(size(used)));
+          answer.addKeyspaces(wire);
+        });
     Map<Long, String> notes = node.mover().notes();
     for (var move : state.moves().open()) {
       Move.Builder open = move(state, move, notes.getOrDefault(move.id(), ""));
@@ -97,13 +102,18 @@ final class ClusterAnswers {
     };
   }
 
-  static Keyspace keyspace(io.ringhold.server.cluster.Keyspace keyspace) {
+  static Keyspace.Builder keyspace(io.ringhold.server.cluster.Keyspace keyspace) {
     return Keyspace.newBuilder()
         .setName(keyspace.name())
         .setId(keyspace.id())
         .setKeyBytesMax(keyspace.keyBytesMax())
         .setValueBytesMax(keyspace.valueBytesMax())
-        .build();
+        .setQuota(size(keyspace.quota()))
+        .setFull(keyspace.full());
+  }
+
+  private static KeyspaceSize size(io.ringhold.server.cluster.KeyspaceSize size) {
+    return KeyspaceSize.newBuilder().setBytes(size.bytes()).setKeys(size.keys()).build();
   }
 
   static Move.Builder move(ClusterState state, io.ringhold.server.cluster.Move move, String note) {

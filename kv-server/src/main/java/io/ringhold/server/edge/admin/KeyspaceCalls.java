@@ -5,8 +5,10 @@ import io.ringhold.api.admin.v1.CreateKeyspaceRequest;
 import io.ringhold.api.admin.v1.DropKeyspaceRequest;
 import io.ringhold.api.admin.v1.KeyspaceResponse;
 import io.ringhold.api.admin.v1.LimitKeyspaceRequest;
+import io.ringhold.api.admin.v1.SetKeyspaceQuotaRequest;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Decision;
+import io.ringhold.server.cluster.KeyspaceSize;
 import io.ringhold.server.cluster.KeyspaceVerbs;
 import io.ringhold.server.edge.calls.MetaLeader;
 import io.ringhold.server.node.ServingNode;
@@ -48,6 +50,15 @@ final class KeyspaceCalls {
             verbs ->
                 verbs.limit(
                     request.getName(), request.getKeyBytesMax(), request.getValueBytesMax())),
+        request.getName());
+  }
+
+  static KeyspaceResponse setQuota(ServingNode node, SetKeyspaceQuotaRequest request)
+      throws InterruptedException {
+    KeyspaceSize quota =
+        new KeyspaceSize(request.getQuota().getBytes(), request.getQuota().getKeys());
+    return answer(
+        changed(node, request.getEpoch(), verbs -> verbs.setQuota(request.getName(), quota)),
         request.getName());
   }
 

@@ -33,15 +33,18 @@ public class AddressedCalls implements ServerInterceptor {
       return next.startCall(call, headers);
     }
     Errors.close(
-        call, node == null ? Errors.notReady(nodes.waitingFor()) : Errors.refused(
-            Refusal.of(
-                Refusal.Reason.NOT_READY,
-                "the call is for disk %s, and here is node %s of cluster %s with disk %s; nothing was done"
-                    .formatted(
-                        storeId,
-                        node.name(),
-                        node.view().state().cluster(),
-                        node.self().storeId()))));
+        call,
+        node == null
+            ? Errors.notReady(nodes.waitingFor())
+            : Errors.refused(
+                Refusal.of(
+                    Refusal.Reason.NOT_READY,
+                    "the call is for disk %s, and here is node %s of cluster %s with disk %s; nothing was done"
+                        .formatted(
+                            storeId,
+                            node.name(),
+                            node.view().state().cluster(),
+                            node.self().storeId()))));
     return new ServerCall.Listener<>() {};
   }
 

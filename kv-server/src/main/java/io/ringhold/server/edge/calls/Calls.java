@@ -5,11 +5,13 @@ import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.ringhold.server.access.AuditLog;
 import io.ringhold.server.access.Denied;
 import io.ringhold.server.access.OverQuota;
 import io.ringhold.server.node.NotServing;
 import io.ringhold.server.raft.Deadline;
 import io.ringhold.server.routing.Caller;
+import io.ringhold.server.routing.KeyspaceFull;
 import io.ringhold.server.routing.PeerError;
 import io.ringhold.server.wire.Errors;
 import java.lang.System.Logger;
@@ -97,6 +99,8 @@ public final class Calls {
         observer.onError(Errors.denied(why));
       } catch (OverQuota e) {
         observer.onError(Errors.overQuota(String.valueOf(e.getMessage()), e.retryAfter()));
+      } catch (KeyspaceFull e) {
+        observer.onError(Errors.keyspaceFull(String.valueOf(e.getMessage())));
       } catch (NotServing e) {
         observer.onError(Errors.notReady(e.why()));
       } catch (InterruptedException _) {

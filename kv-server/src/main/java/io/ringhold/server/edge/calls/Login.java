@@ -2,6 +2,7 @@ package io.ringhold.server.edge.calls;
 
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
+import com.google.protobuf.TextFormat;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
@@ -13,8 +14,12 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.quarkus.grpc.GlobalInterceptor;
+import io.ringhold.api.admin.v1.AddPasswordRequest;
 import io.ringhold.server.access.Access;
+import io.ringhold.server.access.AuditLog;
 import io.ringhold.server.access.Identity;
 import io.ringhold.server.access.Permission;
 import io.ringhold.server.node.NodeHolder;
@@ -53,12 +58,18 @@ public class Login implements ServerInterceptor, Prioritized {
   private final TokenIssuers issuers;
   private final NodeHolder nodes;
   private final Connections connections;
+  private final Counter plaintextCalls;
 
   Login(
       Optional<Certificates> certificates,
       TokenIssuers issuers,
       NodeHolder nodes,
-      Connections connections) {
+      Connections connections,
+      MeterRegistry registry) {
+    this.plaintextCalls =
+        Counter.builder("ringhold.plaintext.calls")
+            .description("Calls without TLS to a node that has certificates.")
+            .register(registry);
     this.certificates = certificates;
     this.issuers = issuers;
     this.nodes = nodes;
@@ -80,6 +91,12 @@ public class Login implements ServerInterceptor, Prioritized {
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
     if (certificates.isEmpty()) {
+      return proceed(Identity.EVERYBODY, call, headers, next);
+    }
+    if (certificates.get().acceptsPlaintext()
+        && call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION) == null) {
+      plaintextCalls.increment();
+      connections.used(call.getAttributes(), Identity.EVERYBODY.name());
       return proceed(Identity.EVERYBODY, call, headers, next);
     }
     String method = call.getMethodDescriptor().getFullMethodName();
@@ -138,8 +155,11 @@ public class Login implements ServerInterceptor, Prioritized {
         new SimpleForwardingServerCall<>(call) {
           @Override
           public void close(Status status, Metadata trailers) {
-            AuditLog.changed(
-                caller, call.getMethodDescriptor().getFullMethodName(), request.get(), status);
+            AuditLog.done(
+                caller,
+                call.getMethodDescriptor().getFullMethodName(),
+                withoutSecrets(request.get()),
+                status.getCode().name());
             super.close(status, trailers);
           }
         };
@@ -150,6 +170,15 @@ public class Login implements ServerInterceptor, Prioritized {
         super.onMessage(message);
       }
     };
+  }
+
+  private static String withoutSecrets(Message request) {
+    return TextFormat.printer()
+        .emittingSingleLine(true)
+        .printToString(
+            request instanceof AddPasswordRequest password
+                ? password.toBuilder().clearSha256()
+                : request);
   }
 
   /// What a caller says of itself goes before its certificate.

@@ -52,6 +52,7 @@ enum Need {
           Map.entry(ADMIN_SERVICE + "CreateKeyspace", ADMIN),
           Map.entry(ADMIN_SERVICE + "DropKeyspace", ADMIN),
           Map.entry(ADMIN_SERVICE + "LimitKeyspace", ADMIN),
+          Map.entry(ADMIN_SERVICE + "SetKeyspaceQuota", ADMIN),
           Map.entry(ADMIN_SERVICE + "Access", ADMIN),
           Map.entry(ADMIN_SERVICE + "SetRole", ADMIN),
           Map.entry(ADMIN_SERVICE + "DropRole", ADMIN),

@@ -29,12 +29,13 @@ public class Tls implements ServerBuilderCustomizer<VertxServerBuilder> {
 
   @Override
   public void customize(GrpcServerConfiguration config, VertxServerBuilder builder) {
-    certificates.ifPresent(ours ->
-        builder
-            .nettyBuilder()
-            .protocolNegotiator(
-                new Counted(
-                    InternalProtocolNegotiators.serverTls(ours.forClients()), connections)));
+    certificates.ifPresent(ours -> {
+      ProtocolNegotiator tls = InternalProtocolNegotiators.serverTls(ours.forClients());
+      builder
+          .nettyBuilder()
+          .protocolNegotiator(
+              new Counted(ours.acceptsPlaintext() ? new OptionalTls(tls) : tls, connections));
+    });
   }
 
   /// gRPC's stable API shows a connection only after its handshake, and cannot close it.

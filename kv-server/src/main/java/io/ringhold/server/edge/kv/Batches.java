@@ -86,7 +86,7 @@ final class Batches {
       return writePart(node, keyspace, write, caller);
     }
     // Before the first part is written, not with each.
-    node.calls().requirePermitted(write, caller);
+    node.calls().requirePermitted(keyspace, write, caller);
     node.calls().admit(caller);
     return inParts(node, keyspace, write.identity(), parts, caller.admitted());
   }

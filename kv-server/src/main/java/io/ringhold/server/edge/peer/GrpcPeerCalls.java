@@ -2,6 +2,7 @@ package io.ringhold.server.edge.peer;
 
 import io.grpc.StatusRuntimeException;
 import io.ringhold.api.peer.v1.ChangeVotersRequest;
+import io.ringhold.api.peer.v1.CountKeyspaceRequest;
 import io.ringhold.api.peer.v1.DescribeDiskRequest;
 import io.ringhold.api.peer.v1.DescribeGroupRequest;
 import io.ringhold.api.peer.v1.DescribeGroupResponse;
@@ -14,8 +15,10 @@ import io.ringhold.api.peer.v1.ReadStateRequest;
 import io.ringhold.api.peer.v1.ReadStateResponse;
 import io.ringhold.api.peer.v1.ReportDamageRequest;
 import io.ringhold.api.peer.v1.SplitShardRequest;
+import io.ringhold.ring.Arc;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.ClusterStateCodec;
+import io.ringhold.server.cluster.KeyspaceSize;
 import io.ringhold.server.cluster.Member;
 import io.ringhold.server.cluster.NextStep;
 import io.ringhold.server.membership.PeerCalls;
@@ -41,6 +44,9 @@ public final class GrpcPeerCalls implements PeerCalls {
 
   /// The memtable is flushed first.
   private static final Duration SPLITTING = Duration.ofSeconds(30);
+
+  /// Long enough to read a whole shard.
+  private static final Duration COUNTING = Duration.ofMinutes(15);
 
   private final String cluster;
   private final PeerClients peers;
@@ -149,6 +155,23 @@ public final class GrpcPeerCalls implements PeerCalls {
     } catch (StatusRuntimeException e) {
       return new GroupReport.Unconfirmed(
           "node %s: %s".formatted(at.name(), ErrorReader.description(e)));
+    }
+  }
+
+  @Override
+  public Optional<KeyspaceSize> count(Member at, int shard, Arc arc, int keyspaceId) {
+    CountKeyspaceRequest request =
+        CountKeyspaceRequest.newBuilder()
+            .setShard(shard)
+            .setArcStart(arc.start())
+            .setArcEnd(arc.end())
+            .setKeyspaceId(keyspaceId)
+            .build();
+    try {
+      var size = peers.peerOfStore(at.storeId(), Deadline.in(COUNTING)).countKeyspace(request);
+      return Optional.of(new KeyspaceSize(size.getBytes(), size.getKeys()));
+    } catch (StatusRuntimeException _) {
+      return Optional.empty();
     }
   }
 

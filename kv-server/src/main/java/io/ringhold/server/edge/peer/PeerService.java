@@ -8,6 +8,8 @@ import io.ringhold.api.peer.v1.CloseCheckpointRequest;
 import io.ringhold.api.peer.v1.CloseCheckpointResponse;
 import io.ringhold.api.peer.v1.ConfirmTermsRequest;
 import io.ringhold.api.peer.v1.ConfirmTermsResponse;
+import io.ringhold.api.peer.v1.CountKeyspaceRequest;
+import io.ringhold.api.peer.v1.CountKeyspaceResponse;
 import io.ringhold.api.peer.v1.DescribeDiskRequest;
 import io.ringhold.api.peer.v1.DescribeDiskResponse;
 import io.ringhold.api.peer.v1.DescribeGroupRequest;
@@ -35,15 +37,18 @@ import io.ringhold.api.peer.v1.ScanShardRequest;
 import io.ringhold.api.peer.v1.ScanShardResponse;
 import io.ringhold.api.peer.v1.SplitShardRequest;
 import io.ringhold.api.peer.v1.SplitShardResponse;
+import io.ringhold.ring.Arc;
 import io.ringhold.server.access.Identity;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.ClusterStateCodec;
 import io.ringhold.server.cluster.Joining;
+import io.ringhold.server.cluster.KeyspaceSize;
 import io.ringhold.server.cluster.Member;
 import io.ringhold.server.cluster.NextStep;
 import io.ringhold.server.cluster.Rebuilding;
 import io.ringhold.server.edge.calls.Calls;
 import io.ringhold.server.edge.calls.MetaLeader;
+import io.ringhold.server.membership.KeyspaceQuotas;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.raft.Confirmation;
@@ -263,6 +268,28 @@ public class PeerService extends PeerGrpc.PeerImplBase {
             DescribeDiskResponse.newBuilder()
                 .setFreeBytes(nodes.serving().disk().freeBytes())
                 .build());
+  }
+
+  @Override
+  public void countKeyspace(
+      CountKeyspaceRequest request, StreamObserver<CountKeyspaceResponse> answer) {
+    Calls.unary(
+        answer,
+        () -> {
+          Replica replica = nodes.serving().raft().replica(request.getShard());
+          Arc arc = new Arc(request.getArcStart(), request.getArcEnd());
+          Optional<KeyspaceSize> counted =
+              replica == null
+                  ? Optional.empty()
+                  : KeyspaceQuotas.count(replica, arc, request.getKeyspaceId(), Calls.deadline());
+          KeyspaceSize size =
+              counted.orElseThrow(
+                  () -> Errors.notReady("this node cannot read shard " + request.getShard()));
+          return CountKeyspaceResponse.newBuilder()
+              .setBytes(size.bytes())
+              .setKeys(size.keys())
+              .build();
+        });
   }
 
   @Override

@@ -1,7 +1,5 @@
-package io.ringhold.cli.command;
+package io.ringhold.cli.console;
 
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.Failure;
 import io.ringhold.client.KvClientOptions;
 import io.ringhold.client.Login;
 import io.ringhold.client.TlsFiles;
@@ -12,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /// Whom kv trusts, and who it says that it is.
-final class CredentialOptions {
+public final class CredentialOptions {
   private final Console console;
 
   @Option(
@@ -58,11 +56,11 @@ final class CredentialOptions {
           "A token that says who you are, such as a service account's (or RINGHOLD_TOKEN_FILE).")
   private @Nullable Path tokenFile;
 
-  CredentialOptions(Console console) {
+  public CredentialOptions(Console console) {
     this.console = console;
   }
 
-  KvClientOptions in(KvClientOptions options) {
+  public KvClientOptions in(KvClientOptions options) {
     TlsFiles tls = tls();
     Login login = login();
     if (login != null && tls == null) {

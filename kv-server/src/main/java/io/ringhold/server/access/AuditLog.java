@@ -1,20 +1,15 @@
-package io.ringhold.server.edge.calls;
+package io.ringhold.server.access;
 
-import com.google.protobuf.Message;
-import com.google.protobuf.TextFormat;
 import com.nimbusds.jose.util.JSONObjectUtils;
-import io.grpc.Status;
-import io.ringhold.api.admin.v1.AddPasswordRequest;
-import io.ringhold.server.access.Identity;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/// Who has changed the cluster, and who was refused: one JSON object on each line of the log
-/// `audit`. It never has a value or a password.
-final class AuditLog {
+/// Who has changed the cluster, who was refused, and who used audited keys: one JSON object on each
+/// line of the log `audit`. It never has a value or a password.
+public final class AuditLog {
   private static final Logger LOG = System.getLogger("audit");
   private static final int REQUEST_CHARS_MAX = 16 * 1024;
 
@@ -26,21 +21,16 @@ final class AuditLog {
 
   private AuditLog() {}
 
-  static void changed(Identity caller, String method, Message request, Status outcome) {
-    Message told =
-        request instanceof AddPasswordRequest password
-            ? password.toBuilder().clearSha256().build()
-            : request;
-    String text = TextFormat.printer().emittingSingleLine(true).printToString(told);
+  public static void done(Identity caller, String method, String request, String outcome) {
     tell(
         caller,
         method,
         "request",
-        text.substring(0, Math.min(text.length(), REQUEST_CHARS_MAX)),
-        outcome.getCode().name());
+        request.substring(0, Math.min(request.length(), REQUEST_CHARS_MAX)),
+        outcome);
   }
 
-  static void refused(Identity caller, String method, String why) {
+  public static void refused(Identity caller, String method, String why) {
     if (isTold()) {
       tell(caller, method, "why", why, "REFUSED");
     }

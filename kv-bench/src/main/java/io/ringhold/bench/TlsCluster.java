@@ -1,0 +1,117 @@
+package io.ringhold.bench;
+
+import static io.ringhold.bench.RingholdCluster.NODES;
+
+import io.ringhold.client.Access.Grant;
+import io.ringhold.client.Access.Permission;
+import io.ringhold.client.Access.Role;
+import io.ringhold.client.KvAccess;
+import io.ringhold.client.KvClient;
+import io.ringhold.client.KvClientOptions;
+import io.ringhold.client.KvException;
+import io.ringhold.client.Login;
+import io.ringhold.client.ScanRange;
+import io.ringhold.client.TlsFiles;
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// A cluster with certificates, used by a user with a password and a role.
+final class TlsCluster {
+  private static final String NAME = "tls";
+  private static final Duration START = Duration.ofSeconds(60);
+
+  private TlsCluster() {}
+
+  /// @param plain its servers' command line is used again, so that only TLS differs
+  static Subject start(Subject plain, Servers servers) throws IOException, InterruptedException {
+    Path files = Files.createDirectory(servers.directory().resolve(NAME)).toAbsolutePath();
+    certificate(files, "ca", "");
+    certificate(
+        files,
+        "tls",
+        "-CA ca.crt -CAkey ca.key -addext subjectAltName=URI:ringhold://local/node,IP:127.0.0.1");
+    int port = Ports.base(NODES);
+    Path model = Path.of("/proc", plain.pids().getFirst().toString());
+    List<Long> pids = new ArrayList<>();
+    for (int node = 0; node < NODES; node++) {
+      var builder =
+          new ProcessBuilder(Files.readString(model.resolve("cmdline")).split("\0"))
+              .directory(model.resolve("cwd").toRealPath().toFile())
+              .redirectErrorStream(true)
+              .redirectOutput(Redirect.DISCARD);
+      builder.environment().putAll(settings(files, port, node));
+      ProcessHandle server = builder.start().toHandle();
+      servers.add(server);
+      pids.add(server.pid());
+    }
+    TlsFiles trust = TlsFiles.trusting(files.resolve("ca.crt"));
+    KvClientOptions options = KvClientOptions.to("127.0.0.1:" + port).withTls(trust);
+    Login login =
+        createUser(
+            options.withTls(
+                trust.withCertificate(files.resolve("tls.crt"), files.resolve("tls.key"))));
+    return new Subject(NAME, new RingholdStore(options.withLogin(login)), pids);
+  }
+
+  private static void certificate(Path files, String name, String options)
+      throws IOException, InterruptedException {
+    String command =
+        "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=%1$s -keyout %1$s.key -out %1$s.crt %2$s"
+            .formatted(name, options);
+    var openssl = new ProcessBuilder(command.split(" ")).directory(files.toFile());
+    if (openssl.redirectError(Redirect.DISCARD).start().waitFor() != 0) {
+      throw new IOException("this command failed: " + command);
+    }
+  }
+
+  private static Map<String, String> settings(Path files, int port, int node) {
+    String members =
+        IntStream.range(0, NODES)
+            .mapToObj(
+                i -> "node-%d=127.0.0.1:%d/127.0.0.1:%d".formatted(i, port + i, port + 100 + i))
+            .collect(Collectors.joining(","));
+    return Map.of(
+        "RINGHOLD_NODE", "node-" + node,
+        "RINGHOLD_MEMBERS", members,
+        "RINGHOLD_HOST", "127.0.0.1",
+        "RINGHOLD_DATA_DIR", files.resolve("node-" + node).toString(),
+        "RINGHOLD_TLS_DIR", files.toString(),
+        "RINGHOLD_GRPC_PORT", Integer.toString(port + node),
+        "RINGHOLD_RAFT_PORT", Integer.toString(port + 100 + node),
+        "RINGHOLD_HTTP_PORT", Integer.toString(port + 200 + node),
+        "RINGHOLD_MANAGEMENT_PORT", Integer.toString(port + 300 + node));
+  }
+
+  /// Retries while the cluster starts.
+  private static Login createUser(KvClientOptions admin) throws InterruptedException {
+    String password = KvAccess.newPassword();
+    var grants =
+        Stream.of(Permission.READ, Permission.WRITE)
+            .map(verb -> new Grant(verb, "default", ScanRange.all()))
+            .toList();
+    long giveUp = System.nanoTime() + START.toNanos();
+    while (true) {
+      try (KvClient client = KvClient.connect(admin)) {
+        KvAccess access = client.admin().access();
+        access.setRole(new Role("bench", grants), access.list().epoch());
+        access.setUser("bench", List.of("bench"), access.list().epoch());
+        access.addPassword("bench", password, true, access.list().epoch());
+        return new Login.Password("bench", password);
+      } catch (KvException e) {
+        if (System.nanoTime() - giveUp > 0) {
+          throw e;
+        }
+        Thread.sleep(Duration.ofSeconds(1));
+      }
+    }
+  }
+}

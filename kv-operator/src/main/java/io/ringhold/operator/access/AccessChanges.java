@@ -1,0 +1,124 @@
+package io.ringhold.operator.access;
+
+import io.fabric8.kubernetes.api.model.Condition;
+import io.fabric8.kubernetes.api.model.ConditionBuilder;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.client.CustomResource;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.javaoperatorsdk.operator.api.reconciler.DeleteControl;
+import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
+import io.ringhold.operator.admin.AccessClient;
+import io.ringhold.operator.admin.AdminClient;
+import io.ringhold.operator.admin.AdminRefusal;
+import io.ringhold.operator.api.AccessStatus;
+import io.ringhold.operator.api.KvCluster;
+import io.ringhold.operator.objects.Names;
+import io.ringhold.operator.observe.TlsReader;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Makes a change in the cluster that a KvUser or a KvRole names, and reports how it went.
+record AccessChanges(KubernetesClient client) {
+  private static final Logger LOG = System.getLogger(AccessChanges.class.getName());
+
+  /// Short enough to copy a new certificate authority before the nodes use it.
+  private static final Duration PERIOD = Duration.ofMinutes(1);
+
+  private static final Duration AFTER_FAILURE = Duration.ofSeconds(5);
+
+  interface Change {
+    void make(KvCluster cluster, AccessClient access) throws AdminRefusal, NotReady;
+  }
+
+  /// @param patch a new, empty resource of the same kind
+  <R extends CustomResource<?, AccessStatus>> UpdateControl<R> apply(
+      R resource, R patch, String clusterName, Change change) {
+    KvCluster cluster = cluster(resource, clusterName);
+    String problem =
+        cluster == null
+            ? "there is no KvCluster %s in this namespace".formatted(clusterName)
+            : problem(cluster, change);
+    List<Condition> before =
+        resource.getStatus() == null ? List.of() : resource.getStatus().conditions;
+    AccessStatus status = new AccessStatus();
+    status.conditions = List.of(ready(resource, before, problem));
+    patch.getMetadata().setNamespace(resource.getMetadata().getNamespace());
+    patch.getMetadata().setName(resource.getMetadata().getName());
+    patch.setStatus(status);
+    UpdateControl<R> update =
+        status.conditions.equals(before)
+            ? UpdateControl.noUpdate()
+            : UpdateControl.patchStatus(patch);
+    return update.rescheduleAfter(problem == null ? PERIOD : AFTER_FAILURE);
+  }
+
+  /// The resource stays until the change is made, or its cluster is deleted.
+  DeleteControl delete(HasMetadata resource, String clusterName, Change change) {
+    KvCluster cluster = cluster(resource, clusterName);
+    String problem = cluster == null ? null : problem(cluster, change);
+    if (problem == null) {
+      return DeleteControl.defaultDelete();
+    }
+    LOG.log(
+        Level.WARNING,
+        "{0} {1}/{2} is not deleted yet: {3}",
+        resource.getKind(),
+        resource.getMetadata().getNamespace(),
+        resource.getMetadata().getName(),
+        problem);
+    return DeleteControl.noFinalizerRemoval().rescheduleAfter(AFTER_FAILURE);
+  }
+
+  private @Nullable KvCluster cluster(HasMetadata resource, String name) {
+    KvCluster cluster =
+        client
+            .resources(KvCluster.class)
+            .inNamespace(resource.getMetadata().getNamespace())
+            .withName(name)
+            .get();
+    return cluster == null || cluster.isMarkedForDeletion() ? null : cluster;
+  }
+
+  /// Null when the change was made.
+  private @Nullable String problem(KvCluster cluster, Change change) {
+    String name = cluster.getMetadata().getName();
+    if (cluster.getSpec().paused || cluster.getSpec().hibernated) {
+      return "the KvCluster %s is paused or hibernated".formatted(name);
+    }
+    try {
+      var credentials = TlsReader.credentials(cluster, TlsReader.certificate(client, cluster));
+      var service = new AdminClient.Endpoint(name, Names.host(cluster) + ":" + Names.GRPC);
+      change.make(cluster, new AccessClient(new AdminClient(credentials, List.of(service))));
+      return null;
+    } catch (AdminRefusal | NotReady e) {
+      return e.getMessage();
+    } catch (KubernetesClientException e) {
+      return String.valueOf(e.getStatus() == null ? e.getMessage() : e.getStatus().getMessage());
+    }
+  }
+
+  private static Condition ready(
+      HasMetadata resource, List<Condition> before, @Nullable String problem) {
+    String status = problem == null ? "True" : "False";
+    String since =
+        before.stream()
+            .filter(old -> status.equals(old.getStatus()))
+            .findAny()
+            .map(Condition::getLastTransitionTime)
+            .orElse(Instant.now().truncatedTo(ChronoUnit.SECONDS).toString());
+    return new ConditionBuilder()
+        .withType("Ready")
+        .withStatus(status)
+        .withReason(problem == null ? "Applied" : "NotApplied")
+        .withMessage(problem == null ? "applied" : problem)
+        .withObservedGeneration(resource.getMetadata().getGeneration())
+        .withLastTransitionTime(since)
+        .build();
+  }
+}

@@ -1,0 +1,44 @@
+package io.ringhold.operator.access;
+
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.javaoperatorsdk.operator.api.reconciler.Cleaner;
+import io.javaoperatorsdk.operator.api.reconciler.Context;
+import io.javaoperatorsdk.operator.api.reconciler.ControllerConfiguration;
+import io.javaoperatorsdk.operator.api.reconciler.DeleteControl;
+import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
+import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
+import io.javaoperatorsdk.operator.processing.retry.GradualRetry;
+import io.ringhold.operator.api.KvRole;
+
+/// Creates, changes and drops the role of a KvRole.
+@ControllerConfiguration(name = "kvrole")
+@GradualRetry(maxAttempts = -1, initialInterval = 2_000, maxInterval = 60_000)
+public final class KvRoleReconciler implements Reconciler<KvRole>, Cleaner<KvRole> {
+  private final AccessChanges changes;
+
+  KvRoleReconciler(KubernetesClient client) {
+    changes = new AccessChanges(client);
+  }
+
+  @Override
+  public UpdateControl<KvRole> reconcile(KvRole role, Context<KvRole> context) {
+    return changes.apply(
+        role,
+        new KvRole(),
+        role.getSpec().cluster,
+        (_, access) -> {
+          var missing = access.setRole(role.getMetadata().getName(), role.getSpec().grants);
+          if (!missing.isEmpty()) {
+            throw new NotReady(
+                "these keyspaces do not exist: %s. The other grants apply"
+                    .formatted(String.join(", ", missing)));
+          }
+        });
+  }
+
+  @Override
+  public DeleteControl cleanup(KvRole role, Context<KvRole> context) {
+    return changes.delete(
+        role, role.getSpec().cluster, (_, access) -> access.dropRole(role.getMetadata().getName()));
+  }
+}

@@ -1,0 +1,94 @@
+package io.ringhold.operator.access;
+
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.javaoperatorsdk.operator.api.reconciler.Cleaner;
+import io.javaoperatorsdk.operator.api.reconciler.Context;
+import io.javaoperatorsdk.operator.api.reconciler.ControllerConfiguration;
+import io.javaoperatorsdk.operator.api.reconciler.DeleteControl;
+import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
+import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
+import io.javaoperatorsdk.operator.processing.retry.GradualRetry;
+import io.ringhold.operator.api.KvUser;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Creates, changes and drops the user of a KvUser, and gives its application what it needs to
+/// connect.
+@ControllerConfiguration(name = "kvuser")
+@GradualRetry(maxAttempts = -1, initialInterval = 2_000, maxInterval = 60_000)
+public final class KvUserReconciler implements Reconciler<KvUser>, Cleaner<KvUser> {
+  private static final Comparator<ObjectMeta> OLDEST_FIRST =
+      Comparator.comparing(ObjectMeta::getCreationTimestamp).thenComparing(ObjectMeta::getName);
+
+  private final KubernetesClient client;
+  private final AccessChanges changes;
+
+  KvUserReconciler(KubernetesClient client) {
+    this.client = client;
+    changes = new AccessChanges(client);
+  }
+
+  @Override
+  public UpdateControl<KvUser> reconcile(KvUser user, Context<KvUser> context) {
+    return changes.apply(
+        user,
+        new KvUser(),
+        user.getSpec().cluster,
+        (cluster, access) -> {
+          Optional<String> older =
+              sameUser(user, context)
+                  .filter(other -> OLDEST_FIRST.compare(other, user.getMetadata()) < 0)
+                  .min(OLDEST_FIRST)
+                  .map(ObjectMeta::getName);
+          if (older.isPresent()) {
+            throw new NotReady(
+                "the KvUser %s already describes this service account; delete one of the two"
+                    .formatted(older.get()));
+          }
+          List<String> missing = access.setUser(name(user), user.getSpec());
+          ApplicationObjects objects = new ApplicationObjects(client, user);
+
+          if (user.getSpec().serviceAccount == null) {
+            access.setPassword(name(user), objects.password(cluster));
+          }
+          objects.copyAuthority(cluster);
+          if (!missing.isEmpty()) {
+            throw new NotReady(
+                "these roles do not exist: %s. Create a KvRole for each"
+                    .formatted(String.join(", ", missing)));
+          }
+        });
+  }
+
+  @Override
+  public DeleteControl cleanup(KvUser user, Context<KvUser> context) {
+    new ApplicationObjects(client, user).deleteSecret();
+    return sameUser(user, context)
+            .anyMatch(other -> !other.getName().equals(user.getMetadata().getName()))
+        ? DeleteControl.defaultDelete()
+        : changes.delete(user, user.getSpec().cluster, (_, access) -> access.dropUser(name(user)));
+  }
+
+  /// As the cluster knows the user.
+  private static String name(KvUser user) {
+    return user.getSpec().serviceAccount == null
+        ? user.getMetadata().getName()
+        : "system:serviceaccount:%s:%s"
+            .formatted(ApplicationObjects.namespace(user), user.getSpec().serviceAccount);
+  }
+
+  /// All resources that describe this user and are not being deleted.
+  private static Stream<ObjectMeta> sameUser(KvUser user, Context<KvUser> context) {
+    return context
+        .getPrimaryCache()
+        .list(user.getMetadata().getNamespace())
+        .filter(other ->
+            other.getSpec().cluster.equals(user.getSpec().cluster)
+                && name(other).equals(name(user)))
+        .filter(other -> !other.isMarkedForDeletion())
+        .map(KvUser::getMetadata);
+  }
+}

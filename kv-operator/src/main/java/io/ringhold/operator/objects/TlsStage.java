@@ -1,0 +1,60 @@
+package io.ringhold.operator.objects;
+
+import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.ringhold.operator.api.KvCluster;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/// How far a pod is on the way from plain text to TLS. Pods that are one stage apart can talk to
+/// each other.
+public enum TlsStage {
+  OFF,
+  /// The other three are the values of the server's setting `ringhold.plaintext`.
+  SEND,
+  ACCEPT,
+  REFUSE;
+
+  static final String DIRECTORY_VARIABLE = "RINGHOLD_TLS_DIR";
+  static final String PLAINTEXT_VARIABLE = "RINGHOLD_PLAINTEXT";
+
+  static TlsStage goal(KvCluster cluster) {
+    var tls = cluster.getSpec().tls;
+    if (tls == null) {
+      return OFF;
+    }
+    return tls.allowPlaintext ? ACCEPT : REFUSE;
+  }
+
+  /// The stage for new pods: at most one step ahead of the lowest that exists.
+  public static TlsStage next(KvCluster cluster, TlsStage lowest) {
+    TlsStage allowed =
+        switch (lowest) {
+          case OFF -> SEND;
+          case SEND -> ACCEPT;
+          case ACCEPT, REFUSE -> REFUSE;
+        };
+    return Collections.min(List.of(goal(cluster), allowed));
+  }
+
+  public static TlsStage of(PodSpec pod) {
+    if (variable(pod, DIRECTORY_VARIABLE).isEmpty()) {
+      return OFF;
+    }
+    return switch (variable(pod, PLAINTEXT_VARIABLE).orElse("")) {
+      case "SEND" -> SEND;
+      case "ACCEPT" -> ACCEPT;
+      default -> REFUSE;
+    };
+  }
+
+  private static Optional<String> variable(PodSpec pod, String name) {
+    return pod.getContainers().stream()
+        .filter(container -> container.getName().equals(Names.CONTAINER))
+        .flatMap(container -> container.getEnv().stream())
+        .filter(variable -> variable.getName().equals(name))
+        .findAny()
+        .map(EnvVar::getValue);
+  }
+}
