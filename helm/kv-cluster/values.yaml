@@ -29,7 +29,7 @@ spec:
     # storageClassName: fast          if not set, the default class of Kubernetes. Cannot be changed later.
     # -- What happens to the volumes when the KvCluster is deleted: Retain or Delete.
     whenDeleted: Retain
-  # -- Encrypts everything and asks callers who they are: docs/security.md. Cannot be changed later. null: everybody who reaches a pod may do
+  # -- Encrypts everything and asks callers who they are: docs/security.md. Can be added later, but not removed. null: everybody who reaches a pod may do
   # everything.
   tls: {}
   # -- Whether the replicas of a shard must be in different zones, and the pods on different machines: Required, Preferred or Ignored.
