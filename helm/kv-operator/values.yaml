@@ -18,7 +18,7 @@ replicas: 1
 watchNamespaces: []
 
 crds:
-  # -- Install and upgrade the CustomResourceDefinitions with this chart. `helm uninstall` does not delete it, because that would delete all clusters.
+  # -- Install and upgrade the CustomResourceDefinitions with this chart. `helm uninstall` does not delete them, because that would delete all clusters.
   install: true
 
 rbac:
