@@ -439,7 +439,7 @@ spec:
             - message: "storage.storageClassName is fixed when the cluster is made"
               rule: "has(self.storage.storageClassName) == has(oldSelf.storage.storageClassName) && (!has(self.storage.storageClassName) || self.storage.storageClassName == oldSelf.storage.storageClassName)"
             - message: "you cannot remove tls or change its secretName; you can change what is in the Secret"
-              rule: "!has(oldSelf.tls) || (has(self.tls) && self.tls.?secretName == oldSelf.tls.?secretName)"
+              rule: "!has(oldSelf.tls) || (has(self.tls) && has(self.tls.secretName) == has(oldSelf.tls.secretName) && (!has(self.tls.secretName) || self.tls.secretName == oldSelf.tls.secretName))"
             - message: "tls would lock out the applications that use this cluster now. Add it with allowPlaintext: true, and set that to false when they all use TLS"
               rule: "has(oldSelf.tls) || !has(self.tls) || self.tls.allowPlaintext"
           status:

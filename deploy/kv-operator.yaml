@@ -447,7 +447,7 @@ spec:
             - message: "storage.storageClassName is fixed when the cluster is made"
               rule: "has(self.storage.storageClassName) == has(oldSelf.storage.storageClassName) && (!has(self.storage.storageClassName) || self.storage.storageClassName == oldSelf.storage.storageClassName)"
             - message: "you cannot remove tls or change its secretName; you can change what is in the Secret"
-              rule: "!has(oldSelf.tls) || (has(self.tls) && self.tls.?secretName == oldSelf.tls.?secretName)"
+              rule: "!has(oldSelf.tls) || (has(self.tls) && has(self.tls.secretName) == has(oldSelf.tls.secretName) && (!has(self.tls.secretName) || self.tls.secretName == oldSelf.tls.secretName))"
             - message: "tls would lock out the applications that use this cluster now. Add it with allowPlaintext: true, and set that to false when they all use TLS"
               rule: "has(oldSelf.tls) || !has(self.tls) || self.tls.allowPlaintext"
           status:
@@ -821,7 +821,7 @@ spec:
             type: "object"
             x-kubernetes-validations:
             - message: "you cannot change cluster, serviceAccount or applicationNamespace; make a new KvUser"
-              rule: "self.cluster == oldSelf.cluster && self.?serviceAccount == oldSelf.?serviceAccount && self.?applicationNamespace == oldSelf.?applicationNamespace"
+              rule: "self.cluster == oldSelf.cluster && has(self.serviceAccount) == has(oldSelf.serviceAccount) && (!has(self.serviceAccount) || self.serviceAccount == oldSelf.serviceAccount) && has(self.applicationNamespace) == has(oldSelf.applicationNamespace) && (!has(self.applicationNamespace) || self.applicationNamespace == oldSelf.applicationNamespace)"
           status:
             description: "Whether the cluster has the user or the role as this resource describes it."
             properties:

@@ -71,7 +71,7 @@ spec:
             type: "object"
             x-kubernetes-validations:
             - message: "you cannot change cluster, serviceAccount or applicationNamespace; make a new KvUser"
-              rule: "self.cluster == oldSelf.cluster && self.?serviceAccount == oldSelf.?serviceAccount && self.?applicationNamespace == oldSelf.?applicationNamespace"
+              rule: "self.cluster == oldSelf.cluster && has(self.serviceAccount) == has(oldSelf.serviceAccount) && (!has(self.serviceAccount) || self.serviceAccount == oldSelf.serviceAccount) && has(self.applicationNamespace) == has(oldSelf.applicationNamespace) && (!has(self.applicationNamespace) || self.applicationNamespace == oldSelf.applicationNamespace)"
           status:
             description: "Whether the cluster has the user or the role as this resource describes it."
             properties:

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
     message = "storage.storageClassName is fixed when the cluster is made")
 @ValidationRule(
     value =
-        "!has(oldSelf.tls) || (has(self.tls) && self.tls.?secretName == oldSelf.tls.?secretName)",
+        "!has(oldSelf.tls) || (has(self.tls) && has(self.tls.secretName) == has(oldSelf.tls.secretName) && (!has(self.tls.secretName) || self.tls.secretName == oldSelf.tls.secretName))",
     message =
         "you cannot remove tls or change its secretName; you can change what is in the Secret")
 @ValidationRule(

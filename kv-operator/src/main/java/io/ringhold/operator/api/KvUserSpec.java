@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// Who the user is and what it may do. The operator undoes changes that you make with `kv user`.
 @ValidationRule(
     value =
-        "self.cluster == oldSelf.cluster && self.?serviceAccount == oldSelf.?serviceAccount && self.?applicationNamespace == oldSelf.?applicationNamespace",
+        "self.cluster == oldSelf.cluster && has(self.serviceAccount) == has(oldSelf.serviceAccount) && (!has(self.serviceAccount) || self.serviceAccount == oldSelf.serviceAccount) && has(self.applicationNamespace) == has(oldSelf.applicationNamespace) && (!has(self.applicationNamespace) || self.applicationNamespace == oldSelf.applicationNamespace)",
     message =
         "you cannot change cluster, serviceAccount or applicationNamespace; make a new KvUser")
 public final class KvUserSpec {
