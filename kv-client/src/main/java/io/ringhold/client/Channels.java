@@ -2,6 +2,7 @@ package io.ringhold.client;
 
 import io.grpc.CallOptions;
 import io.grpc.ClientInterceptors;
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.Metadata;
@@ -26,6 +27,10 @@ final class Channels implements AutoCloseable {
   private static final Metadata.Key<String> NO_FORWARD =
       Metadata.Key.of("ringhold-no-forward", Metadata.ASCII_STRING_MARSHALLER);
 
+  /// The first TLS handshake of a JVM can take longer than one attempt. A new connection for each
+  /// attempt would then never get through.
+  private static final Duration CONNECT_TIME_MAX = Duration.ofSeconds(5);
+
   private final Function<String, ManagedChannelBuilder<?>> connecting;
   private final Epochs epochs;
   private final Duration attemptTimeout;
@@ -43,7 +48,13 @@ final class Channels implements AutoCloseable {
   }
 
   // A connection, how it is used, and the same with the header that forbids to forward.
-  private record Link(ManagedChannel connection, Pipeline way, Pipeline direct) {
+  private record Link(
+      ManagedChannel connection, Pipeline way, Pipeline direct, Deadline toConnect) {
+    boolean isStillConnecting() {
+      return connection.getState(false) == ConnectivityState.CONNECTING
+          && !toConnect.remaining().isZero();
+    }
+
     Pipeline to(Target target) {
       return target.direct() ? direct : way;
     }
@@ -143,13 +154,16 @@ final class Channels implements AutoCloseable {
             address,
             ClientInterceptors.intercept(
                 channel, MetadataUtils.newAttachHeadersInterceptor(forbidding)),
-            attemptTimeout));
+            attemptTimeout),
+        Deadline.in(CONNECT_TIME_MAX));
   }
 
   private FailedException failed(FailedException e, String address, Link link) {
     // gRPC would wait longer and longer before it connects again; a new channel tries at once, when
     // we decide to.
-    if (e.failure().verdict() == Verdict.UNREACHABLE && links.remove(address, link)) {
+    if (e.failure().verdict() == Verdict.UNREACHABLE
+        && !link.isStillConnecting()
+        && links.remove(address, link)) {
       link.connection().shutdown();
     }
     return e;

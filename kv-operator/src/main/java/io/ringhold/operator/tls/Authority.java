@@ -49,7 +49,8 @@ public record Authority(Identity own) {
   /// @param name for people
   public static Authority make(String name, Instant now) {
     KeyPair keys = keys();
-    X500Name subject = new X500Name("CN=" + name);
+    // Of several trusted authorities with the same name, grpc-java keeps only the last.
+    X500Name subject = new X500Name("CN=" + name + " " + now.toEpochMilli());
     return new Authority(
         new Identity(
             certificate(

@@ -172,6 +172,9 @@ final class TlsObjectsTest {
       minutes.add(next(minutes.getLast(), now.plusSeconds(60L * minute)));
     }
 
+    assertThat(identity(minutes.getLast().getFirst()).certificate().getSubjectX500Principal())
+        .isNotEqualTo(
+            identity(minutes.getFirst().getFirst()).certificate().getSubjectX500Principal());
     assertThat(minutes.get(1)).as("before its time").isEqualTo(minutes.getFirst());
     for (int late = 0; late + 4 < minutes.size(); late++) {
       assertThat(trusts(minutes.get(late), minutes.get(late + 4).get(1))).isTrue();

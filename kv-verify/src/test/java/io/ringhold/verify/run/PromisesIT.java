@@ -163,8 +163,9 @@ class PromisesIT {
             "11: a node that is silent is taken out of service until it is back",
             new Defect(
                 "membership/Mover.java",
-                "notes.clear();",
+                "if (meta.own().filter(due.negate()).isPresent()) {",
                 """
+                if (meta.own().filter(due.negate()).isPresent()) {
                 for (Member member : founding.members()) {
                   boolean silent =
                       peerCalls.replica(member, 0, 0) instanceof NextStep.Replica.Unknown;

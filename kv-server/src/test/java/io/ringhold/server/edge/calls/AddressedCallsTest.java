@@ -108,11 +108,15 @@ class AddressedCallsTest {
     assertThat(reached).hasValue(2);
   }
 
-  /// The service itself says then that it is not ready.
+  /// Its replicas confirm terms while it starts.
   @Test
-  void aNodeThatDoesNotServeRefusesNothingHere() {
+  void aNodeThatDoesNotServeAnswersOnlyForItsOwnDisk() {
     holder.stopServing();
-    confirm("id", "disk-b");
+
+    confirm("id", "disk-a");
+    assertThatExceptionOfType(StatusRuntimeException.class)
+        .isThrownBy(() -> confirm("id", "disk-b"));
+
     assertThat(reached).hasValue(1);
   }
 
