@@ -254,15 +254,16 @@ class CatchUpTest {
     }
   }
 
+  /// The node that was away may be the leader by now.
   static void awaitCaughtUp(TestCluster cluster, String away) {
-    String leader = cluster.awaitLeader(TestCluster.othersThan(away));
+    cluster.awaitLeader();
     await()
         .atMost(TestCluster.TIMEOUT)
         .until(() -> {
           Replica replica = cluster.raft(away).replica(TestCluster.SHARD);
           return replica != null
               && replica.problem() == null
-              && replica.appliedIndex() >= cluster.replica(leader).appliedIndex();
+              && replica.appliedIndex() >= cluster.highestAppliedIndex();
         });
   }
 

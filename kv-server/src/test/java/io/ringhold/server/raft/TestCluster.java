@@ -308,10 +308,21 @@ final class TestCluster implements AutoCloseable {
             () ->
                 among.stream()
                     .filter(running::containsKey)
-                    .filter(name -> replica(name).standing() instanceof Standing.Claim)
+                    .filter(name ->
+                        raft(name).replica(SHARD) instanceof Replica replica
+                            && replica.standing() instanceof Standing.Claim)
                     .findFirst()
                     .orElse(""),
             leader -> !leader.isEmpty());
+  }
+
+  long highestAppliedIndex() {
+    return running.values().stream()
+        .map(node -> node.raft().replica(SHARD))
+        .filter(Objects::nonNull)
+        .mapToLong(Replica::appliedIndex)
+        .max()
+        .orElseThrow();
   }
 
   String awaitLeader() {
