@@ -6,6 +6,7 @@ import io.ringhold.client.KvClient;
 import io.ringhold.client.KvException;
 import io.ringhold.client.Operation;
 import io.ringhold.client.Scope;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// one wins. A batch is retried under one request id for as long as the client's deadline allows,
 /// so a lost leader only pauses its lanes.
 final class Loader {
-  private static final int BATCH_RECORDS_MAX = 100;
+  private static final int BATCH_RECORDS_MAX = 250;
   private static final int BATCH_BYTES_MAX = 1 << 20;
   private static final int LANE_RECORDS_MAX = 2 * BATCH_RECORDS_MAX;
 
@@ -32,6 +33,9 @@ final class Loader {
 
   /// With fewer lanes, a shard is idle between two batches. More are no faster.
   private static final int LANES_MIN = 8;
+
+  /// Small batches cost the cluster almost as much as full ones, so a lane waits for more records.
+  private static final Duration LINGER = Duration.ofMillis(100);
 
   /// A record and the line of the file that it stands in.
   record Numbered(long line, Operation.Put put) {
@@ -150,11 +154,16 @@ final class Loader {
       }
     }
 
-    /// At least one record, and as many more as are there already; none at the end.
+    /// At least one record, and those that come soon after it; none at the end.
     private List<Numbered> next() throws InterruptedException {
       var batch = new ArrayList<Numbered>();
       Numbered next = held == null ? queue.take() : held;
       held = null;
+      if (next.line() >= 0
+          && queue.size() < BATCH_RECORDS_MAX
+          && room.availablePermits() > BYTES_MAX / 2) {
+        Thread.sleep(LINGER);
+      }
       int bytes = 0;
       while (next != null && next.line() >= 0 && batch.size() < BATCH_RECORDS_MAX) {
         bytes += next.bytes();
