@@ -29,11 +29,12 @@ final class Channels implements AutoCloseable {
 
   /// The first TLS handshake of a JVM can take longer than one attempt. A new connection for each
   /// attempt would then never get through.
-  private static final Duration CONNECT_TIME_MAX = Duration.ofSeconds(5);
+  static final Duration CONNECT_TIME_MAX = Duration.ofSeconds(5);
 
   private final Function<String, ManagedChannelBuilder<?>> connecting;
   private final Epochs epochs;
   private final Duration attemptTimeout;
+  private final Duration connectTimeout;
   private final Map<String, Link> links = new ConcurrentHashMap<>();
   private volatile boolean closed;
 
@@ -41,7 +42,9 @@ final class Channels implements AutoCloseable {
   Channels(
       Function<String, ManagedChannelBuilder<?>> connecting,
       Epochs epochs,
-      Duration attemptTimeout) {
+      Duration attemptTimeout,
+      Duration connectTimeout) {
+    this.connectTimeout = connectTimeout;
     this.connecting = connecting;
     this.epochs = epochs;
     this.attemptTimeout = attemptTimeout;
@@ -155,7 +158,7 @@ final class Channels implements AutoCloseable {
             ClientInterceptors.intercept(
                 channel, MetadataUtils.newAttachHeadersInterceptor(forbidding)),
             attemptTimeout),
-        Deadline.in(CONNECT_TIME_MAX));
+        Deadline.in(connectTimeout));
   }
 
   private FailedException failed(FailedException e, String address, Link link) {

@@ -42,7 +42,8 @@ public final class KvClient implements AutoCloseable {
   KvClient(KvClientOptions options, Function<String, ManagedChannelBuilder<?>> connecting) {
     this.options = options;
     var epochs = new Epochs();
-    this.channels = new Channels(connecting, epochs, options.attemptTimeout());
+    this.channels =
+        new Channels(connecting, epochs, options.attemptTimeout(), Channels.CONNECT_TIME_MAX);
     this.mapCache = new MapCache(channels, epochs, options.endpoints());
     this.calls = new Calls(channels, mapCache, options);
   }

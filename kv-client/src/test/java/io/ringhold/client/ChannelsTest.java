@@ -16,12 +16,11 @@ import org.junit.jupiter.api.Test;
 class ChannelsTest {
   @Test
   void aSlowHandshakeOutlivesTheAttemptThatBeganIt() throws Exception {
-    connectionsForTwoAttempts(); // loads the classes
-
-    assertThat(connectionsForTwoAttempts()).isOne();
+    assertThat(connectionsForTwoAttempts(Duration.ZERO)).isEqualTo(2);
+    assertThat(connectionsForTwoAttempts(Duration.ofHours(1))).isOne();
   }
 
-  private static int connectionsForTwoAttempts() throws IOException {
+  private static int connectionsForTwoAttempts(Duration connectTimeout) throws IOException {
     var made = new AtomicInteger();
     Duration timeout = Duration.ofMillis(300);
     try (var silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
@@ -32,7 +31,8 @@ class ChannelsTest {
                   return ManagedChannelBuilder.forTarget(address).usePlaintext().disableRetry();
                 },
                 new Epochs(),
-                timeout)) {
+                timeout,
+                connectTimeout)) {
       var target = new Target("127.0.0.1:" + silent.getLocalPort(), false);
       for (int attempt = 0; attempt < 2; attempt++) {
         assertThatThrownBy(() ->

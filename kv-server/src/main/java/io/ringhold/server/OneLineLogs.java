@@ -32,6 +32,9 @@ public final class OneLineLogs implements Filter {
       if (lastGrpcSecond.getAndSet(second) == second) {
         return false;
       }
+      if (thrown instanceof Error || thrown instanceof NullPointerException) {
+        return true; // a defect, which needs its stack trace
+      }
     } else if (!line.getLoggerName().startsWith(RATIS)) {
       return true;
     }

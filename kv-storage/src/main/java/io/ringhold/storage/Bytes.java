@@ -76,6 +76,11 @@ public final class Bytes implements Comparable<Bytes> {
     return new Bytes(successor);
   }
 
+  /// The first key after this one.
+  public Bytes next() {
+    return new Bytes(Arrays.copyOf(array(), length() + 1));
+  }
+
   @Override
   public int compareTo(Bytes other) {
     return Arrays.compareUnsigned(bytes, other.bytes);

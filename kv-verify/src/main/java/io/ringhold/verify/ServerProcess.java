@@ -109,12 +109,14 @@ public final class ServerProcess {
           "there is no packaged server in " + app + "; run `make test`");
     }
     var command = new ArrayList<>(launcher);
-    // For a life of seconds, compiling well costs more than it brings.
+    // For a life of seconds, compiling well costs more than it brings. Measurements need it.
     command.addAll(
         ServerCommand.of(
             server.toAbsolutePath().normalize(),
             app,
-            List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")));
+            Boolean.getBoolean("ringhold.measure")
+                ? List.of()
+                : List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")));
     var builder =
         new ProcessBuilder(command)
             .directory(app.toFile())

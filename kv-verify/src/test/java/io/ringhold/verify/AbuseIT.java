@@ -42,7 +42,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /// Some callers abuse a node, while another one goes on writing. Prints what each abuse costs; for
-/// figures of a warm JVM, add `-Dabuse.puts=5000`.
+/// figures of a warm JVM, add `-Dringhold.measure=true`.
 class AbuseIT extends WithUsers {
   private static final int HEADERS = 1;
   private static final int RESET = 3;
@@ -56,7 +56,7 @@ class AbuseIT extends WithUsers {
   /// Far more than the buffers of the kernel hold.
   private static final long FLOOD_BYTES = 32 << 20;
 
-  private static final int PUTS = Integer.getInteger("abuse.puts", 200);
+  private static final int PUTS = Boolean.getBoolean("ringhold.measure") ? 3_000 : 200;
 
   private final List<Socket> sockets = new ArrayList<>();
 
@@ -75,7 +75,7 @@ class AbuseIT extends WithUsers {
   void aUserIsServedThroughEachAbuse() throws Exception {
     start(1);
     try (KvClient user = admin()) {
-      for (int i = 0; i < 5; i++) {
+      for (int i = 0; i < PUTS / 150; i++) {
         write(user, "warm-up");
       }
       write(user, "none");

@@ -27,11 +27,9 @@ public final class KvRoleReconciler implements Reconciler<KvRole>, Cleaner<KvRol
         new KvRole(),
         role.getSpec().cluster,
         (_, access) -> {
-          var missing = access.setRole(role.getMetadata().getName(), role.getSpec().grants);
-          if (!missing.isEmpty()) {
-            throw new NotReady(
-                "these keyspaces do not exist: %s. The other grants apply"
-                    .formatted(String.join(", ", missing)));
+          var problems = access.setRole(role.getMetadata().getName(), role.getSpec().grants);
+          if (!problems.isEmpty()) {
+            throw new NotReady(String.join("; ", problems) + ". The other grants apply");
           }
         });
   }

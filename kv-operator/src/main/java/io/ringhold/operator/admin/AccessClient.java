@@ -21,6 +21,7 @@ import io.ringhold.api.admin.v1.SetUserRequest;
 import io.ringhold.operator.api.KvRoleSpec;
 import io.ringhold.operator.api.KvUserSpec;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -30,26 +31,28 @@ import org.jspecify.annotations.Nullable;
 /// Sets the users and roles of one cluster. Each method can be repeated: the cluster changes only
 /// what differs.
 public record AccessClient(AdminClient admin) {
-  /// Leaves out grants for keyspaces that do not exist, so that they do not keep old grants in
-  /// force.
+  /// Leaves out grants that the cluster would refuse, so that they do not keep old grants in force.
   ///
-  /// @return the keyspaces that were left out
+  /// @return why each of them was left out
   public List<String> setRole(String name, List<KvRoleSpec.Grant> grants) throws AdminRefusal {
     ClusterResponse now = admin.call(stub -> stub.cluster(ClusterRequest.getDefaultInstance()));
     Set<String> known = new HashSet<>(Set.of("", "*"));
     now.getKeyspacesList().forEach(keyspace -> known.add(keyspace.getName()));
     Role.Builder role = Role.newBuilder().setName(name);
-    List<String> missing = new ArrayList<>();
+    List<String> problems = new ArrayList<>();
     for (KvRoleSpec.Grant grant : grants) {
-      if (grant.keyspace == null || known.contains(grant.keyspace)) {
-        grant.permissions.forEach(permission -> role.addGrants(wire(permission, grant)));
+      if (grant.keyspace != null && !known.contains(grant.keyspace)) {
+        problems.add("keyspace %s does not exist".formatted(grant.keyspace));
+      } else if (utf8(grant.to).length > 0
+          && Arrays.compareUnsigned(utf8(grant.from), utf8(grant.to)) >= 0) {
+        problems.add("from '%s' is not before to '%s'".formatted(grant.from, grant.to));
       } else {
-        missing.add(grant.keyspace);
+        grant.permissions.forEach(permission -> role.addGrants(wire(permission, grant)));
       }
     }
     admin.call(stub ->
         stub.setRole(SetRoleRequest.newBuilder().setRole(role).setEpoch(now.getEpoch()).build()));
-    return missing;
+    return problems;
   }
 
   private static Grant wire(KvRoleSpec.Permission permission, KvRoleSpec.Grant grant) {

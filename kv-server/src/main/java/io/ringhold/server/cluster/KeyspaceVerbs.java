@@ -67,6 +67,7 @@ public final class KeyspaceVerbs {
                 state
                     .withKeyspaces(
                         change(
+                            state,
                             old,
                             new Keyspace(
                                 name, old.id(), old.keyBytesMax(), old.valueBytesMax(), true)),
@@ -90,7 +91,7 @@ public final class KeyspaceVerbs {
                   false,
                   old.quota(),
                   old.full());
-          return within(limited, change(old, limited), state.nextId());
+          return within(limited, change(state, old, limited), state.nextId());
         })
         .orElseGet(() -> unknown(name));
   }
@@ -118,8 +119,7 @@ public final class KeyspaceVerbs {
   }
 
   private static Decision replaced(ClusterState state, Keyspace old, Keyspace changed) {
-    List<Keyspace> next =
-        state.keyspaces().stream().map(one -> one.equals(old) ? changed : one).toList();
+    List<Keyspace> next = change(state, old, changed);
     return new Decision.Accepted(
         next.equals(state.keyspaces()) ? state : state.withKeyspaces(next, state.nextId()));
   }
@@ -152,9 +152,9 @@ public final class KeyspaceVerbs {
     return next;
   }
 
-  private List<Keyspace> change(Keyspace old, Keyspace changed) {
+  private static List<Keyspace> change(ClusterState state, Keyspace old, Keyspace changed) {
     return state.keyspaces().stream()
-        .map(keyspace -> keyspace.id() == old.id() ? changed : keyspace)
+        .map(keyspace -> keyspace.equals(old) ? changed : keyspace)
         .toList();
   }
 }

@@ -13,7 +13,6 @@ import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.StorageKeys;
-import io.ringhold.storage.Bytes;
 import io.ringhold.storage.Direction;
 import io.ringhold.storage.KeyRange;
 import java.lang.System.Logger;
@@ -148,7 +147,7 @@ public final class KeyspaceQuotas {
       if (!page.more()) {
         return Optional.of(size);
       }
-      rest = new KeyRange(page.rows().getLast().key().concat(Bytes.wrap(new byte[1])), rest.to());
+      rest = new KeyRange(page.rows().getLast().key().next(), rest.to());
     }
     return Optional.empty();
   }

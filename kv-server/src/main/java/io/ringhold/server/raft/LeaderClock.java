@@ -69,11 +69,18 @@ final class LeaderClock implements InstantSource {
     others.remove(self);
     Set<String> heard = ConcurrentHashMap.newKeySet();
     heard.add(self);
-    CompletableFuture<Void> all = clocks.ask(others, heard::add);
+    CompletableFuture<Boolean> majority = new CompletableFuture<>();
+    CompletableFuture<Void> all =
+        clocks.ask(
+            others,
+            peer -> {
+              heard.add(peer);
+              if (isMajority(claim, heard)) {
+                majority.complete(true);
+              }
+            });
     all.copy().completeOnTimeout(null, ALL_ANSWER_MS_MAX, TimeUnit.MILLISECONDS).join();
-    if (!isMajority(claim, heard)) {
-      all.join();
-    }
+    CompletableFuture.anyOf(majority, all).join();
     if (!isMajority(claim, heard)) {
       return false;
     }

@@ -16,8 +16,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Logs the reads and writes that a role of the caller audits. All keys are storage keys.
 record KeyAudit(Supplier<ClusterState> state) {
-  private static final Bytes ZERO = Bytes.wrap(new byte[1]);
-
   /// @param outcome null when the write ended with an exception
   void wrote(Identity caller, List<Operation> operations, @Nullable Outcome outcome) {
     if (!state.get().access().audits(caller)) {
@@ -51,12 +49,7 @@ record KeyAudit(Supplier<ClusterState> state) {
   }
 
   private void log(Identity caller, String verb, Bytes key, String result) {
-    log(
-        caller,
-        verb,
-        new KeyRange(key, key.concat(ZERO)),
-        "'" + Keyspace.userKey(key) + "'",
-        result);
+    log(caller, verb, new KeyRange(key, key.next()), "'" + Keyspace.userKey(key) + "'", result);
   }
 
   private void log(Identity caller, String verb, KeyRange keys, String text, String result) {

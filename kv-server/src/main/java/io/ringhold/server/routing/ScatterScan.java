@@ -214,7 +214,7 @@ public final class ScatterScan {
 
   private KeyRange behind(KeyRange range, Bytes key) {
     return direction == Direction.FORWARD
-        ? new KeyRange(key.concat(Bytes.wrap(new byte[] {0})), range.to())
+        ? new KeyRange(key.next(), range.to())
         : new KeyRange(range.from(), key);
   }
 }

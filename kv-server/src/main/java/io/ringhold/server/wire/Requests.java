@@ -114,9 +114,10 @@ public final class Requests {
     return Bytes.wrap(key.toByteArray());
   }
 
-  /// An end of a range: may be empty.
+  /// An end of a range: may be empty. To continue after the longest key, a scan needs one byte
+  /// more.
   private static Bytes boundary(ByteString key) {
-    if (key.size() > Limits.KEY_BYTES_MAX) {
+    if (key.size() > Limits.KEY_BYTES_MAX + 1) {
       throw Errors.limit("the key", key.size(), Limits.KEY_BYTES_MAX, "bytes");
     }
     return Bytes.wrap(key.toByteArray());

@@ -106,9 +106,7 @@ final class Scans {
     page.receipts().forEach(receipt -> answer.addReceipts(Responses.receipt(receipt)));
     if (page.more() && !page.rows().isEmpty()) {
       Bytes last = Keyspace.userKey(page.rows().getLast().key());
-      answer.setResume(
-          Responses.wrap(
-              direction == Direction.FORWARD ? last.concat(Bytes.wrap(new byte[1])) : last));
+      answer.setResume(Responses.wrap(direction == Direction.FORWARD ? last.next() : last));
     }
     return answer.build();
   }
