@@ -23,6 +23,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /// The way to one node. Small requests that are made at the same time share a call, which costs
@@ -31,6 +32,15 @@ final class Pipeline {
   private static final int REQUESTS_MAX = 256;
   private static final int REQUEST_BYTES_MAX = 16 * 1024;
 
+  /// With more open calls than this the node is behind, and each further call waits longer for
+  /// requests to join it. Otherwise requests that come one by one, as retries do, cost the node so
+  /// much that it never catches up.
+  private static final int CALLS_WITHOUT_LINGER = 16;
+
+  private static final long LINGER_NANOS_PER_CALL = 500_000;
+  private static final long LINGER_NANOS_MAX = 25_000_000;
+
+  private final AtomicInteger openCalls = new AtomicInteger();
   private final String address;
   private final Channel channel;
   private final Duration timeout;
@@ -101,6 +111,9 @@ final class Pipeline {
     if (isFirst(waiting)) {
       // Lets those come that are about to make a request, too.
       Thread.yield();
+      LockSupport.parkNanos(
+          Math.min(
+              LINGER_NANOS_MAX, (openCalls.get() - CALLS_WITHOUT_LINGER) * LINGER_NANOS_PER_CALL));
       var all = all();
       for (int i = 0; i < all.size(); i += REQUESTS_MAX) {
         send(all.subList(i, Math.min(i + REQUESTS_MAX, all.size())));
@@ -147,6 +160,7 @@ final class Pipeline {
     group.forEach(waiting -> request.addRequests(waiting.request()));
     var mark = new SendTracker();
     var answers = new Answers(group, mark);
+    openCalls.incrementAndGet();
     try {
       ClientCalls.asyncServerStreamingCall(
           channel.newCall(
@@ -197,6 +211,7 @@ final class Pipeline {
 
     @Override
     public void onError(Throwable error) {
+      openCalls.decrementAndGet();
       var status = Status.fromThrowable(error);
       if (status.getCode() == Status.Code.UNIMPLEMENTED) {
         isUnknown = true;
@@ -213,7 +228,9 @@ final class Pipeline {
     /// Whatever was not answered by now never will be.
     @Override
     public void onCompleted() {
-      if (!group.stream().allMatch(waiting -> waiting.answer().isDone())) {
+      if (group.stream().allMatch(waiting -> waiting.answer().isDone())) {
+        openCalls.decrementAndGet();
+      } else {
         onError(
             Status.INTERNAL.withDescription("the node left out an answer").asRuntimeException());
       }
