@@ -19,6 +19,7 @@
   <modules>
     <module>kv-storage</module>
     <module>kv-ring</module>
+    <module>kv-sql</module>
     <module>kv-api</module>
     <module>kv-server</module>
     <module>kv-client</module>
@@ -109,6 +110,11 @@
       <dependency>
         <groupId>io.ringhold</groupId>
         <artifactId>kv-ring</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.ringhold</groupId>
+        <artifactId>kv-sql</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -46,6 +46,10 @@
     </dependency>
     <dependency>
       <groupId>io.ringhold</groupId>
+      <artifactId>kv-sql</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.ringhold</groupId>
       <artifactId>kv-api</artifactId>
     </dependency>
     <dependency>
@@ -55,6 +59,11 @@
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-util</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.webjars</groupId>
+      <artifactId>swagger-ui</artifactId>
+      <version>5.35.1</version>
     </dependency>
     <dependency>
       <groupId>com.nimbusds</groupId>

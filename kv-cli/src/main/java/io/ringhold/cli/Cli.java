@@ -20,6 +20,7 @@ import io.ringhold.cli.command.LoadCommand;
 import io.ringhold.cli.command.PutCommand;
 import io.ringhold.cli.command.ScanCommand;
 import io.ringhold.cli.command.ShardsCommand;
+import io.ringhold.cli.command.SqlCommand;
 import io.ringhold.cli.command.StatusCommand;
 import io.ringhold.cli.command.WhereCommand;
 import io.ringhold.cli.console.Console;
@@ -28,6 +29,8 @@ import io.ringhold.cli.console.Failure;
 import io.ringhold.cli.console.Json;
 import io.ringhold.cli.console.Utf8;
 import io.ringhold.cli.local.LocalCommand;
+import io.ringhold.cli.shell.Commands;
+import io.ringhold.cli.shell.ShellCommand;
 import io.ringhold.cli.store.ManifestCommand;
 import io.ringhold.cli.store.StoreCommand;
 import io.ringhold.cli.store.TableCommand;
@@ -40,9 +43,14 @@ import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
@@ -67,8 +75,14 @@ public final class Cli {
 
   private final Console console;
   private final CommandLine commands;
+  private final Map<String, String> defaults;
 
   Cli(Console console) {
+    this(console, Map.of());
+  }
+
+  private Cli(Console console, Map<String, String> defaults) {
+    this.defaults = defaults;
     this.console = console;
     commands =
         new CommandLine(new Root())
@@ -76,30 +90,47 @@ public final class Cli {
             .addSubcommand(new GetCommand(console))
             .addSubcommand(new DeleteCommand(console))
             .addSubcommand(new ScanCommand(console))
-            .addSubcommand(new BatchCommand(console))
-            .addSubcommand(new LoadCommand(console))
-            .addSubcommand(new ExportCommand(console))
-            .addSubcommand(new StatusCommand(console))
-            .addSubcommand(new ShardsCommand(console))
-            .addSubcommand(new WhereCommand(console))
-            .addSubcommand(new DigestCommand(console))
-            .addSubcommand(new HealthCommand(console))
-            .addSubcommand(HealthCommand.inGroup(console))
-            .addSubcommand(new NodesCommand(console))
-            .addSubcommand(NodeCommand.of(console))
-            .addSubcommand(new RebalanceCommand(console))
-            .addSubcommand(new MovesCommand(console))
-            .addSubcommand(MoveCommand.of(console))
-            .addSubcommand(ShardCommand.of(console))
-            .addSubcommand(KeyspaceCommand.of(console))
-            .addSubcommand(RoleCommand.of(console))
-            .addSubcommand(UserCommand.of(console))
-            .addSubcommand(LocalCommand.of(console))
-            .addSubcommand(new StoreCommand(console))
-            .addSubcommand(TableCommand.of(console))
-            .addSubcommand(new ManifestCommand(console))
-            .addSubcommand(new WalCommand(console));
+            .addSubcommand(new SqlCommand(console));
+  }
+
+  private void addOtherCommands() {
     commands
+        .addSubcommand(new ShellCommand(console, new ForShell()))
+        .addSubcommand(new BatchCommand(console))
+        .addSubcommand(new LoadCommand(console))
+        .addSubcommand(new ExportCommand(console))
+        .addSubcommand(new StatusCommand(console))
+        .addSubcommand(new ShardsCommand(console))
+        .addSubcommand(new WhereCommand(console))
+        .addSubcommand(new DigestCommand(console))
+        .addSubcommand(new HealthCommand(console))
+        .addSubcommand(HealthCommand.inGroup(console))
+        .addSubcommand(new NodesCommand(console))
+        .addSubcommand(NodeCommand.of(console))
+        .addSubcommand(new RebalanceCommand(console))
+        .addSubcommand(new MovesCommand(console))
+        .addSubcommand(MoveCommand.of(console))
+        .addSubcommand(ShardCommand.of(console))
+        .addSubcommand(KeyspaceCommand.of(console))
+        .addSubcommand(RoleCommand.of(console))
+        .addSubcommand(UserCommand.of(console))
+        .addSubcommand(LocalCommand.of(console))
+        .addSubcommand(new StoreCommand(console))
+        .addSubcommand(TableCommand.of(console))
+        .addSubcommand(new ManifestCommand(console))
+        .addSubcommand(new WalCommand(console));
+  }
+
+  /// Describing all commands to picocli takes longer than a get. So the others are added only when
+  /// needed.
+  private void prepareFor(String verb) {
+    if (!commands.getSubcommands().containsKey(verb)) {
+      addOtherCommands();
+    }
+    commands
+        // A value may begin with @.
+        .setExpandAtFiles(false)
+        .setDefaultValueProvider(this::defaultOf)
         .registerConverter(Duration.class, Arguments::duration)
         .registerConverter(Receipt.class, Arguments::receipt)
         .setUsageHelpWidth(100)
@@ -107,6 +138,27 @@ public final class Cli {
         .setParameterExceptionHandler(this::misused)
         .setExecutionExceptionHandler((e, command, parsed) -> failed(e, parsed));
     addHelp(commands);
+  }
+
+  /// The shell's keyspace is for keys. The `--keyspace` of a grant must not change with it.
+  private @Nullable String defaultOf(ArgSpec argument) {
+    return argument instanceof OptionSpec option
+            && !(option.longestName().equals("--keyspace")
+                && option.command().qualifiedName().startsWith("kv role"))
+        ? defaults.get(option.longestName())
+        : null;
+  }
+
+  private final class ForShell implements Commands {
+    @Override
+    public int run(Console console, Map<String, String> defaults, List<String> arguments) {
+      return new Cli(console, defaults).runChecked(arguments.toArray(String[]::new));
+    }
+
+    @Override
+    public CommandSpec describe() {
+      return commands.getCommandSpec();
+    }
   }
 
   private static void addHelp(CommandLine command) {
@@ -120,6 +172,11 @@ public final class Cli {
       console.say("kv: " + unreadable.get());
       return ExitCode.USAGE;
     }
+    return arguments.length == 0 ? runChecked("shell") : runChecked(arguments);
+  }
+
+  private int runChecked(String... arguments) {
+    prepareFor(arguments[0]);
     int exitCode = commands.execute(arguments);
     try {
       console.flush();
@@ -158,6 +215,12 @@ public final class Cli {
     Throwable problem = e instanceof UncheckedIOException ? e.getCause() : e;
     return switch (problem) {
       case KvException kv -> report(json, ExitCode.of(kv.kind()), kv.reason(), message(kv));
+      case InterruptedException _ ->
+          report(
+              json,
+              ExitCode.INDETERMINATE,
+              "INTERRUPTED",
+              "interrupted; what the command has changed or started stays so");
       case StorageException storage -> report(json, ExitCode.REFUSED, "STORAGE", message(storage));
       case Failure failure -> report(json, failure.exitCode(), "FAILURE", message(failure));
       // The reader of a pipe has closed it, as in `kv scan | head`.
@@ -170,7 +233,7 @@ public final class Cli {
   }
 
   private int report(boolean json, int exitCode, String reason, String message) {
-    if (json) {
+    if (json || defaults.containsKey("--json")) {
       var error =
           Json.object().with("exit_code", exitCode).with("reason", reason).with("message", message);
       console.say(Json.object().with("error", error).toString());

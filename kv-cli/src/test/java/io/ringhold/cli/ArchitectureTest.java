@@ -20,6 +20,7 @@ class ArchitectureTest {
               "java..",
               "org.jspecify..",
               "picocli..",
+              "org.jline..",
               "com.fasterxml.jackson.core..",
               "io.ringhold.cli..",
               "io.ringhold.client",

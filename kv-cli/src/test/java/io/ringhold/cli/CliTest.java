@@ -78,6 +78,26 @@ class CliTest {
   }
 
   @Test
+  void aScriptStopsAtItsFirstFailure() {
+    Run run =
+        kvIn(
+            Map.of(),
+            "# two keys\nPUT a {\"n\": 1}\nget a\nget b\nput c 1\n",
+            "shell",
+            "--endpoints",
+            server.endpoint());
+    assertThat(run)
+        .isEqualTo(
+            new Run(
+                1,
+                "OK version 1 receipt 1:2:1\n{\"n\": 1}\n",
+                "kv: not found: b\nkv: stopped at line 4; the lines before it were run\n"));
+    assertThat(kvReading("get a\n", "shell", "--json").out()).startsWith("{\"key\":\"a\"");
+    assertThat(kvReading("put a -\n").err()).contains("cannot read stdin");
+    assertThat(kvReading("DELETE FROM default WHERE key > 'a'\n").err()).contains("no semicolon");
+  }
+
+  @Test
   void valuesComeFromFilesAndStdinByteByByte() throws IOException {
     byte[] gzipLike = {0x1f, (byte) 0x8b, 0, '\n', (byte) 0xff};
     Path file = Files.write(directory.resolve("value"), gzipLike);

@@ -8,6 +8,7 @@ import io.ringhold.api.v1.GetRequest;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.api.v1.PutRequest;
 import io.ringhold.api.v1.ScanRequest;
+import io.ringhold.api.v1.SqlRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -38,9 +39,19 @@ public final class KvClient implements AutoCloseable {
   private final Channels channels;
   private final MapCache mapCache;
   private final Calls calls;
+  private final boolean ownsChannels;
+
+  private KvClient(KvClient owner) {
+    options = owner.options;
+    channels = owner.channels;
+    mapCache = owner.mapCache;
+    calls = owner.calls;
+    ownsChannels = false;
+  }
 
   KvClient(KvClientOptions options, Function<String, ManagedChannelBuilder<?>> connecting) {
     this.options = options;
+    this.ownsChannels = true;
     var epochs = new Epochs();
     this.channels =
         new Channels(connecting, epochs, options.attemptTimeout(), Channels.CONNECT_TIME_MAX);
@@ -165,6 +176,31 @@ public final class KvClient implements AutoCloseable {
     return new Scan(channels, mapCache, options, request);
   }
 
+  /// Runs an SQL statement, or continues one. Call it again with the cursor of the result, until
+  /// that is complete. A statement that may have written is never retried.
+  ///
+  /// @param cursor empty at first
+  public SqlResult sql(String statement, String cursor) {
+    var request = SqlRequest.newBuilder().setStatement(statement).setCursor(cursor).build();
+    // A node works on a call for about 2 s, longer than other attempts may take.
+    var anyNode =
+        new MetaCalls(
+            channels,
+            mapCache,
+            options.deadline(),
+            options.deadline().multipliedBy(3).dividedBy(4));
+    boolean onlyReads = statement.matches("(?is)\\s*(select|explain)\\b.*");
+    return SqlResult.of(
+        onlyReads
+            ? anyNode.read(KvGrpc.getSqlMethod(), request)
+            : anyNode.changeOnce(KvGrpc.getSqlMethod(), request));
+  }
+
+  /// This client, for code that closes what it is given: closing the result does nothing.
+  public KvClient unclosable() {
+    return new KvClient(this);
+  }
+
   /// Asks a node for the map of the cluster now.
   public ClusterMap clusterMap() {
     try {
@@ -181,6 +217,8 @@ public final class KvClient implements AutoCloseable {
   /// Ends all connections; calls that are under way fail.
   @Override
   public void close() {
-    channels.close();
+    if (ownsChannels) {
+      channels.close();
+    }
   }
 }

@@ -26,16 +26,28 @@ final class MetaCalls {
   }
 
   <Q, R> R read(MethodDescriptor<Q, R> method, Q request) {
-    return run(method, request, false);
+    return run(method, request, Effect.NONE);
   }
 
   /// A change that may be asked for twice: it names the epoch that it was decided on, so that it is
   /// made once at most, or making it twice is the same as once.
   <Q, R> R change(MethodDescriptor<Q, R> method, Q request) {
-    return run(method, request, true);
+    return run(method, request, Effect.REPEATABLE);
   }
 
-  private <Q, R> R run(MethodDescriptor<Q, R> method, Q request, boolean changes) {
+  /// A change that must not be sent again once a node may have begun it.
+  <Q, R> R changeOnce(MethodDescriptor<Q, R> method, Q request) {
+    return run(method, request, Effect.ONCE);
+  }
+
+  private enum Effect {
+    NONE,
+    REPEATABLE,
+    ONCE
+  }
+
+  private <Q, R> R run(MethodDescriptor<Q, R> method, Q request, Effect effect) {
+    boolean changes = effect != Effect.NONE;
     var end = Deadline.in(deadline);
     var backoff = new Backoff();
     Failure doubt = null;
@@ -56,6 +68,11 @@ final class MetaCalls {
           case NOT_NOW -> told = failure;
           case UNREACHABLE, STRANGER -> mapCache.silent(target.address());
           case LOST, IN_DOUBT -> {
+            if (effect == Effect.ONCE) {
+              throw failure.reason().equals("PARTIALLY_APPLIED")
+                  ? failure.as(Kind.INDETERMINATE, failure.message())
+                  : indeterminate(failure);
+            }
             doubt = changes ? failure : null;
             mapCache.silent(target.address());
           }

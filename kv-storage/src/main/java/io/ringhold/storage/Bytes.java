@@ -76,6 +76,12 @@ public final class Bytes implements Comparable<Bytes> {
     return new Bytes(successor);
   }
 
+  /// The text whose UTF-8 these bytes are; null if they are not UTF-8.
+  public @Nullable String text() {
+    String text = new String(array(), StandardCharsets.UTF_8);
+    return text.indexOf(0xfffd) < 0 || utf8(text).equals(this) ? text : null;
+  }
+
   /// The first key after this one.
   public Bytes next() {
     return new Bytes(Arrays.copyOf(array(), length() + 1));

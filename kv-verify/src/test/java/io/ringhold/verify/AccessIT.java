@@ -27,10 +27,11 @@ import org.junit.jupiter.api.Test;
 /// Who may do what: every request that there is, by every kind of caller.
 class AccessIT extends WithUsers {
   private static final List<String> WRITES =
-      List.of("put inside", "batch inside", "put in a pipeline inside");
+      List.of("put inside", "batch inside", "upsert inside", "put in a pipeline inside");
   private static final List<String> READS =
-      List.of("get inside", "scan inside", "get in a pipeline inside");
-  private static final List<String> BOTH = List.of("put if absent inside", "delete inside");
+      List.of("get inside", "scan inside", "select inside", "get in a pipeline inside");
+  private static final List<String> BOTH =
+      List.of("put if absent inside", "delete inside", "insert inside");
   private static final List<String> USERS = List.of("ringhold.v1.Kv/ClusterMap");
   private static final List<String> OBSERVERS =
       List.of(

@@ -26,6 +26,7 @@ import io.ringhold.api.v1.PipelineRequest;
 import io.ringhold.api.v1.PipelineResponse;
 import io.ringhold.api.v1.PutRequest;
 import io.ringhold.api.v1.ScanRequest;
+import io.ringhold.api.v1.SqlRequest;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashMap;
@@ -82,6 +83,18 @@ final class AccessMatrix {
         "put if absent " + where,
         KvGrpc.getPutMethod(),
         put.toBuilder().setCondition(Condition.newBuilder().setIfAbsent(true)).build());
+    add(
+        "select " + where,
+        KvGrpc.getSqlMethod(),
+        sql("SELECT * FROM default WHERE key LIKE '%s%%'".formatted(prefix)));
+    add(
+        "upsert " + where,
+        KvGrpc.getSqlMethod(),
+        sql("UPSERT INTO default VALUES ('%s1', '')".formatted(prefix)));
+    add(
+        "insert " + where,
+        KvGrpc.getSqlMethod(),
+        sql("INSERT INTO default VALUES ('%s1', '')".formatted(prefix)));
     add("get " + where, KvGrpc.getGetMethod(), get);
     add(
         "delete " + where,
@@ -113,6 +126,10 @@ final class AccessMatrix {
     return BatchOperation.newBuilder()
         .setPut(BatchOperation.Put.newBuilder().setKey(bytes(prefix + "1")))
         .build();
+  }
+
+  private static SqlRequest sql(String statement) {
+    return SqlRequest.newBuilder().setStatement(statement).build();
   }
 
   private static ByteString bytes(String text) {

@@ -7,6 +7,7 @@ import io.ringhold.cli.console.JsonOption;
 import io.ringhold.cli.local.LastCluster;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.KvClientOptions;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -19,6 +20,8 @@ import picocli.CommandLine.Option;
 public final class Connection {
   private static final Pattern ENDPOINT =
       Pattern.compile("(\\[[0-9a-fA-F:]+]|[^:\\s]+):(\\d{1,5})");
+
+  private static final ScopedValue<Map<KvClientOptions, KvClient>> KEPT = ScopedValue.newInstance();
 
   private final Console console;
 
@@ -50,6 +53,17 @@ public final class Connection {
     return output.json();
   }
 
+  /// Runs several commands. Those with the same options share one client.
+  public static int keptOpen(ScopedValue.CallableOp<Integer, IOException> commands)
+      throws IOException {
+    Map<KvClientOptions, KvClient> clients = new HashMap<>();
+    try {
+      return ScopedValue.where(KEPT, clients).call(commands);
+    } finally {
+      clients.values().forEach(KvClient::close);
+    }
+  }
+
   public KvClient open() {
     return open(timeout);
   }
@@ -61,7 +75,10 @@ public final class Connection {
         options.attemptTimeout().compareTo(deadline) < 0 ? options.attemptTimeout() : deadline;
     options = options.withDeadline(deadline).withAttemptTimeout(attempt).withConnectTo(connectTo());
     try {
-      return KvClient.connect(credentials.in(options));
+      options = credentials.in(options);
+      return KEPT.isBound() && deadline.equals(timeout)
+          ? KEPT.get().computeIfAbsent(options, KvClient::connect).unclosable()
+          : KvClient.connect(options);
     } catch (IllegalArgumentException e) {
       throw Failure.usage(String.valueOf(e.getMessage()));
     }

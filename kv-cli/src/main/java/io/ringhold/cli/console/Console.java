@@ -45,6 +45,10 @@ public record Console(
         System.getenv());
   }
 
+  public Console with(InputStream in, OutputStream out) {
+    return new Console(in, out, err, outIsTerminal, errIsTerminal, command, home, environment);
+  }
+
   public void line(String text) {
     write(Utf8.bytes(text + "\n"));
   }

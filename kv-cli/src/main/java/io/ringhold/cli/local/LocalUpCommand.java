@@ -201,6 +201,10 @@ final class LocalUpCommand implements Callable<Integer> {
                   cluster.managementPort(node)));
     }
     console.line("");
+    console.line(
+        "HTTP API: http://%s:%d/api.html"
+            .formatted(cluster.host(), cluster.httpPort(cluster.nodes().getFirst())));
+    console.line("");
     console.line(detach ? "Try:" : "Try in another terminal:");
     console.line("  " + kv + " put hello world");
     console.line("  " + kv + " get hello");

@@ -157,6 +157,12 @@ public final class ShardCalls {
     return quota == 0 ? atMost : (int) Math.min(atMost, quota);
   }
 
+  /// The same for a number of operations.
+  public int operationsAtOnce(Caller caller, int atMost) {
+    long quota = usage.quotaOf(caller.who()).operationsPerSecond();
+    return quota == 0 ? atMost : (int) Math.min(atMost, quota);
+  }
+
   /// A scan is charged for the pages that its caller gets, not for what [#scan] reads ahead.
   public void chargePage(Caller caller, List<Answer.Row> rows) {
     usage.charge(

@@ -54,12 +54,7 @@ public final class ErrorReader {
           Optional.of(new Outcome.SessionExpired(receipt(info), description(e)));
       case Errors.CLOCK_AHEAD ->
           Optional.of(
-              new Outcome.ClockAhead(
-                  receipt(info),
-                  description(e),
-                  detail(e, RetryInfo.class)
-                      .map(retry -> Durations.toMillis(retry.getRetryDelay()))
-                      .orElse(0L)));
+              new Outcome.ClockAhead(receipt(info), description(e), retryAfterMs(e).orElse(0L)));
       case Errors.INDETERMINATE ->
           Optional.of(new Outcome.Indeterminate(description(e).replace(Errors.FIND_OUT, "")));
       default -> refusal(e).map(Outcome.Refused::new);
@@ -100,7 +95,7 @@ public final class ErrorReader {
     return isBecauseOf(e, Errors.SESSION_EXPIRED);
   }
 
-  private static boolean isBecauseOf(Throwable e, String reason) {
+  public static boolean isBecauseOf(Throwable e, String reason) {
     return info(e).map(ErrorInfo::getReason).filter(reason::equals).isPresent();
   }
 
@@ -131,5 +126,10 @@ public final class ErrorReader {
   /// As a node says it that does not start.
   public static String reasonAndDescription(StatusRuntimeException e) {
     return info(e).map(info -> info.getReason() + ": ").orElse("") + description(e);
+  }
+
+  /// Empty unless the same request can safely be sent again.
+  public static Optional<Long> retryAfterMs(Throwable e) {
+    return detail(e, RetryInfo.class).map(retry -> Durations.toMillis(retry.getRetryDelay()));
   }
 }

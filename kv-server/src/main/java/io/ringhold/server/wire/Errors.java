@@ -27,7 +27,8 @@ public final class Errors {
   static final String NOT_APPLIED = "NOT_APPLIED";
 
   /// Ends the message of everything that is indeterminate.
-  static final String FIND_OUT = ". Retry with the same client_id and request_id, or read the key";
+  public static final String FIND_OUT =
+      ". Retry with the same client_id and request_id, or read the key";
 
   private static final String DOMAIN = "ringhold.io";
   private static final Set<String> INVALID = Set.of("LIMIT_EXCEEDED", "INVALID_NAME");
@@ -116,6 +117,22 @@ public final class Errors {
 
   public static StatusRuntimeException indeterminate(String message) {
     return error(Code.UNKNOWN, INDETERMINATE, message + FIND_OUT, Map.of(), null);
+  }
+
+  /// An SQL statement failed after it had changed rows, or may have.
+  public static StatusRuntimeException unfinishedStatement(
+      long changed, StatusRuntimeException why) {
+    boolean inDoubt = ErrorReader.isIndeterminate(why);
+    return error(
+        inDoubt ? Code.UNKNOWN : Code.ABORTED,
+        inDoubt ? INDETERMINATE : "PARTIALLY_APPLIED",
+        "the statement stopped after this call had changed %d%s rows, which stay changed; read them before you run it again. The cause: %s"
+            .formatted(
+                changed,
+                inDoubt ? " or more" : "",
+                ErrorReader.description(why).replace(FIND_OUT, "")),
+        Map.of("changed", Long.toString(changed)),
+        null);
   }
 
   public static StatusRuntimeException refused(Refusal refusal) {

@@ -80,6 +80,9 @@ class ErrorsTest {
     errors.add(Errors.denied("for nodes"));
     errors.add(Errors.overQuota("too many", Duration.ofSeconds(1)));
     errors.add(Errors.keyspaceFull("full"));
+    errors.add(Errors.invalid("INVALID_SQL", "JOIN"));
+    errors.add(Errors.verbRefused("KEY_EXISTS", "k"));
+    errors.add(Errors.unfinishedStatement(1, Errors.keyspaceFull("full")));
     errors.add(Errors.unauthenticated("who?"));
     errors.add(Errors.indeterminate("lost"));
     errors.add(Errors.metaUnavailable("no majority"));

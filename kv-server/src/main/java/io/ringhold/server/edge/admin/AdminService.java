@@ -42,6 +42,7 @@ import io.ringhold.api.admin.v1.TransferLeaderRequest;
 import io.ringhold.api.admin.v1.TransferLeaderResponse;
 import io.ringhold.server.edge.calls.Calls;
 import io.ringhold.server.edge.calls.MetaLeader;
+import io.ringhold.server.edge.calls.OperationTimes;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.raft.Digests;
@@ -57,14 +58,16 @@ import java.util.function.Function;
 @GrpcService
 public class AdminService extends AdminGrpc.AdminImplBase {
   private final NodeHolder nodes;
+  private final OperationTimes times;
 
-  AdminService(NodeHolder nodes) {
+  AdminService(NodeHolder nodes, OperationTimes times) {
+    this.times = times;
     this.nodes = nodes;
   }
 
   @Override
   public void status(StatusRequest request, StreamObserver<StatusResponse> answer) {
-    Calls.unary(answer, () -> Statuses.of(nodes));
+    Calls.unary(answer, () -> Statuses.of(nodes).toBuilder().setTraffic(times.traffic()).build());
   }
 
   @Override

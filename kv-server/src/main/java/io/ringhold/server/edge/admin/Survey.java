@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
 
 /// What every node says of itself, asked at the same time. A node that does not answer is not in
 /// it, which says nothing about that node but that.
-record Survey(ClusterState state, Map<String, StatusResponse> byStore) {
+public record Survey(ClusterState state, Map<String, StatusResponse> byStore) {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  static Survey of(ServingNode node) throws InterruptedException {
+  public static Survey of(ServingNode node) throws InterruptedException {
     ClusterState state = node.view().state();
     Map<String, StatusResponse> answers = new ConcurrentHashMap<>();
     List<Callable<Void>> asks = new ArrayList<>();

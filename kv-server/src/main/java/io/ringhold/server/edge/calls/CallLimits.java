@@ -101,4 +101,13 @@ public class CallLimits
       }
     };
   }
+
+  /// For a call that does not come through gRPC.
+  CallMemory newMemory() {
+    if (budget.taken() > budget.limit()) {
+      budget.endForgottenCalls();
+      throw Errors.noMemory(budget.limit());
+    }
+    return new CallMemory(budget);
+  }
 }

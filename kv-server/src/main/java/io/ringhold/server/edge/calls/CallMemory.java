@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /// What one call takes of the node's [MemoryBudget], from its first byte until its client has the
@@ -207,14 +206,14 @@ public final class CallMemory extends ServerStreamTracer {
   }
 
   /// The call cannot go on before its client has taken what was sent.
-  synchronized void clientsTurn() {
+  public synchronized void clientsTurn() {
     if (!isTheClientsTurn) {
       isTheClientsTurn = true;
       turnBeganAtNanos = System.nanoTime();
     }
   }
 
-  synchronized void ourTurn() {
+  public synchronized void ourTurn() {
     isTheClientsTurn = false;
   }
 
@@ -240,12 +239,37 @@ public final class CallMemory extends ServerStreamTracer {
     }
   }
 
+  public interface Read<T, E extends Exception> {
+    T call() throws E;
+  }
+
+  /// Takes room for so many bytes of a request that gRPC does not read, and for their copies.
+  ///
+  /// @throws StatusRuntimeException when there is none
+  public void reserve(long bytes) {
+    synchronized (this) {
+      request += 2 * COPIES * bytes;
+      if (fits(false)) {
+        return;
+      }
+    }
+    budget.endForgottenCalls();
+    throw Errors.noMemory(budget.limit());
+  }
+
+  /// Counts an answer that must be sent in any case, because the call may have written.
+  public synchronized void sends(long bytes) {
+    answer = Math.max(answer, bytes);
+    fits(true);
+  }
+
   /// Reads an answer when there is room for it. How large it is shows when it is there: if it does
   /// not fit, it is thrown away and read again when there is as much room.
   ///
   /// @param expected is awaited before anything is read; 0 for what is small as a rule
   /// @param read says by [#grows] what it has read
-  public <T> T answer(long expected, Callable<T> read) throws Exception {
+  public <T, E extends Exception> T answer(long expected, Read<T, E> read)
+      throws E, InterruptedException {
     if (expected > 0 && !finds(expected)) {
       take(expected, soon());
     }
@@ -284,7 +308,7 @@ public final class CallMemory extends ServerStreamTracer {
     }
   }
 
-  <T extends MessageLite> T grows(T answer) {
+  public <T extends MessageLite> T grows(T answer) {
     grows(answer.getSerializedSize());
     return answer;
   }

@@ -21,6 +21,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /// Carries calls from the event loop to virtual threads and their ends back.
 ///
@@ -45,7 +46,7 @@ public final class Calls {
     run(
         // One for all attempts together.
         Context.current().withValue(OURS, Deadline.in(DEADLINE_DEFAULT)),
-        observer,
+        observer::onError,
         () -> {
           observer.onNext(call.call());
           observer.onCompleted();
@@ -70,7 +71,7 @@ public final class Calls {
     AnswerStream<T> stream = new AnswerStream<>((ServerCallStreamObserver<T>) observer);
     run(
         Context.current(),
-        observer,
+        observer::onError,
         () -> {
           call.run(stream);
           observer.onCompleted();
@@ -82,36 +83,41 @@ public final class Calls {
     void run(AnswerStream<T> stream) throws Exception;
   }
 
-  private static void run(Context context, StreamObserver<?> observer, Callable<Void> body) {
-    Callable<Void> inContext = context.wrap(body);
+  static void run(Context context, Consumer<StatusRuntimeException> onError, Callable<Void> body) {
     CallMemory memory = CallMemory.current();
     memory.begins();
-    VIRTUAL_THREADS.execute(() -> {
-      try {
-        inContext.call();
-      } catch (StatusRuntimeException e) {
-        observer.onError(e);
-      } catch (PeerError e) {
-        observer.onError(e.received());
-      } catch (Denied e) {
-        String why = String.valueOf(e.getMessage());
-        context.run(() -> AuditLog.refused(Login.caller(), "keys", why));
-        observer.onError(Errors.denied(why));
-      } catch (OverQuota e) {
-        observer.onError(Errors.overQuota(String.valueOf(e.getMessage()), e.retryAfter()));
-      } catch (KeyspaceFull e) {
-        observer.onError(Errors.keyspaceFull(String.valueOf(e.getMessage())));
-      } catch (NotServing e) {
-        observer.onError(Errors.notReady(e.why()));
-      } catch (InterruptedException _) {
-        observer.onError(Errors.indeterminate("the node stopped while it worked on the request"));
-      } catch (Throwable e) { // an Error, too, must not leave the caller without an answer
-        LOG.log(Level.ERROR, "a call failed for a reason that nobody foresaw", e);
-        observer.onError(Errors.indeterminate("internal error, see the node's log: " + e));
-      } finally {
-        memory.ends();
+    VIRTUAL_THREADS.execute(
+        context.wrap(() -> {
+          try {
+            body.call();
+          } catch (Throwable e) { // an Error, too, must not leave the caller without an answer
+            onError.accept(error(e));
+          } finally {
+            memory.ends();
+          }
+        }));
+  }
+
+  /// What the caller of the current call is told about a failure.
+  public static StatusRuntimeException error(Throwable failure) {
+    String why = String.valueOf(failure.getMessage());
+    return switch (failure) {
+      case StatusRuntimeException e -> e;
+      case PeerError e -> e.received();
+      case Denied _ -> {
+        AuditLog.refused(Login.caller(), "keys", why);
+        yield Errors.denied(why);
       }
-    });
+      case OverQuota e -> Errors.overQuota(why, e.retryAfter());
+      case KeyspaceFull _ -> Errors.keyspaceFull(why);
+      case NotServing e -> Errors.notReady(e.why());
+      case InterruptedException _ ->
+          Errors.indeterminate("the node stopped while it worked on the request");
+      default -> {
+        LOG.log(Level.ERROR, "a call failed for a reason that nobody foresaw", failure);
+        yield Errors.indeterminate("internal error, see the node's log: " + failure);
+      }
+    };
   }
 
   /// The caller's; without one, that of the call, or of one page of a stream.

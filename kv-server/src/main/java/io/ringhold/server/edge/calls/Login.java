@@ -35,7 +35,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
 
 /// Finds out who makes a call, and refuses the call if that caller may not make it at all. What it
 /// may do with which keys is decided where keys are read and written, by [#caller].
@@ -101,12 +103,10 @@ public class Login implements ServerInterceptor, Prioritized {
     }
     String method = call.getMethodDescriptor().getFullMethodName();
     Need need = Need.of(method);
-    Identity caller = Identity.ANONYMOUS;
+    Identity caller;
     try {
-      caller = identity(call, headers);
-      requirePermitted(caller, method, need);
+      caller = permitted(method, () -> identity(call, headers));
     } catch (StatusRuntimeException e) {
-      AuditLog.refused(caller, method, String.valueOf(e.getStatus().getDescription()));
       Errors.close(call, e);
       return new ServerCall.Listener<>() {};
     }
@@ -118,6 +118,35 @@ public class Login implements ServerInterceptor, Prioritized {
     return need == Need.ADMIN && !caller.equals(Identity.NODE)
         ? noted(caller, call, headers, next)
         : proceed(caller, call, headers, next);
+  }
+
+  /// The context of a call that came over HTTP, where callers have no certificates.
+  Context overHttp(@Nullable String authorization, String method) {
+    return Context.ROOT.withValue(
+        CALLER,
+        certificates.isEmpty()
+            ? Identity.EVERYBODY
+            : permitted(
+                method,
+                () -> {
+                  if (authorization == null) {
+                    throw Errors.unauthenticated(
+                        "this request needs a user with its password, or a token");
+                  }
+                  return byHeader(authorization);
+                }));
+  }
+
+  private Identity permitted(String method, Supplier<Identity> login) {
+    Identity caller = Identity.ANONYMOUS;
+    try {
+      caller = login.get();
+      requirePermitted(caller, method, Need.of(method));
+      return caller;
+    } catch (StatusRuntimeException e) {
+      AuditLog.refused(caller, method, String.valueOf(e.getStatus().getDescription()));
+      throw e;
+    }
   }
 
   private <Q, A> ServerCall.Listener<Q> counted(
@@ -185,9 +214,7 @@ public class Login implements ServerInterceptor, Prioritized {
   private Identity identity(ServerCall<?, ?> call, Metadata headers) {
     String authorization = headers.get(AUTHORIZATION);
     if (authorization != null) {
-      return authorization.startsWith(BEARER)
-          ? byToken(authorization.substring(BEARER.length()))
-          : byPassword(authorization);
+      return byHeader(authorization);
     }
     SSLSession session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
     return session == null
@@ -198,6 +225,12 @@ public class Login implements ServerInterceptor, Prioritized {
             .orElseThrow(() ->
                 Errors.unauthenticated(
                     "the certificate is revoked. Ask an administrator for a new one"));
+  }
+
+  private Identity byHeader(String authorization) {
+    return authorization.startsWith(BEARER)
+        ? byToken(authorization.substring(BEARER.length()))
+        : byPassword(authorization);
   }
 
   private Identity byToken(String token) {

@@ -24,6 +24,7 @@ enum Need {
           Map.entry(KvGrpc.SERVICE_NAME + "/Batch", USER),
           Map.entry(KvGrpc.SERVICE_NAME + "/Scan", USER),
           Map.entry(KvGrpc.SERVICE_NAME + "/Pipeline", USER),
+          Map.entry(KvGrpc.SERVICE_NAME + "/Sql", USER),
           Map.entry(KvGrpc.SERVICE_NAME + "/ClusterMap", USER),
           Map.entry("grpc.health.v1.Health/Check", NOTHING),
           Map.entry("grpc.health.v1.Health/Watch", NOTHING),

@@ -11,6 +11,7 @@ import io.grpc.Status;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.quarkus.grpc.GlobalInterceptor;
+import io.ringhold.api.admin.v1.Traffic;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.server.wire.ErrorReader;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 @GlobalInterceptor
 @ApplicationScoped
 public class OperationTimes implements ServerInterceptor {
+  private static final Duration SLOW = Duration.ofMillis(250);
   private static final String OK = "ok";
   private static final String PIPELINE = "pipeline";
 
@@ -50,6 +52,7 @@ public class OperationTimes implements ServerInterceptor {
 
   private record Operation(String verb, String outcome) {}
 
+  private final Map<Operation, Traffic.Operation> slowOrFailed = new ConcurrentHashMap<>();
   private final MeterRegistry registry;
   private final Map<Operation, Timer> timers = new ConcurrentHashMap<>();
 
@@ -111,9 +114,28 @@ public class OperationTimes implements ServerInterceptor {
   }
 
   private void ended(String verb, String outcome, long beganAtNanos) {
-    timers
-        .computeIfAbsent(new Operation(verb, outcome), this::timer)
-        .record(System.nanoTime() - beganAtNanos, TimeUnit.NANOSECONDS);
+    var operation = new Operation(verb, outcome);
+    long nanos = System.nanoTime() - beganAtNanos;
+    timers.computeIfAbsent(operation, this::timer).record(nanos, TimeUnit.NANOSECONDS);
+    if (nanos > SLOW.toNanos() || !outcome.equals(OK)) {
+      slowOrFailed.put(
+          operation,
+          Traffic.Operation.newBuilder()
+              .setEndedAtMs(System.currentTimeMillis())
+              .setVerb(verb)
+              .setOutcome(outcome)
+              .setTookMs(TimeUnit.NANOSECONDS.toMillis(nanos))
+              .build());
+    }
+  }
+
+  public Traffic traffic() {
+    var sum = Traffic.newBuilder().addAllSlowOrFailed(slowOrFailed.values());
+    timers.forEach((operation, timer) ->
+        sum.setOperations(sum.getOperations() + timer.count())
+            .setErrors(sum.getErrors() + (operation.outcome().equals(OK) ? 0 : timer.count()))
+            .setTookMs(sum.getTookMs() + timer.totalTime(TimeUnit.MILLISECONDS)));
+    return sum.build();
   }
 
   /// The reason of the `ErrorInfo`; an error that did not come from this code has only its gRPC

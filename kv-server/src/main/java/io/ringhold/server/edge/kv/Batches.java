@@ -31,13 +31,14 @@ import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /// Batches: of one shard, or split by shard when the client asks for that.
-final class Batches {
+public final class Batches {
   private Batches() {}
 
   /// The operations of one shard, and their positions in the request.
   private record Part(List<Operation> operations, List<Integer> positions) {}
 
-  static BatchResponse write(ServingNode node, BatchRequest request) throws InterruptedException {
+  public static BatchResponse write(ServingNode node, BatchRequest request)
+      throws InterruptedException {
     Keyspace keyspace = Keyspaces.named(node, request.getKeyspace());
     List<Operation> operations = Requests.operations(keyspace, request);
     Command.Write write = new Command.Write(Requests.identity(request), operations);

@@ -17,6 +17,8 @@ import io.ringhold.api.v1.PutRequest;
 import io.ringhold.api.v1.PutResponse;
 import io.ringhold.api.v1.ScanPage;
 import io.ringhold.api.v1.ScanRequest;
+import io.ringhold.api.v1.SqlRequest;
+import io.ringhold.api.v1.SqlResponse;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.edge.calls.Calls;
 import io.ringhold.server.edge.calls.OperationTimes;
@@ -39,11 +41,10 @@ public class KeyValueService extends KvGrpc.KvImplBase {
 
   @Override
   public void put(PutRequest request, StreamObserver<PutResponse> answer) {
-    Calls.unary(answer, () -> put(request));
+    Calls.unary(answer, () -> put(nodes.serving(), request));
   }
 
-  private PutResponse put(PutRequest request) throws InterruptedException {
-    ServingNode node = nodes.serving();
+  public static PutResponse put(ServingNode node, PutRequest request) throws InterruptedException {
     Keyspace keyspace = Keyspaces.named(node, request.getKeyspace());
     return Responses.put(
         node.calls().write(keyspace, Requests.put(keyspace, request), Calls.caller()));
@@ -51,11 +52,10 @@ public class KeyValueService extends KvGrpc.KvImplBase {
 
   @Override
   public void get(GetRequest request, StreamObserver<GetResponse> answer) {
-    Calls.reading(answer, 0, () -> get(request));
+    Calls.reading(answer, 0, () -> get(nodes.serving(), request));
   }
 
-  private GetResponse get(GetRequest request) throws InterruptedException {
-    ServingNode node = nodes.serving();
+  public static GetResponse get(ServingNode node, GetRequest request) throws InterruptedException {
     Keyspace keyspace = Keyspaces.named(node, request.getKeyspace());
     return Responses.get(
         request.getKey(),
@@ -69,11 +69,11 @@ public class KeyValueService extends KvGrpc.KvImplBase {
 
   @Override
   public void delete(DeleteRequest request, StreamObserver<DeleteResponse> answer) {
-    Calls.unary(answer, () -> delete(request));
+    Calls.unary(answer, () -> delete(nodes.serving(), request));
   }
 
-  private DeleteResponse delete(DeleteRequest request) throws InterruptedException {
-    ServingNode node = nodes.serving();
+  public static DeleteResponse delete(ServingNode node, DeleteRequest request)
+      throws InterruptedException {
     Keyspace keyspace = Keyspaces.named(node, request.getKeyspace());
     return Responses.delete(
         node.calls().write(keyspace, Requests.delete(keyspace, request), Calls.caller()));
@@ -86,7 +86,7 @@ public class KeyValueService extends KvGrpc.KvImplBase {
 
   @Override
   public void scan(ScanRequest request, StreamObserver<ScanPage> answer) {
-    Calls.streaming(answer, pages -> Scans.run(nodes.serving(), request, pages));
+    Calls.streaming(answer, pages -> new Scan(nodes.serving(), request).sendTo(pages));
   }
 
   @Override
@@ -97,5 +97,10 @@ public class KeyValueService extends KvGrpc.KvImplBase {
   @Override
   public void clusterMap(ClusterMapRequest request, StreamObserver<ClusterMapResponse> answer) {
     Calls.unary(answer, () -> Maps.of(nodes.serving()));
+  }
+
+  @Override
+  public void sql(SqlRequest request, StreamObserver<SqlResponse> answer) {
+    Calls.unary(answer, () -> Statements.run(nodes.serving(), request));
   }
 }

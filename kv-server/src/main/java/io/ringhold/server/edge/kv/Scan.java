@@ -22,34 +22,29 @@ import io.ringhold.storage.Direction;
 import io.ringhold.storage.KeyRange;
 import java.time.Duration;
 
-/// Streams the pages of a scan.
-final class Scans {
+/// Reads the pages of one scan, within the memory of its call.
+public final class Scan {
   /// When a client has not taken a page for so long, what was read ahead of it is read again later.
   private static final Duration READ_AHEAD_KEPT = Duration.ofSeconds(1);
 
   private static final Duration SPLIT_PAUSE = Duration.ofMillis(50);
 
-  private Scans() {}
+  private final ServingNode node;
+  private final Direction direction;
+  private final CallMemory memory = CallMemory.current();
+  private final ScatterScan scan;
+  private long rowsLeft;
+  private long lastPageBytes;
 
-  static void run(ServingNode node, ScanRequest request, AnswerStream<ScanPage> pages)
-      throws Exception {
-    try {
-      stream(node, request, pages);
-    } catch (ScatterScan.RefusedException e) {
-      throw Errors.refused(e.refusal());
-    }
-  }
-
-  private static void stream(ServingNode node, ScanRequest request, AnswerStream<ScanPage> pages)
-      throws Exception {
+  public Scan(ServingNode node, ScanRequest request) throws InterruptedException {
+    this.node = node;
     KeyRange range =
         Requests.range(
             Keyspaces.named(node, request.getKeyspace()), request.getStart(), request.getEnd());
-    Direction direction = request.getReverse() ? Direction.REVERSE : Direction.FORWARD;
+    direction = request.getReverse() ? Direction.REVERSE : Direction.FORWARD;
     ReadLevel level = Requests.level(request.getLevel());
     Context call = Context.current();
-    CallMemory memory = CallMemory.current();
-    ScatterScan scan =
+    scan =
         new ScatterScan(
             node.calls().sharding(),
             range,
@@ -59,40 +54,49 @@ final class Scans {
               memory.grows(ScatterScan.bytes(part.rows()));
               return part;
             });
-    long left = request.getLimit() == 0 ? Long.MAX_VALUE : request.getLimit();
-    long sent = 0;
-    for (boolean more = true; more && left > 0; ) {
+    rowsLeft = request.getLimit() <= 0 ? Long.MAX_VALUE : request.getLimit();
+  }
+
+  void sendTo(AnswerStream<ScanPage> pages) throws InterruptedException {
+    while (hasNext()) {
       if (!pages.isTakenWithin(READ_AHEAD_KEPT)) {
         scan.forgetReadAhead();
-        memory.shrinksTo(sent);
+        memory.shrinksTo(lastPageBytes);
         pages.awaitTaken();
       }
-      node.calls().admit(Calls.caller());
-      memory.shrinksTo(scan.bytesReadAhead());
-      if (!memory.finds(Limits.PAGE_BYTES_MAX)) {
-        scan.forgetReadAhead(); // others may wait for just that
-        memory.shrinksTo(0);
-      }
-      long rows = Math.min(left, Limits.PAGE_ROWS_MAX);
-      ScatterScan.Page page = memory.answer(Limits.PAGE_BYTES_MAX, () -> next(node, scan, rows));
-      node.calls().chargePage(Calls.caller(), page.rows());
-      left -= page.rows().size();
-      more = page.more();
-      sent = ScatterScan.bytes(page.rows());
-      pages.sendNow(page(page, direction));
+      pages.sendNow(next());
     }
   }
 
+  /// There is always a first page, which may be empty.
+  public boolean hasNext() {
+    return rowsLeft > 0;
+  }
+
+  public ScanPage next() throws InterruptedException {
+    node.calls().admit(Calls.caller());
+    memory.shrinksTo(scan.bytesReadAhead());
+    if (!memory.finds(Limits.PAGE_BYTES_MAX)) {
+      scan.forgetReadAhead(); // others may wait for just that
+      memory.shrinksTo(0);
+    }
+    ScatterScan.Page page =
+        memory.answer(Limits.PAGE_BYTES_MAX, () -> merge(Math.min(rowsLeft, Limits.PAGE_ROWS_MAX)));
+    node.calls().chargePage(Calls.caller(), page.rows());
+    rowsLeft = page.more() ? rowsLeft - page.rows().size() : 0;
+    lastPageBytes = ScatterScan.bytes(page.rows());
+    return page(page, direction);
+  }
+
   /// When a shard is split on the way, it takes a moment until this node knows the new one.
-  private static ScatterScan.Page next(ServingNode node, ScatterScan scan, long rows)
-      throws InterruptedException {
+  private ScatterScan.Page merge(long rows) throws InterruptedException {
     while (true) {
       try {
         return scan.next(rows, node.calls().pageBytes(Calls.caller(), Limits.PAGE_BYTES_MAX));
       } catch (ScatterScan.RefusedException e) {
         if (e.refusal().reason() != Refusal.Reason.SHARD_SPLIT
             || Calls.deadline().remainingNanos() < SPLIT_PAUSE.toNanos()) {
-          throw e;
+          throw Errors.refused(e.refusal());
         }
         Thread.sleep(SPLIT_PAUSE);
         scan.divide(node.calls().sharding());

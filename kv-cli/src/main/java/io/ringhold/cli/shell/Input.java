@@ -1,0 +1,73 @@
+package io.ringhold.cli.shell;
+
+import io.ringhold.cli.console.Failure;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/// The syntax of what is typed into the shell.
+final class Input {
+  private static final Pattern SQL =
+      Pattern.compile(
+          "(?i)\\s*(\\\\watch\\s+)?(select|insert|upsert|update|explain|delete(?=\\s+(from|--)(\\s|$)|\\s*$))\\b");
+  private static final Pattern QUOTED_OR_COMMENT = Pattern.compile("'[^']*'|\"[^\"]*\"|--.*");
+
+  private Input() {}
+
+  static boolean isSql(String input) {
+    return SQL.matcher(input).lookingAt();
+  }
+
+  /// A command ends with its line, and SQL with a semicolon.
+  static boolean isComplete(String input) {
+    return !isSql(input) || QUOTED_OR_COMMENT.matcher(input).replaceAll("").matches("[^'\"]*;\\s*");
+  }
+
+  /// Quotes group words, and are removed. A word that begins with `{` or `[` keeps its spaces and
+  /// quotes up to the closing bracket, so JSON can be typed as it is.
+  static List<String> words(String line) {
+    List<String> words = new ArrayList<>();
+    for (int at = 0; at < line.length(); at++) {
+      char first = line.charAt(at);
+      if (first == '\'' || first == '"') {
+        int end = line.indexOf(first, at + 1);
+        if (end < 0) {
+          throw Failure.usage("the quote at character %d is not closed".formatted(at + 1));
+        }
+        if (end + 1 < line.length() && !Character.isWhitespace(line.charAt(end + 1))) {
+          throw Failure.usage("put the whole word at character %d in quotes".formatted(at + 1));
+        }
+        words.add(line.substring(at + 1, end));
+        at = end;
+      } else if (!Character.isWhitespace(first)) {
+        int end = first == '{' || first == '[' ? closingBracket(line, at) : at;
+        while (end < line.length() && !Character.isWhitespace(line.charAt(end))) {
+          end++;
+        }
+        words.add(line.substring(at, end));
+        at = end;
+      }
+    }
+    return words;
+  }
+
+  private static int closingBracket(String line, int opening) {
+    int depth = 0;
+    boolean inString = false;
+    for (int at = opening; at < line.length(); at++) {
+      switch (line.charAt(at)) {
+        case '\\' -> at++;
+        case '"' -> inString = !inString;
+        case '{', '[' -> depth += inString ? 0 : 1;
+        case '}', ']' -> depth -= inString ? 0 : 1;
+        default -> {}
+      }
+      if (depth == 0) {
+        return at;
+      }
+    }
+    throw Failure.usage(
+        "the bracket at character %d is not closed; if you mean that, put the word in quotes"
+            .formatted(opening + 1));
+  }
+}

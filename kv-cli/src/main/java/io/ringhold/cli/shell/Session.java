@@ -1,0 +1,131 @@
+package io.ringhold.cli.shell;
+
+import io.ringhold.cli.console.Console;
+import io.ringhold.cli.console.ExitCode;
+import io.ringhold.cli.console.Failure;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// Runs what is typed, and remembers the keyspace.
+final class Session {
+  static final Map<String, String> ALIASES =
+      Map.of("delete", "del", "info", "nodes", "stats", "status");
+  static final Set<String> OUTSIDE = Set.of("shell", "local", "store");
+  private static final Duration WATCH_PERIOD = Duration.ofSeconds(2);
+  private static final String HELP =
+      """
+      put KEY VALUE, get KEY, delete KEY   one key; type JSON as it is: put a {"n": 1}
+      scan [--prefix P] [--limit N]        many keys
+      SELECT ... FROM default ... ;        SQL ends with a semicolon, and can have several lines
+      use KEYSPACE                         the keyspace of put, get, delete and scan
+      info, stats, health                  the cluster
+      \\watch COMMAND                       repeats a command every 2 s, until Ctrl-C
+      help COMMAND                         its options; the other commands of kv work here too
+      quit                                 or Ctrl-D\
+      """;
+
+  private final Commands commands;
+  private final Map<String, String> defaults;
+  private boolean hasQuit;
+
+  Session(Commands commands, Map<String, String> defaults) {
+    this.commands = commands;
+    this.defaults = new HashMap<>(defaults);
+  }
+
+  String keyspace() {
+    return defaults.getOrDefault("--keyspace", "default");
+  }
+
+  boolean hasQuit() {
+    return hasQuit;
+  }
+
+  int run(String input, Console console) {
+    String line = input.strip();
+    if (!Input.isSql(line) && line.contains("\n")) {
+      console.say("kv: nothing was run; paste one command at a time, or use: kv < script");
+      return ExitCode.USAGE;
+    }
+    if (line.isEmpty() || line.startsWith("#") || line.startsWith("--")) {
+      return ExitCode.OK;
+    }
+    try {
+      if (line.startsWith("\\watch ")) {
+        return watch(line.substring(line.indexOf(' ')), console);
+      }
+      return dispatch(Input.isSql(line) ? List.of("sql", line) : Input.words(line), console);
+    } catch (Failure e) {
+      console.say("kv: " + e.getMessage());
+      return e.exitCode();
+    } finally {
+      console.flush();
+    }
+  }
+
+  private int dispatch(List<String> words, Console console) {
+    String verb = words.getFirst().toLowerCase(Locale.ROOT);
+    List<String> rest = words.subList(1, words.size());
+    if (OUTSIDE.contains(verb)) {
+      throw Failure.usage("run kv %s outside of the shell".formatted(verb));
+    }
+    switch (verb) {
+      case "quit", "exit", "\\q" -> hasQuit = true;
+      case "use" -> {
+        if (rest.size() != 1) {
+          throw Failure.usage("use takes the name of one keyspace");
+        }
+        defaults.put("--keyspace", rest.getFirst());
+      }
+      case "help" -> {
+        if (!rest.isEmpty()) {
+          return command(rest.getFirst(), List.of("--help"), console);
+        }
+        console.line(HELP);
+      }
+      default -> {
+        return command(verb, rest, console);
+      }
+    }
+    return ExitCode.OK;
+  }
+
+  private int command(String verb, List<String> rest, Console console) {
+    int exitCode =
+        commands.run(
+            console,
+            defaults,
+            Stream.concat(Stream.of(ALIASES.getOrDefault(verb, verb)), rest.stream()).toList());
+    // Into a pipe, get writes the bare value. Here the next answer follows it.
+    if (verb.equals("get")
+        && exitCode == ExitCode.OK
+        && !console.outIsTerminal()
+        && !rest.contains("--json")
+        && !defaults.containsKey("--json")) {
+      console.line("");
+    }
+    return exitCode;
+  }
+
+  private int watch(String input, Console console) {
+    try {
+      while (!hasQuit) {
+        console.line("-- " + Instant.now().truncatedTo(ChronoUnit.SECONDS));
+        if (run(input, console) == ExitCode.USAGE) {
+          return ExitCode.USAGE;
+        }
+        Thread.sleep(WATCH_PERIOD);
+      }
+    } catch (InterruptedException _) {
+      // Ctrl-C is the way to end it.
+    }
+    return ExitCode.OK;
+  }
+}

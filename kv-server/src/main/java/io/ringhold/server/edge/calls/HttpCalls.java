@@ -1,0 +1,86 @@
+package io.ringhold.server.edge.calls;
+
+import static java.util.Objects.requireNonNull;
+
+import io.grpc.Context;
+import io.grpc.MethodDescriptor;
+import io.grpc.StatusRuntimeException;
+import io.ringhold.api.v1.KvGrpc;
+import io.ringhold.server.access.AuditLog;
+import io.ringhold.server.access.Identity;
+import io.ringhold.server.wire.ErrorReader;
+import jakarta.inject.Singleton;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Gives an HTTP request what the interceptors give a gRPC call: login, memory, metrics and audit.
+@Singleton
+public class HttpCalls {
+  private final Login login;
+  private final CallLimits limits;
+  private final OperationTimes times;
+
+  HttpCalls(Login login, CallLimits limits, OperationTimes times) {
+    this.login = login;
+    this.limits = limits;
+    this.times = times;
+  }
+
+  /// @param abort closes the connection of a stalled client whose memory others need
+  /// @throws StatusRuntimeException when the caller may not call the method, or there is no memory
+  public Call begin(@Nullable String authorization, MethodDescriptor<?, ?> method, Runnable abort) {
+    Context caller = login.overHttp(authorization, method.getFullMethodName());
+    CallMemory memory = limits.newMemory();
+    Context context = memory.filterContext(caller);
+    context.addListener(_ -> abort.run(), Runnable::run);
+    return new Call(method, context, memory, times, System.nanoTime());
+  }
+
+  public record Call(
+      MethodDescriptor<?, ?> method,
+      Context context,
+      CallMemory memory,
+      OperationTimes times,
+      long beganAtNanos) {
+    /// Returns at once; the body runs on a virtual thread.
+    ///
+    /// @param path for the audit log
+    public void run(
+        String path, Callable<@Nullable Void> body, Consumer<StatusRuntimeException> onError) {
+      context.run(() ->
+          Calls.run(
+              context,
+              error -> {
+                ended(path, error);
+                onError.accept(error);
+              },
+              () -> {
+                body.call();
+                ended(path, null);
+                return null;
+              }));
+    }
+
+    private void ended(String path, @Nullable StatusRuntimeException error) {
+      String name = method.getFullMethodName();
+      if (KvGrpc.SERVICE_NAME.equals(method.getServiceName())) {
+        // As in gRPC, a key that does not exist is not an error.
+        boolean isMissingKey = error != null && ErrorReader.isBecauseOf(error, "NOT_FOUND");
+        times.ended(
+            requireNonNull(method.getBareMethodName()).toLowerCase(Locale.ROOT),
+            isMissingKey ? null : error,
+            beganAtNanos);
+      } else if (Need.of(name) == Need.ADMIN && !Login.caller().equals(Identity.EVERYBODY)) {
+        AuditLog.done(
+            Login.caller(), name, path, error == null ? "OK" : error.getStatus().getCode().name());
+      }
+    }
+
+    /// The client has the reply, or is gone.
+    public void close() {
+      memory.taken();
+    }
+  }
+}

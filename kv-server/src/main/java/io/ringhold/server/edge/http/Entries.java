@@ -1,0 +1,47 @@
+package io.ringhold.server.edge.http;
+
+import io.ringhold.api.v1.Entry;
+import io.ringhold.json.JsonText;
+import io.ringhold.storage.Bytes;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/// Entries as JSON. A batch that is given such a key and value stores the same bytes.
+final class Entries {
+  private Entries() {}
+
+  static Map<String, Object> of(Entry entry, boolean keysOnly) {
+    Map<String, Object> json = new LinkedHashMap<>();
+    put(json, "key", Bytes.wrap(entry.getKey().toByteArray()));
+    if (!keysOnly) {
+      Bytes value = Bytes.wrap(entry.getValue().toByteArray());
+      document(value)
+          .filter(whole -> whole.bytes().equals(value) && whole.toString().lines().count() == 1)
+          .ifPresentOrElse(whole -> json.put("value", whole), () -> put(json, "value", value));
+    }
+    json.put("version", entry.getVersion());
+    if (entry.getExpiresAtMs() != 0) {
+      json.put("expires_at_ms", entry.getExpiresAtMs());
+    }
+    return json;
+  }
+
+  /// Empty unless the value is a JSON object or array.
+  static Optional<JsonText> document(Bytes value) {
+    return value.length() > 0 && (value.at(0) == '{' || value.at(0) == '[')
+        ? JsonText.tryParse(value)
+        : Optional.empty();
+  }
+
+  private static void put(Map<String, Object> json, String name, Bytes bytes) {
+    // As an escape, a control character would take six bytes.
+    if (bytes.text() instanceof String text
+        && text.chars().allMatch(c -> c >= ' ' || c == '\n' || c == '\r' || c == '\t')) {
+      json.put(name, text);
+    } else {
+      json.put(name + "_base64", Base64.getEncoder().encodeToString(bytes.array()));
+    }
+  }
+}

@@ -1,0 +1,168 @@
+package io.ringhold.server.edge.http;
+
+import static java.util.Objects.requireNonNull;
+
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.ringhold.json.JsonText;
+import io.ringhold.server.edge.calls.HttpCalls;
+import io.ringhold.server.wire.Errors;
+import io.ringhold.storage.Bytes;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.net.impl.ConnectionBase;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/// One request and its reply. The event loop reads the body; the endpoint runs on a virtual thread.
+final class Exchange {
+  /// Room for the largest batch in Base64.
+  private static final int BODY_BYTES_MAX = 5 << 20;
+
+  /// Many clients read the refusal only after they have sent their whole body.
+  private static final int DISCARDED_BYTES_MAX = 16 << 20;
+
+  private static final int WRITE_TIMEOUT_SECONDS = 30;
+
+  private final HttpServerRequest http;
+  private final HttpServerResponse response;
+  private Buffer body = Buffer.buffer();
+  private long received;
+  private @Nullable Endpoint endpoint;
+  private HttpCalls.@Nullable Call call;
+
+  Exchange(HttpServerRequest http) {
+    this.http = http;
+    this.response = http.response().putHeader("Cache-Control", "no-store");
+  }
+
+  void begin(Endpoint endpoint, HttpCalls.Call call) {
+    this.endpoint = endpoint;
+    this.call = call;
+    response.closeHandler(_ -> call.close());
+    if ("100-continue".equalsIgnoreCase(http.getHeader("Expect"))) {
+      response.writeContinue();
+    }
+  }
+
+  void readBody() {
+    if (http.isEnded()) {
+      run();
+      return;
+    }
+    http.handler(this::take)
+        .endHandler(_ -> run())
+        .exceptionHandler(_ -> {
+          endpoint = null;
+          abort(http);
+        })
+        .resume();
+  }
+
+  private void take(Buffer piece) {
+    received += piece.length();
+    if (response.ended()) {
+      if (received > DISCARDED_BYTES_MAX) {
+        abort(http);
+      }
+      return;
+    }
+    try {
+      if (received > BODY_BYTES_MAX) {
+        throw Errors.limit("the body, as far as it was read,", received, BODY_BYTES_MAX, "bytes");
+      }
+      requireNonNull(call).memory().reserve(piece.length());
+      body.appendBuffer(piece);
+    } catch (StatusRuntimeException e) {
+      body = Buffer.buffer();
+      fail(e);
+    }
+  }
+
+  private void run() {
+    Endpoint endpoint = this.endpoint;
+    if (endpoint == null || response.ended()) {
+      return;
+    }
+    Bytes whole = Bytes.wrap(body.getBytes());
+    body = Buffer.buffer();
+    requireNonNull(call)
+        .run(
+            requireNonNull(http.path()),
+            () -> {
+              try {
+                send(endpoint.handler().answer(new Request(http, endpoint.parameters(), whole)));
+                return null;
+              } catch (JsonText.InvalidException e) {
+                throw Errors.invalid("INVALID_JSON", e.getMessage() + "; nothing was changed");
+              }
+            },
+            this::fail);
+  }
+
+  private void send(Reply reply) throws InterruptedException {
+    Reply.Parts rest = reply.rest();
+    if (rest == null || http.method().equals(HttpMethod.HEAD)) {
+      end(reply);
+      return;
+    }
+    head(reply).setChunked(true);
+    for (Bytes part = reply.body(); part != null; part = rest.next()) {
+      try {
+        requireNonNull(call).memory().clientsTurn();
+        response
+            .write(counted(part))
+            .toCompletionStage()
+            .toCompletableFuture()
+            .get(WRITE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        requireNonNull(call).memory().ourTurn();
+      } catch (ExecutionException | TimeoutException _) {
+        throw Status.CANCELLED
+            .withDescription("the client has stopped reading")
+            .asRuntimeException();
+      }
+    }
+    response.end().onComplete(_ -> close());
+  }
+
+  void fail(StatusRuntimeException error) {
+    if (response.headWritten()) {
+      // Without the last chunk, every HTTP client reports that the stream is incomplete.
+      abort(http);
+      close();
+    } else {
+      end(Problems.of(error));
+    }
+  }
+
+  private void end(Reply reply) {
+    head(reply).end(counted(reply.body())).onComplete(_ -> close());
+  }
+
+  private HttpServerResponse head(Reply reply) {
+    reply.headers().forEach(response::putHeader);
+    return response.setStatusCode(reply.status());
+  }
+
+  private Buffer counted(Bytes bytes) {
+    if (call != null) {
+      call.memory().sends(bytes.length());
+    }
+    return Buffer.buffer(bytes.array());
+  }
+
+  private void close() {
+    if (call != null) {
+      call.close();
+    }
+  }
+
+  /// Closes the socket. Vert.x would first wait until the client has read everything.
+  static void abort(HttpServerRequest http) {
+    var _ = ((ConnectionBase) http.connection()).channelHandlerContext().close();
+  }
+}

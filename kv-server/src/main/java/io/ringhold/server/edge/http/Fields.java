@@ -1,0 +1,71 @@
+package io.ringhold.server.edge.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.protobuf.ByteString;
+import io.ringhold.json.JsonText;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/// The members of a JSON object in a request.
+record Fields(Map<String, JsonText> members) {
+  static Fields of(JsonText json, String what, String... known) {
+    Map<String, JsonText> members = json.members();
+    if (json.kind() != JsonText.Kind.OBJECT || !List.of(known).containsAll(members.keySet())) {
+      throw Problems.invalid(
+          "%s must be an object with no other members than %s"
+              .formatted(what, String.join(", ", known)));
+    }
+    return new Fields(members);
+  }
+
+  Optional<JsonText> get(String name, JsonText.Kind kind) {
+    JsonText member = members.get(name);
+    if (member != null && member.kind() != kind) {
+      throw Problems.invalid(
+          "'%s' must be a JSON %s".formatted(name, kind.name().toLowerCase(Locale.ROOT)));
+    }
+    return Optional.ofNullable(member);
+  }
+
+  String text(String name) {
+    String text = get(name, JsonText.Kind.STRING).map(JsonText::string).orElse("");
+    if (!UTF_8.newEncoder().canEncode(text)) {
+      throw Problems.invalid("'%s' is not valid Unicode".formatted(name));
+    }
+    return text;
+  }
+
+  boolean flag(String name) {
+    return get(name, JsonText.Kind.BOOLEAN)
+        .filter(flag -> flag.toString().equals("true"))
+        .isPresent();
+  }
+
+  /// 0 if it is missing.
+  long positive(String name) {
+    JsonText number = members.get(name);
+    if (number != null && !number.toString().matches("[1-9]\\d{0,17}")) {
+      throw Problems.invalid("'%s' must be a whole number above 0".formatted(name));
+    }
+    return number == null ? 0 : Long.parseLong(number.toString());
+  }
+
+  /// The UTF-8 of the string `name`, or the bytes of `name_base64`.
+  ByteString bytes(String name) {
+    String encoded = name + "_base64";
+    if (members.containsKey(name) == members.containsKey(encoded)) {
+      throw Problems.invalid("give either '%s' or '%s'".formatted(name, encoded));
+    }
+    try {
+      return members.containsKey(name)
+          ? ByteString.copyFromUtf8(text(name))
+          : ByteString.copyFrom(Base64.getDecoder().decode(text(encoded)));
+    } catch (IllegalArgumentException _) {
+      throw Problems.invalid("'%s' is not Base64".formatted(encoded));
+    }
+  }
+}

@@ -1,0 +1,164 @@
+package io.ringhold.server.edge.http;
+
+import io.grpc.StatusRuntimeException;
+import io.ringhold.api.v1.Condition;
+import io.ringhold.api.v1.DeleteRequest;
+import io.ringhold.api.v1.DeleteResponse;
+import io.ringhold.api.v1.Entry;
+import io.ringhold.api.v1.GetRequest;
+import io.ringhold.api.v1.GetResponse;
+import io.ringhold.api.v1.PutRequest;
+import io.ringhold.api.v1.PutResponse;
+import io.ringhold.json.JsonText;
+import io.ringhold.json.MergePatch;
+import io.ringhold.server.edge.calls.CallMemory;
+import io.ringhold.server.edge.calls.Calls;
+import io.ringhold.server.edge.kv.KeyValueService;
+import io.ringhold.server.edge.kv.Rewrites;
+import io.ringhold.server.node.NodeHolder;
+import io.ringhold.server.raft.Deadline;
+import io.ringhold.server.wire.Errors;
+import io.ringhold.server.wire.Responses;
+import io.ringhold.storage.Bytes;
+import java.util.Map;
+
+/// GET, PUT, PATCH and DELETE of one key.
+record KeyEndpoints(NodeHolder nodes) {
+  Reply get(Request request) throws InterruptedException {
+    GetResponse found = read(request);
+    Entry entry = found.getEntry();
+    Reply reply =
+        request.header("If-None-Match").contains(tag(entry.getVersion()))
+            ? new Reply(304, Map.of(), Bytes.EMPTY, null)
+            : content(entry, request.text("pointer"));
+    reply =
+        reply
+            .with("ETag", tag(entry.getVersion()))
+            .with("Ringhold-Receipt", Reply.text(found.getReceipt()));
+    return entry.getExpiresAtMs() == 0
+        ? reply
+        : reply.with("Ringhold-Expires-At-Ms", entry.getExpiresAtMs());
+  }
+
+  private GetResponse read(Request request) throws InterruptedException {
+    var get =
+        GetRequest.newBuilder()
+            .setKeyspace(request.keyspace())
+            .setKey(request.key())
+            .setLevel(request.level())
+            .build();
+    CallMemory memory = CallMemory.current();
+    memory.shrinksTo(0);
+    GetResponse found =
+        memory.answer(0, () -> memory.grows(KeyValueService.get(nodes.serving(), get)));
+    if (!found.hasEntry()) {
+      throw Errors.invalid(
+          Problems.NOT_FOUND,
+          "there is no key '%s'".formatted(Bytes.wrap(get.getKey().toByteArray())));
+    }
+    return found;
+  }
+
+  private static Reply content(Entry entry, String pointer) {
+    if (pointer.isEmpty()) {
+      Bytes value = Bytes.wrap(entry.getValue().toByteArray());
+      return Reply.of(
+          200,
+          Entries.document(value).isPresent() ? Reply.JSON : "application/octet-stream",
+          value);
+    }
+    return Reply.of(
+        200,
+        Reply.JSON,
+        json(entry)
+            .at(pointer)
+            .orElseThrow(
+                () -> Errors.invalid(Problems.NOT_FOUND, "the value has nothing at " + pointer))
+            .bytes());
+  }
+
+  private static JsonText json(Entry entry) {
+    return JsonText.tryParse(Bytes.wrap(entry.getValue().toByteArray()))
+        .orElseThrow(() ->
+            Errors.invalid(
+                Problems.NOT_JSON,
+                "the stored value is not JSON, so it can only be read and written as a whole"));
+  }
+
+  Reply put(Request request) throws InterruptedException {
+    if (request.header("Content-Type").startsWith(Reply.JSON)) {
+      var _ = JsonText.parse(request.body());
+    }
+    request.refuse(
+        "Send the whole value as it shall be stored", "Content-Encoding", "Content-Range");
+    PutRequest.Builder put =
+        putOf(request, request.body()).setCondition(request.condition()).setTtlMs(request.ttlMs());
+    request.identity().ifPresent(put::setIdentity);
+    return write(put);
+  }
+
+  /// Writes only if the key still has the version that was patched. Otherwise it patches the newer
+  /// one.
+  Reply patch(Request request) throws InterruptedException {
+    request.refuse(
+        "With If-Match a patch is applied at most once", "Idempotency-Key", "If-None-Match");
+    JsonText patch = JsonText.parse(request.body());
+    Condition asked = request.condition();
+    Deadline deadline = Calls.deadline();
+    for (long reserved = 0; ; ) {
+      Entry old = read(request).getEntry();
+      CallMemory.current().reserve(old.getValue().size() - reserved);
+      reserved = old.getValue().size();
+      try {
+        return write(
+            putOf(request, MergePatch.apply(json(old), patch).bytes())
+                .setTtlMs(Rewrites.ttlMs(old.getExpiresAtMs()))
+                .setCondition(
+                    asked.hasIfVersion()
+                        ? asked
+                        : Condition.newBuilder().setIfVersion(old.getVersion()).build()));
+      } catch (StatusRuntimeException e) {
+        if (!Rewrites.isConflict(e) || asked.hasIfVersion() || deadline.isOver()) {
+          throw e;
+        }
+        Rewrites.backOff();
+      }
+    }
+  }
+
+  private static PutRequest.Builder putOf(Request request, Bytes value) {
+    return PutRequest.newBuilder()
+        .setKeyspace(request.keyspace())
+        .setKey(request.key())
+        .setValue(Responses.wrap(value));
+  }
+
+  private Reply write(PutRequest.Builder put) throws InterruptedException {
+    PutResponse written = KeyValueService.put(nodes.serving(), put.build());
+    return Reply.json(
+            Map.of("version", written.getVersion(), "receipt", Reply.text(written.getReceipt())))
+        .with("ETag", tag(written.getVersion()));
+  }
+
+  Reply delete(Request request) throws InterruptedException {
+    var delete =
+        DeleteRequest.newBuilder()
+            .setKeyspace(request.keyspace())
+            .setKey(request.key())
+            .setCondition(request.condition());
+    request.identity().ifPresent(delete::setIdentity);
+    DeleteResponse deleted = KeyValueService.delete(nodes.serving(), delete.build());
+    return Reply.json(
+        Map.of(
+            "existed",
+            deleted.getExisted(),
+            "version",
+            deleted.getVersion(),
+            "receipt",
+            Reply.text(deleted.getReceipt())));
+  }
+
+  private static String tag(long version) {
+    return "\"" + version + "\"";
+  }
+}

@@ -1,0 +1,70 @@
+package io.ringhold.server.edge.http;
+
+import com.google.rpc.ErrorInfo;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.ringhold.server.wire.ErrorReader;
+import io.ringhold.server.wire.Errors;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/// Errors as `application/problem+json` (RFC 9457), with the reasons of gRPC.
+final class Problems {
+  static final String UNKNOWN_PATH = "UNKNOWN_PATH";
+  static final String WRONG_METHOD = "WRONG_METHOD";
+  static final String NOT_FOUND = "NOT_FOUND";
+  static final String NOT_JSON = "NOT_JSON";
+
+  private Problems() {}
+
+  static StatusRuntimeException invalid(String message) {
+    return Errors.invalid("INVALID_REQUEST", message);
+  }
+
+  static Reply of(StatusRuntimeException error) {
+    ErrorInfo info =
+        ErrorReader.info(error)
+            .orElseGet(() -> ErrorInfo.newBuilder().setReason("INDETERMINATE").build());
+    int status = status(info.getReason(), error.getStatus().getCode());
+    Map<String, Object> problem = new LinkedHashMap<>();
+    problem.put("status", status);
+    problem.put("reason", info.getReason());
+    problem.put(
+        "detail",
+        ErrorReader.description(error)
+            .replace(
+                Errors.FIND_OUT,
+                ". Retry with the same Idempotency-Key if it had one, or read the key"));
+    problem.put("metadata", info.getMetadataMap());
+    Reply reply = Reply.of(status, "application/problem+json", Reply.line(problem));
+    return status == 401
+        // Basic works too, but would make a browser open its own dialog, and remember the password.
+        ? reply.with("WWW-Authenticate", "Bearer realm=\"ringhold\"")
+        : ErrorReader.retryAfterMs(error)
+            .map(ms -> reply.with("Retry-After", Math.ceilDiv(ms, 1_000)))
+            .orElse(reply);
+  }
+
+  private static int status(String reason, Status.Code code) {
+    return switch (reason) {
+      case UNKNOWN_PATH, NOT_FOUND -> 404;
+      case WRONG_METHOD -> 405;
+      case NOT_JSON -> 409;
+      case "CONDITION_FAILED" -> 412;
+      case "LIMIT_EXCEEDED" -> 413;
+      case "QUOTA_EXCEEDED" -> 429;
+      // Not 502 to 504, which proxies retry.
+      case "INDETERMINATE" -> 500;
+      case "KEYSPACE_FULL", "DISK_FULL" -> 507;
+      default ->
+          switch (code) {
+            case INVALID_ARGUMENT -> 400;
+            case UNAUTHENTICATED -> 401;
+            case PERMISSION_DENIED -> 403;
+            case NOT_FOUND -> 404;
+            case FAILED_PRECONDITION, ABORTED -> 409;
+            default -> 503;
+          };
+    };
+  }
+}

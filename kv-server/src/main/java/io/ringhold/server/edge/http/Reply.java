@@ -1,0 +1,43 @@
+package io.ringhold.server.edge.http;
+
+import io.ringhold.api.v1.Receipt;
+import io.ringhold.json.JsonText;
+import io.ringhold.storage.Bytes;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// What an endpoint answers.
+///
+/// @param rest null unless the body goes on as a stream
+record Reply(int status, Map<String, String> headers, Bytes body, @Nullable Parts rest) {
+  static final String JSON = "application/json";
+
+  interface Parts {
+    /// Null after the last part.
+    @Nullable Bytes next() throws InterruptedException;
+  }
+
+  static Reply of(int status, String type, Bytes body) {
+    return new Reply(status, Map.of("Content-Type", type), body, null);
+  }
+
+  static Reply json(Map<String, ?> members) {
+    return of(200, JSON, line(new TreeMap<>(members)));
+  }
+
+  static Bytes line(Object json) {
+    return JsonText.of(json).bytes().concat(Bytes.utf8("\n"));
+  }
+
+  static String text(Receipt receipt) {
+    return receipt.getShard() + ":" + receipt.getTerm() + ":" + receipt.getIndex();
+  }
+
+  Reply with(String header, Object value) {
+    Map<String, String> more = new HashMap<>(headers);
+    more.put(header, value.toString());
+    return new Reply(status, more, body, rest);
+  }
+}

@@ -1,0 +1,218 @@
+package io.ringhold.server.edge.http;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import com.google.common.hash.Hashing;
+import com.google.protobuf.ByteString;
+import io.ringhold.api.v1.Condition;
+import io.ringhold.api.v1.ReadLevel;
+import io.ringhold.api.v1.Receipt;
+import io.ringhold.api.v1.RequestIdentity;
+import io.ringhold.server.edge.calls.Calls;
+import io.ringhold.storage.Bytes;
+import io.vertx.core.http.HttpServerRequest;
+import java.net.URLDecoder;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Reads the path, parameters and headers of a request. `%XX` stands for one byte, so keys need not
+/// be text.
+final class Request {
+  private static final Pattern DURATION =
+      Pattern.compile("([1-9]\\d{0,8})(s|m|h|d)?|([1-9]\\d{0,14})ms");
+  private static final Pattern LEVEL =
+      Pattern.compile("linearizable|stale|bounded:\\d{1,9}|session:\\d{1,5}:\\d{1,18}:\\d{1,18}");
+  private static final Pattern TAG = Pattern.compile("\"[1-9]\\d{0,17}\"");
+  private static final Pattern UUID_7 =
+      Pattern.compile(
+          "\"?(\\p{XDigit}{8})-(\\p{XDigit}{4})-7\\p{XDigit}{3}-[89abAB]\\p{XDigit}{3}-\\p{XDigit}{12}\"?");
+
+  private final HttpServerRequest http;
+  private final Map<String, ByteString> parameters = new HashMap<>();
+  private final Bytes body;
+
+  Request(HttpServerRequest http, Set<String> known, Bytes body) {
+    this.http = http;
+    this.body = body;
+    for (String pair : requireNonNullElse(http.query(), "").split("&", -1)) {
+      String[] parts = pair.split("=", 2);
+      if (!pair.isEmpty()
+          && (!known.contains(parts[0])
+              || parts.length < 2
+              || parameters.put(parts[0], decode(parts[1])) != null)) {
+        throw Problems.invalid(
+            "the parameter '%s' is unknown, given twice, or has no '='. This request takes %s"
+                .formatted(parts[0], new TreeSet<>(known)));
+      }
+    }
+  }
+
+  private static ByteString decode(String text) {
+    try {
+      return ByteString.copyFrom(URLDecoder.decode(text, ISO_8859_1), ISO_8859_1);
+    } catch (IllegalArgumentException _) {
+      throw Problems.invalid(
+          "a % in the URL needs two hexadecimal digits; write %25 for the sign itself");
+    }
+  }
+
+  Bytes body() {
+    return body;
+  }
+
+  /// The path after `kv/`, `keyspaces/` or `drains/`.
+  ByteString name() {
+    String path = requireNonNull(http.path());
+    return decode(path.substring(path.indexOf('/', HttpApi.ROOT.length()) + 1).replace("+", "%2B"));
+  }
+
+  ByteString key() {
+    if (!parameters.containsKey("key")) {
+      return name();
+    }
+    if (!name().isEmpty()) {
+      throw Problems.invalid("give the key in the path or as a parameter, not both");
+    }
+    return bytes("key");
+  }
+
+  ByteString bytes(String parameter) {
+    return parameters.getOrDefault(parameter, ByteString.EMPTY);
+  }
+
+  String text(String parameter) {
+    return bytes(parameter).toStringUtf8();
+  }
+
+  String keyspace() {
+    return text("keyspace");
+  }
+
+  boolean flag(String parameter) {
+    return switch (text(parameter)) {
+      case "true" -> true;
+      case "false", "" -> false;
+      default -> throw Problems.invalid(parameter + " must be true or false");
+    };
+  }
+
+  boolean has(String header) {
+    return http.headers().contains(header);
+  }
+
+  String header(String name) {
+    return String.join(", ", http.headers().getAll(name));
+  }
+
+  long ttlMs() {
+    if (!parameters.containsKey("ttl")) {
+      return 0;
+    }
+    Matcher ttl = DURATION.matcher(text("ttl"));
+    if (!ttl.matches()) {
+      throw Problems.invalid(
+          "ttl must be seconds above 0, or a duration such as 500ms, 10s, 2m, 3h or 4d");
+    }
+    if (ttl.group(3) != null) {
+      return Long.parseLong(ttl.group(3));
+    }
+    TimeUnit unit =
+        switch (ttl.group(2)) {
+          case "m" -> TimeUnit.MINUTES;
+          case "h" -> TimeUnit.HOURS;
+          case "d" -> TimeUnit.DAYS;
+          case null, default -> TimeUnit.SECONDS;
+        };
+    return unit.toMillis(Long.parseLong(ttl.group(1)));
+  }
+
+  ReadLevel level() {
+    String text = text("level");
+    if (!text.isEmpty() && !LEVEL.matcher(text).matches()) {
+      throw Problems.invalid(
+          "level must be linearizable, stale, bounded:MILLISECONDS or session:RECEIPT");
+    }
+    String[] parts = text.split(":", -1);
+    var level = ReadLevel.newBuilder();
+    switch (parts[0]) {
+      case "stale" -> level.setStale(true);
+      case "bounded" -> level.setBoundedMs(Long.parseLong(parts[1]));
+      case "session" ->
+          level.setSession(
+              Receipt.newBuilder()
+                  .setShard(Integer.parseInt(parts[1]))
+                  .setTerm(Long.parseLong(parts[2]))
+                  .setIndex(Long.parseLong(parts[3])));
+      default -> level.setLinearizable(true);
+    }
+    return level.build();
+  }
+
+  Condition condition() {
+    if (!has("If-Match") && !has("If-None-Match")) {
+      return Condition.getDefaultInstance();
+    }
+    if (!has("If-Match") && header("If-None-Match").equals("*")) {
+      return Condition.newBuilder().setIfAbsent(true).build();
+    }
+    if (!has("If-None-Match") && TAG.matcher(header("If-Match")).matches()) {
+      return Condition.newBuilder()
+          .setIfVersion(Long.parseLong(header("If-Match").replace("\"", "")))
+          .build();
+    }
+    throw Problems.invalid(
+        "a write takes either If-None-Match: * or If-Match with one version in double quotes");
+  }
+
+  /// The whole request and its user go into the identity. So a key that is used again by mistake
+  /// never swallows another write.
+  Optional<RequestIdentity> identity() {
+    String key = header("Idempotency-Key");
+    if (key.isEmpty()) {
+      return Optional.empty();
+    }
+    String head =
+        String.join(
+            "\n",
+            key,
+            Calls.caller().who().name(),
+            http.method().name(),
+            http.uri(),
+            header("If-Match"),
+            header("If-None-Match"),
+            "");
+    byte[] hash =
+        Hashing.sha256().newHasher().putString(head, UTF_8).putBytes(body.array()).hash().asBytes();
+    // With the time of the first attempt, a shard can refuse a retry that it has forgotten.
+    Matcher timed = UUID_7.matcher(key);
+    long issuedAtMs =
+        timed.matches()
+            ? Long.parseLong(timed.group(1) + timed.group(2), 16)
+            : System.currentTimeMillis();
+    return Optional.of(
+        RequestIdentity.newBuilder()
+            .setClientId(ByteString.copyFrom(hash, 0, 16))
+            .setRequestId(1)
+            .setAcknowledgedBelow(1)
+            .setIssuedAtMs(issuedAtMs)
+            .build());
+  }
+
+  /// For headers that promise a safety which this endpoint does not give.
+  void refuse(String advice, String... headers) {
+    for (String header : headers) {
+      if (has(header)) {
+        throw Problems.invalid("this request does not support %s. %s".formatted(header, advice));
+      }
+    }
+  }
+}

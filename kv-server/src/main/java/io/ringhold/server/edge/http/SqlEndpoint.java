@@ -1,0 +1,34 @@
+package io.ringhold.server.edge.http;
+
+import io.ringhold.json.JsonText;
+import io.ringhold.server.edge.kv.Statements;
+import io.ringhold.server.node.NodeHolder;
+import io.ringhold.sql.Sql;
+import io.ringhold.sql.Value;
+import java.util.HashMap;
+import java.util.Map;
+
+/// One call of a statement.
+record SqlEndpoint(NodeHolder nodes) implements Endpoint.Handler {
+  @Override
+  public Reply answer(Request request) throws InterruptedException {
+    request.refuse(
+        "With WHERE version = ... a change is applied at most once",
+        "Idempotency-Key",
+        "If-Match",
+        "If-None-Match");
+    var body = Fields.of(JsonText.parse(request.body()), "the body", "statement", "cursor");
+    Sql.Result result =
+        Statements.run(nodes.serving(), body.text("statement"), body.text("cursor"));
+    Map<String, Object> json =
+        new HashMap<>(
+            Map.of(
+                "columns", result.columns(), "read", result.read(), "changed", result.changed()));
+    json.put(
+        "rows", result.rows().stream().map(row -> row.stream().map(Value::json).toList()).toList());
+    if (!result.cursor().isEmpty()) {
+      json.put("cursor", result.cursor());
+    }
+    return Reply.json(json);
+  }
+}

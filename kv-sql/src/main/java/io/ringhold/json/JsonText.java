@@ -1,0 +1,220 @@
+package io.ringhold.json;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParseException;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonPointer;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import com.fasterxml.jackson.core.util.JsonRecyclerPools;
+import io.ringhold.storage.Bytes;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// One JSON value, kept as its text. There is no tree: that of a value of 1 MiB could take 50 MiB.
+public final class JsonText {
+  private static final int DEPTH_MAX = 100;
+  private static final int CHILDREN_MAX = 10_000;
+  private static final JsonFactory FACTORY =
+      JsonFactory.builder()
+          .disable(JsonFactory.Feature.CHARSET_DETECTION)
+          .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+          .recyclerPool(JsonRecyclerPools.newBoundedPool(16))
+          .streamReadConstraints(
+              StreamReadConstraints.builder()
+                  .maxNestingDepth(DEPTH_MAX)
+                  .maxNameLength(1_024)
+                  .build())
+          .build();
+
+  public enum Kind {
+    NULL,
+    BOOLEAN,
+    NUMBER,
+    STRING,
+    ARRAY,
+    OBJECT
+  }
+
+  /// The message never contains the text, which may be secret.
+  public static final class InvalidException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    InvalidException(String message) {
+      super(message, null, false, false);
+    }
+  }
+
+  private final Bytes bytes;
+
+  private JsonText(Bytes bytes) {
+    this.bytes = bytes;
+  }
+
+  /// @throws InvalidException unless the bytes are exactly one JSON value
+  public static JsonText parse(Bytes bytes) {
+    try (JsonParser parser = FACTORY.createParser(bytes.array())) {
+      if (parser.nextToken() != null
+          && parser.skipChildren().nextToken() == null
+          && bytes.text() instanceof String text) {
+        return new JsonText(Bytes.utf8(text.strip()));
+      }
+      throw new InvalidException("the JSON must be exactly one value, in UTF-8");
+    } catch (JsonParseException e) {
+      throw new InvalidException(
+          "the JSON has an error near line %d, column %d"
+              .formatted(e.getLocation().getLineNr(), e.getLocation().getColumnNr()));
+    } catch (IOException _) {
+      throw tooLarge();
+    }
+  }
+
+  private static InvalidException tooLarge() {
+    return new InvalidException(
+        "the JSON is nested more than %d deep, or has a very long name or number"
+            .formatted(DEPTH_MAX));
+  }
+
+  public static Optional<JsonText> tryParse(Bytes bytes) {
+    try {
+      return Optional.of(parse(bytes));
+    } catch (InvalidException _) {
+      return Optional.empty();
+    }
+  }
+
+  /// @param value null, a string, number, boolean or JsonText, or a list or map of these
+  public static JsonText of(@Nullable Object value) {
+    var out = new ByteArrayOutputStream();
+    try (JsonGenerator json = FACTORY.createGenerator(out)) {
+      write(value, json);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return new JsonText(Bytes.wrap(out.toByteArray()));
+  }
+
+  private static void write(@Nullable Object value, JsonGenerator json) throws IOException {
+    switch (value) {
+      case JsonText text -> json.writeRawValue(text.toString());
+      case List<?> elements -> {
+        json.writeStartArray();
+        for (Object element : elements) {
+          write(element, json);
+        }
+        json.writeEndArray();
+      }
+      case Map<?, ?> members -> {
+        json.writeStartObject();
+        for (var member : members.entrySet()) {
+          json.writeFieldName(String.valueOf(member.getKey()));
+          write(member.getValue(), json);
+        }
+        json.writeEndObject();
+      }
+      case null, default -> json.writeObject(value);
+    }
+  }
+
+  public Bytes bytes() {
+    return bytes;
+  }
+
+  public Kind kind() {
+    return switch (bytes.at(0)) {
+      case 'n' -> Kind.NULL;
+      case 't', 'f' -> Kind.BOOLEAN;
+      case '"' -> Kind.STRING;
+      case '[' -> Kind.ARRAY;
+      case '{' -> Kind.OBJECT;
+      default -> Kind.NUMBER;
+    };
+  }
+
+  /// The content of a string.
+  public String string() {
+    try (JsonParser parser = FACTORY.createParser(bytes.array())) {
+      return parser.nextTextValue();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// A new map; empty unless this is an object.
+  public Map<String, JsonText> members() {
+    return membersOf(bytes);
+  }
+
+  /// Empty unless the bytes are a JSON object.
+  public static Map<String, JsonText> membersOf(Bytes bytes) {
+    return children(bytes, JsonToken.START_OBJECT);
+  }
+
+  /// Empty unless this is an array.
+  public List<JsonText> elements() {
+    return List.copyOf(children(bytes, JsonToken.START_ARRAY).values());
+  }
+
+  /// The part at a JSON Pointer (RFC 6901), such as `/tags/0`.
+  public Optional<JsonText> at(String pointer) {
+    if (!pointer.isEmpty() && !pointer.startsWith("/")) {
+      throw new InvalidException("a JSON Pointer begins with a slash, like /address/city");
+    }
+    JsonText found = this;
+    for (var rest = JsonPointer.compile(pointer);
+        found != null && !rest.matches();
+        rest = rest.tail()) {
+      found =
+          children(
+                  found.bytes,
+                  found.kind() == Kind.ARRAY ? JsonToken.START_ARRAY : JsonToken.START_OBJECT)
+              .get(rest.getMatchingProperty());
+    }
+    return Optional.ofNullable(found);
+  }
+
+  /// The elements of an array are named by their indexes.
+  private static Map<String, JsonText> children(Bytes bytes, JsonToken start) {
+    Map<String, JsonText> children = new LinkedHashMap<>();
+    try (JsonParser parser = FACTORY.createParser(bytes.array())) {
+      if (parser.nextToken() != start) {
+        return children;
+      }
+      while (!parser.nextValue().isStructEnd()) {
+        if (children.size() == CHILDREN_MAX) {
+          throw new InvalidException(
+              "a JSON object or array has more than %d entries, so it can only be read and written as a whole"
+                  .formatted(CHILDREN_MAX));
+        }
+        String name =
+            start == JsonToken.START_OBJECT
+                ? parser.currentName()
+                : Integer.toString(children.size());
+        int from = (int) parser.currentTokenLocation().getByteOffset();
+        parser.skipChildren().finishToken();
+        children.put(
+            name, new JsonText(bytes.slice(from, (int) parser.currentLocation().getByteOffset())));
+      }
+      return parser.nextToken() == null ? children : new LinkedHashMap<>();
+    } catch (StreamConstraintsException _) {
+      throw tooLarge();
+    } catch (IOException _) {
+      return new LinkedHashMap<>();
+    }
+  }
+
+  @Override
+  public String toString() {
+    return new String(bytes.array(), UTF_8);
+  }
+}

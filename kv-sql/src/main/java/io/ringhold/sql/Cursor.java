@@ -1,0 +1,94 @@
+package io.ringhold.sql;
+
+import io.ringhold.json.JsonText;
+import io.ringhold.storage.Bytes;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+
+/// Where a statement goes on. It holds all that is needed, so any node can continue, and no node
+/// keeps anything. It gives no rights: each call checks them again.
+///
+/// @param returned rows so far, for LIMIT
+/// @param kept the groups or sorted rows so far
+record Cursor(Bytes position, long returned, List<List<Value>> kept) {
+  private static final Cursor START = new Cursor(Bytes.EMPTY, 0, List.of());
+
+  String encode(String statement) {
+    var bytes = new ByteArrayOutputStream();
+    try (var out = new DataOutputStream(bytes)) {
+      out.writeInt(statement.hashCode());
+      write(position, out);
+      out.writeLong(returned);
+      out.writeInt(kept.size());
+      for (List<Value> row : kept) {
+        out.writeInt(row.size());
+        for (Value value : row) {
+          out.writeBoolean(value instanceof Value.Text);
+          write(value instanceof Value.Text(var text) ? text : value.json().bytes(), out);
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.toByteArray());
+  }
+
+  private static void write(Bytes bytes, DataOutputStream out) throws IOException {
+    out.writeInt(bytes.length());
+    out.write(bytes.array());
+  }
+
+  static Cursor decode(String cursor, String statement) {
+    if (cursor.isEmpty()) {
+      return START;
+    }
+    try (var in =
+        new DataInputStream(new ByteArrayInputStream(Base64.getUrlDecoder().decode(cursor)))) {
+      if (in.readInt() != statement.hashCode()) {
+        throw foreign();
+      }
+      return new Cursor(read(in), in.readLong(), rows(in));
+    } catch (IOException | IllegalArgumentException | JsonText.InvalidException _) {
+      throw foreign();
+    }
+  }
+
+  private static List<List<Value>> rows(DataInputStream in) throws IOException {
+    List<List<Value>> rows = new ArrayList<>();
+    long bytes = 0;
+    for (int left = in.readInt(); left > 0; left--) {
+      List<Value> row = new ArrayList<>();
+      rows.add(row);
+      Budget.requireRoom(rows.size(), bytes);
+      for (int columns = in.readInt(); columns > 0; columns--) {
+        row.add(in.readBoolean() ? new Value.Text(read(in)) : Value.of(JsonText.parse(read(in))));
+        bytes += Budget.bytes(row.getLast());
+        Budget.requireRoom(rows.size(), bytes);
+      }
+    }
+    return rows;
+  }
+
+  private static Bytes read(DataInputStream in) throws IOException {
+    return Bytes.wrap(in.readNBytes(in.readInt()));
+  }
+
+  List<List<Value>> keptOfWidth(int columns) {
+    if (kept.stream().anyMatch(row -> row.size() != columns)) {
+      throw foreign();
+    }
+    return kept;
+  }
+
+  private static SqlException foreign() {
+    return SqlException.invalid(
+        "the cursor does not belong to this statement. Send it unchanged, with exactly the same statement");
+  }
+}

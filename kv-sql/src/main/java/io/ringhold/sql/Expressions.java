@@ -1,0 +1,284 @@
+package io.ringhold.sql;
+
+import io.ringhold.storage.Bytes;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import net.sf.jsqlparser.expression.BinaryExpression;
+import net.sf.jsqlparser.expression.BooleanValue;
+import net.sf.jsqlparser.expression.DoubleValue;
+import net.sf.jsqlparser.expression.Expression;
+import net.sf.jsqlparser.expression.Function;
+import net.sf.jsqlparser.expression.HexValue;
+import net.sf.jsqlparser.expression.LongValue;
+import net.sf.jsqlparser.expression.NotExpression;
+import net.sf.jsqlparser.expression.NullValue;
+import net.sf.jsqlparser.expression.SignedExpression;
+import net.sf.jsqlparser.expression.StringValue;
+import net.sf.jsqlparser.expression.operators.conditional.AndExpression;
+import net.sf.jsqlparser.expression.operators.conditional.OrExpression;
+import net.sf.jsqlparser.expression.operators.relational.Between;
+import net.sf.jsqlparser.expression.operators.relational.InExpression;
+import net.sf.jsqlparser.expression.operators.relational.IsNullExpression;
+import net.sf.jsqlparser.expression.operators.relational.LikeExpression;
+import net.sf.jsqlparser.expression.operators.relational.ParenthesedExpressionList;
+import net.sf.jsqlparser.schema.Column;
+import net.sf.jsqlparser.statement.select.AllColumns;
+import org.jspecify.annotations.Nullable;
+
+/// Translates the expressions of one statement from JSqlParser's classes into ours.
+final class Expressions {
+  private static final int NODES_MAX = 10_000;
+  private static final int DEPTH_MAX = 100;
+  private static final int PATH_MAX = 8;
+
+  private static final int BYTES_PER_NODE = 100;
+
+  private final long nowMs;
+  private String keyspace = "";
+  private int nodes;
+  private int depth;
+  private int firstAggregate;
+  private @Nullable List<Aggregate> aggregates;
+  private List<String> titles = List.of();
+  private List<Expression> titled = List.of();
+
+  Expressions(long nowMs) {
+    this.nowMs = nowMs;
+  }
+
+  /// From now on aggregates are allowed. They are added to the returned list.
+  List<Aggregate> allowAggregates(int firstIndex) {
+    firstAggregate = firstIndex;
+    aggregates = new ArrayList<>();
+    return aggregates;
+  }
+
+  /// From now on a name can be the title of a selected column.
+  void allowTitles(List<String> titles, List<Expression> titled) {
+    this.titles = titles;
+    this.titled = titled;
+  }
+
+  void inKeyspace(String name) {
+    keyspace = name;
+  }
+
+  List<Expr> ofAll(List<? extends Expression> all) {
+    return all.stream().map(this::of).toList();
+  }
+
+  Expr of(Expression expression) {
+    if (++nodes > NODES_MAX || ++depth > DEPTH_MAX) {
+      throw tooLarge();
+    }
+    Expr translated = translate(expression);
+    // IN and titles repeat an expression, so long texts count as many nodes.
+    nodes +=
+        switch (translated) {
+          case Expr.Constant(Value.Text(var text)) -> text.length() / BYTES_PER_NODE;
+          case Expr.Member(var path) ->
+              path.stream().mapToInt(String::length).sum() / BYTES_PER_NODE;
+          default -> 0;
+        };
+    depth--;
+    return translated;
+  }
+
+  private Expr translate(Expression expression) {
+    return switch (expression) {
+      case NullValue _ -> new Expr.Constant(new Value.Null());
+      case BooleanValue flag -> new Expr.Constant(Value.of(flag.getValue()));
+      case LongValue _, DoubleValue _ -> new Expr.Constant(Value.ofNumber(expression.toString()));
+      case StringValue text -> new Expr.Constant(Value.of(Tokens.unquoted(text.toString())));
+      case HexValue hex when hex.toString().strip().matches("[xX]'\\w*'") ->
+          new Expr.Constant(
+              new Value.Text(
+                  Bytes.wrap(
+                      HexFormat.of()
+                          .parseHex(Tokens.unquoted(hex.toString().strip().substring(1))))));
+      case Column column ->
+          indexOf(titles, column) < 0
+              ? column(column)
+              : withoutTitles(titled.get(indexOf(titles, column)));
+      case ParenthesedExpressionList<?> list when list.size() == 1 -> of(list.getFirst());
+      case SignedExpression signed ->
+          binary(
+              signed.getSign() == '-' ? Operator.MINUS : Operator.PLUS,
+              new Expr.Constant(new Value.Int(0)),
+              of(signed.getExpression()));
+      case NotExpression not -> negated(true, of(not.getExpression()));
+      case IsNullExpression is ->
+          negated(is.isNot(), new Expr.Call(Expr.Function.IS_NULL, of(is.getLeftExpression())));
+      case AndExpression and ->
+          new Expr.Call(
+              Expr.Function.AND, of(and.getLeftExpression()), of(and.getRightExpression()));
+      case OrExpression or ->
+          new Expr.Call(Expr.Function.OR, of(or.getLeftExpression()), of(or.getRightExpression()));
+      case Between between -> negated(between.isNot(), between(between));
+      case InExpression in -> negated(in.isNot(), in(in));
+      case LikeExpression like -> negated(like.isNot(), binary(Operator.LIKE, like));
+      case BinaryExpression both ->
+          binary(
+              Operator.of(both.getStringExpression()).orElseThrow(() -> unsupported(both)), both);
+      case Function function -> function(function);
+      default -> throw unsupported(expression);
+    };
+  }
+
+  private Expr between(Between between) {
+    Expression left = between.getLeftExpression();
+    return new Expr.Call(
+        Expr.Function.AND,
+        binary(Operator.AT_LEAST, of(left), of(between.getBetweenExpressionStart())),
+        binary(Operator.AT_MOST, of(left), of(between.getBetweenExpressionEnd())));
+  }
+
+  private Expr in(InExpression in) {
+    return new Expr.Call(
+        Expr.Function.OR,
+        list(in.getRightExpression()).stream()
+            .map(one -> binary(Operator.EQUAL, of(in.getLeftExpression()), of(one)))
+            .toList());
+  }
+
+  private Expr binary(Operator operator, BinaryExpression both) {
+    return binary(operator, of(both.getLeftExpression()), of(both.getRightExpression()));
+  }
+
+  /// Brings a condition on the key into the form that [KeyRanges] looks for.
+  private static Expr binary(Operator operator, Expr left, Expr right) {
+    Operator mirrored = operator.mirrored();
+    if (left instanceof Expr.Constant(var a)
+        && right instanceof Expr.Constant(var b)
+        && a.number() != null) {
+      return new Expr.Constant(operator.apply(a, b));
+    }
+    if (left instanceof Expr.Constant && right == Expr.Column.KEY && mirrored != null) {
+      return binary(mirrored, Expr.Column.KEY, left);
+    }
+    boolean comparesBytes =
+        left == Expr.Column.KEY
+            && right instanceof Expr.Constant(Value.Text _)
+            && (mirrored != null || operator == Operator.LIKE);
+    return new Expr.Binary(operator, comparesBytes ? Expr.Column.KEY_BYTES : left, right);
+  }
+
+  private static Expr negated(boolean not, Expr expression) {
+    return not ? new Expr.Call(Expr.Function.NOT, expression) : expression;
+  }
+
+  private Expr column(Column column) {
+    List<String> path =
+        Stream.of(column.toString().split("\"\\.\"", -1)).map(Expressions::plain).toList();
+    if (path.size() > PATH_MAX) {
+      throw tooLarge();
+    }
+    String first = path.getFirst().toUpperCase(Locale.ROOT);
+    if (path.size() > 1) {
+      if (!first.equals("VALUE") && first.equalsIgnoreCase(keyspace)) {
+        throw SqlException.invalid(
+            "leave the keyspace out of %1$s. If it is a member's name, write value.%1$s"
+                .formatted(plain(column)));
+      }
+      return new Expr.Member(first.equals("VALUE") ? path.subList(1, path.size()) : path);
+    }
+    return switch (first) {
+      case "KEY", "VALUE", "VERSION", "EXPIRES_AT" -> Expr.Column.valueOf(first);
+      default -> new Expr.Member(path);
+    };
+  }
+
+  private Expr function(Function call) {
+    List<? extends Expression> arguments =
+        call.getParameters() == null ? List.of() : call.getParameters();
+    if (!call.toString()
+        .equals(
+            new Function()
+                .withName(call.getName())
+                .withParameters(call.getParameters())
+                .toString())) {
+      throw unsupported(call);
+    }
+    String name = plain(call.getName()).toUpperCase(Locale.ROOT);
+    if (name.equals("COALESCE") && !arguments.isEmpty()) {
+      return new Expr.Call(Expr.Function.COALESCE, ofAll(arguments));
+    }
+    return switch (name + "/" + arguments.size()) {
+      case "NOW/0" -> new Expr.Constant(new Value.Int(nowMs));
+      case "LENGTH/1", "LOWER/1", "UPPER/1", "JSON/1" ->
+          new Expr.Call(Expr.Function.valueOf(name), ofAll(arguments));
+      case "COUNT/1", "SUM/1", "MIN/1", "MAX/1" ->
+          aggregate(Aggregate.Kind.valueOf(name), arguments.getFirst());
+      case "AVG/1" -> {
+        Expr sum =
+            binary(
+                Operator.TIMES,
+                aggregate(Aggregate.Kind.SUM, arguments.getFirst()),
+                new Expr.Constant(new Value.Real(1)));
+        yield binary(Operator.DIVIDE, sum, aggregate(Aggregate.Kind.COUNT, arguments.getFirst()));
+      }
+      default ->
+          throw SqlException.invalid(
+              "%s is not supported. There are NOW(), COALESCE(a, b, ...), and with one argument COUNT, SUM, AVG, MIN, MAX, LENGTH, LOWER, UPPER and JSON"
+                  .formatted(plain(call)));
+    };
+  }
+
+  private Expr aggregate(Aggregate.Kind kind, Expression argument) {
+    List<Aggregate> all = aggregates;
+    if (all == null) {
+      throw SqlException.invalid(
+          "COUNT, SUM, AVG, MIN and MAX belong in SELECT, HAVING or ORDER BY, and cannot be nested");
+    }
+    aggregates = null;
+    all.add(
+        new Aggregate(
+            kind,
+            kind == Aggregate.Kind.COUNT && argument instanceof AllColumns
+                ? Expr.TRUE
+                : withoutTitles(argument)));
+    aggregates = all;
+    return new Expr.OfGroup(firstAggregate + all.size() - 1);
+  }
+
+  private Expr withoutTitles(Expression expression) {
+    List<String> allowed = titles;
+    titles = List.of();
+    Expr translated = of(expression);
+    titles = allowed;
+    return translated;
+  }
+
+  static int indexOf(List<String> titles, Expression name) {
+    String wanted = name instanceof Column ? plain(name) : null;
+    return IntStream.range(0, titles.size())
+        .filter(i -> titles.get(i).equalsIgnoreCase(wanted))
+        .findFirst()
+        .orElse(-1);
+  }
+
+  static List<? extends Expression> list(Expression expression) {
+    if (expression instanceof ParenthesedExpressionList<?> list && !list.isEmpty()) {
+      return list;
+    }
+    throw SqlException.invalid("a list in parentheses is needed instead of " + plain(expression));
+  }
+
+  /// Without the quotes that [Tokens] added.
+  static String plain(Object parsed) {
+    return parsed.toString().replace("\"", "").replace(Tokens.DOT_IN_NAME, '.');
+  }
+
+  static SqlException unsupported(Object parsed) {
+    return SqlException.invalid(plain(parsed) + " is not supported");
+  }
+
+  static SqlException tooLarge() {
+    return SqlException.limit(
+        "the expressions are too long or too deeply nested. Use IN instead of many ORs, or several statements");
+  }
+}

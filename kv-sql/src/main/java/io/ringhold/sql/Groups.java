@@ -1,0 +1,59 @@
+package io.ringhold.sql;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+
+/// The groups of a SELECT. Each is a row: the values of GROUP BY, then those of the aggregates.
+final class Groups {
+  private final Statement.Grouping grouping;
+  private final int width;
+  private final TreeMap<List<Value>, List<Value>> groups = new TreeMap<>(this::compare);
+  private long bytes;
+
+  Groups(Statement.Grouping grouping, Cursor cursor) {
+    this.grouping = grouping;
+    this.width = grouping.by().size();
+    cursor.keptOfWidth(width + grouping.aggregates().size()).forEach(this::keep);
+    if (width == 0) {
+      group(List.of());
+    }
+  }
+
+  private int compare(List<Value> one, List<Value> other) {
+    int order = 0;
+    for (int i = 0; order == 0 && i < width; i++) {
+      order = Value.compare(one.get(i), other.get(i));
+    }
+    return order;
+  }
+
+  private void keep(List<Value> group) {
+    groups.put(group, group);
+    bytes += Budget.bytes(group);
+    Budget.requireRoom(groups.size(), bytes);
+  }
+
+  private List<Value> group(List<Value> by) {
+    List<Value> group = groups.get(by);
+    if (group == null) {
+      group = new ArrayList<>(by);
+      group.addAll(grouping.aggregates().stream().map(Aggregate::ofNoRows).toList());
+      keep(group);
+    }
+    return group;
+  }
+
+  void add(Row row) {
+    List<Value> group = group(row.compute(grouping.by()));
+    for (int i = width; i < group.size(); i++) {
+      Value next = grouping.aggregates().get(i - width).add(group.get(i), row);
+      bytes += Budget.bytes(next) - Budget.bytes(group.set(i, next));
+      Budget.requireRoom(groups.size(), bytes);
+    }
+  }
+
+  List<List<Value>> rows() {
+    return List.copyOf(groups.values());
+  }
+}

@@ -1,0 +1,209 @@
+package io.ringhold.sql;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import net.sf.jsqlparser.expression.Expression;
+import net.sf.jsqlparser.expression.operators.relational.ParenthesedExpressionList;
+import net.sf.jsqlparser.parser.CCJSqlParser;
+import net.sf.jsqlparser.parser.ParseException;
+import net.sf.jsqlparser.parser.StringProvider;
+import net.sf.jsqlparser.parser.feature.FeatureConfiguration;
+import net.sf.jsqlparser.schema.Table;
+import net.sf.jsqlparser.statement.delete.Delete;
+import net.sf.jsqlparser.statement.insert.Insert;
+import net.sf.jsqlparser.statement.select.FromItem;
+import net.sf.jsqlparser.statement.select.PlainSelect;
+import net.sf.jsqlparser.statement.select.Values;
+import net.sf.jsqlparser.statement.update.Update;
+import net.sf.jsqlparser.statement.update.UpdateSet;
+import org.jspecify.annotations.Nullable;
+
+/// Turns text into a [Statement].
+final class Parser {
+  private static final Set<String> VERBS = Set.of("SELECT", "INSERT", "UPSERT", "UPDATE", "DELETE");
+
+  private final Expressions expressions;
+  private final Budget budget;
+
+  Parser(long nowMs, Budget budget) {
+    this.expressions = new Expressions(nowMs);
+    this.budget = budget;
+  }
+
+  Statement parse(String text) {
+    List<String> tokens = Tokens.of(text);
+    try {
+      return tokens.indexOf("EXPLAIN") == 0
+          ? new Statement.Explain(statement(tokens.subList(1, tokens.size())))
+          : statement(tokens);
+    } catch (StackOverflowError _) {
+      throw Expressions.tooLarge();
+    }
+  }
+
+  private Statement statement(List<String> tokens) {
+    if (tokens.isEmpty() || !VERBS.contains(tokens.getFirst())) {
+      throw SqlException.invalid(
+          "a statement begins with SELECT, INSERT, UPSERT, UPDATE, DELETE or EXPLAIN. Tables are keyspaces: create and drop them with kv keyspace");
+    }
+    Object tree = tree(String.join(" ", tokens).replaceFirst("^UPSERT", "INSERT"));
+    return switch (tree) {
+      case PlainSelect select -> select(select);
+      case Insert insert -> insert(insert, tokens.getFirst().equals("UPSERT"));
+      case Update update -> update(update);
+      case Delete delete -> delete(delete);
+      default -> throw Expressions.unsupported(tree);
+    };
+  }
+
+  private Object tree(String text) {
+    var parser =
+        new CCJSqlParser(new StringProvider(text)) {
+          // The parser backtracks, and asks for this all the time.
+          @Override
+          public FeatureConfiguration getConfiguration() {
+            budget.checkTime();
+            return super.getConfiguration();
+          }
+        };
+    try {
+      return parser.Statement();
+    } catch (SqlException e) {
+      throw e;
+    } catch (ParseException | RuntimeException _) {
+      String next = parser.getToken(1).image;
+      throw SqlException.invalid(
+          next.isEmpty()
+              ? "the statement ends too early"
+              : "the statement has a syntax error at or after " + next);
+    }
+  }
+
+  /// A clause that we ignored could change what a statement means. So the parts that we use must
+  /// make up the whole statement.
+  private static void requireOnly(Object parsed, Object understood, String form) {
+    if (!parsed.toString().equals(understood.toString())) {
+      throw SqlException.invalid("the statement must have the form " + form);
+    }
+  }
+
+  private String keyspace(@Nullable FromItem from) {
+    if (from instanceof Table table && table.toString().equals(table.getName())) {
+      expressions.inKeyspace(Expressions.plain(table));
+      return Expressions.plain(table);
+    }
+    throw SqlException.invalid(
+        "the statement needs the name of one keyspace, without an alias. For example: SELECT * FROM default");
+  }
+
+  private Statement select(PlainSelect select) {
+    String keyspace = keyspace(select.getFromItem());
+    var understood =
+        new PlainSelect()
+            .withFromItem(select.getFromItem())
+            .withSelectItems(select.getSelectItems())
+            .withDistinct(select.getDistinct())
+            .withWhere(select.getWhere())
+            .withHaving(select.getHaving());
+    understood.setGroupByElement(select.getGroupBy());
+    understood.setOrderByElements(select.getOrderByElements());
+    understood.setLimit(select.getLimit());
+    requireOnly(
+        select,
+        understood,
+        "SELECT ... FROM keyspace [WHERE ...] [GROUP BY ...] [HAVING ...] [ORDER BY ...] [LIMIT n]");
+    return new SelectParser(expressions, select).parse(keyspace);
+  }
+
+  private Statement insert(Insert insert, boolean replaces) {
+    String form = "INSERT INTO keyspace [(key, ...)] VALUES (...), ...";
+    if (!(insert.getSelect() instanceof Values values)) {
+      throw SqlException.invalid("the statement must have the form " + form);
+    }
+    String keyspace = keyspace(insert.getTable());
+    requireOnly(
+        insert,
+        new Insert()
+            .withTable(insert.getTable())
+            .withColumns(insert.getColumns())
+            .withSelect(new Values(values.getExpressions())),
+        form);
+    List<Expr> columns =
+        insert.getColumns() == null
+            ? List.of(Expr.Column.KEY, Expr.Column.VALUE)
+            : expressions.ofAll(insert.getColumns());
+    if (!columns.contains(Expr.Column.KEY)) {
+      throw SqlException.invalid("one of the columns must be key");
+    }
+    List<Expression> rows =
+        values.getExpressions() instanceof ParenthesedExpressionList<?> one
+            ? List.of(one)
+            : values.getExpressions();
+    return new Statement.Insert(
+        keyspace,
+        replaces,
+        rows.stream()
+            .map(row -> assignments(columns, expressions.ofAll(Expressions.list(row))))
+            .toList());
+  }
+
+  private Statement update(Update update) {
+    String keyspace = keyspace(update.getTable());
+    requireOnly(
+        update,
+        new Update()
+            .withTable(update.getTable())
+            .withUpdateSets(update.getUpdateSets())
+            .withWhere(update.getWhere()),
+        "UPDATE keyspace SET column = ... WHERE ...");
+    List<Expr> columns = new ArrayList<>();
+    List<Expr> values = new ArrayList<>();
+    for (UpdateSet set : update.getUpdateSets()) {
+      columns.addAll(expressions.ofAll(set.getColumns()));
+      values.addAll(expressions.ofAll(set.getValues()));
+    }
+    if (columns.contains(Expr.Column.KEY)) {
+      throw SqlException.invalid(
+          "a key cannot be changed. Insert the new one and delete the old one");
+    }
+    return new Statement.Update(
+        keyspace, assignments(columns, values), required(update.getWhere()));
+  }
+
+  private Statement delete(Delete delete) {
+    requireOnly(
+        delete,
+        new Delete().withTable(delete.getTable()).withWhere(delete.getWhere()),
+        "DELETE FROM keyspace WHERE ...");
+    return new Statement.Delete(keyspace(delete.getTable()), required(delete.getWhere()));
+  }
+
+  private Expr required(@Nullable Expression where) {
+    if (where == null) {
+      throw SqlException.invalid(
+          "without WHERE the statement would change every key. If you want that, write WHERE TRUE");
+    }
+    return expressions.of(where);
+  }
+
+  private static Map<Expr, Expr> assignments(List<Expr> columns, List<Expr> values) {
+    if (columns.size() != values.size()) {
+      throw SqlException.invalid(
+          "there are %d columns but %d values".formatted(columns.size(), values.size()));
+    }
+    if (columns.contains(Expr.Column.VERSION)) {
+      throw SqlException.invalid(
+          "the cluster sets the version. For a member with this name, write value.version");
+    }
+    Map<Expr, Expr> assignments = new LinkedHashMap<>();
+    for (int i = 0; i < columns.size(); i++) {
+      if (assignments.put(columns.get(i), values.get(i)) != null) {
+        throw SqlException.invalid("a column is named twice");
+      }
+    }
+    return assignments;
+  }
+}

@@ -1,0 +1,87 @@
+package io.ringhold.sql;
+
+import io.ringhold.storage.Bytes;
+import io.ringhold.storage.KeyRange;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the rows that match a condition, until there are no more or the budget is spent.
+final class Reader {
+  private final Store store;
+  private final Expr where;
+  private final boolean reverse;
+  private final Budget budget;
+  private final Deque<KeyRange> ranges;
+  private final Deque<Store.Entry> page = new ArrayDeque<>();
+  private Store.@Nullable Pages pages;
+  private Bytes position;
+  private boolean hasAdvanced;
+
+  /// @param position from an earlier reader; empty at the beginning
+  Reader(Store store, Expr where, boolean reverse, Bytes position, Budget budget) {
+    this.store = store;
+    this.where = where;
+    this.reverse = reverse;
+    this.position = position;
+    this.budget = budget;
+    List<KeyRange> rest =
+        KeyRanges.intersection(
+            KeyRanges.of(where),
+            reverse && position.length() > 0
+                ? KeyRanges.range(Bytes.EMPTY, position)
+                : KeyRanges.range(position, null));
+    ranges = new ArrayDeque<>(reverse ? rest.reversed() : rest);
+  }
+
+  @Nullable Row next() throws InterruptedException {
+    while (!isAtEnd() && !(hasAdvanced && budget.isSpent())) {
+      Store.Entry entry = page.poll();
+      if (entry == null) {
+        fetch();
+        continue;
+      }
+      budget.count(entry);
+      advanceTo(reverse ? entry.key() : entry.key().next());
+      Row row = new Row(entry, budget);
+      if (row.compute(where).isTrue()) {
+        return row;
+      }
+    }
+    return null;
+  }
+
+  private void fetch() throws InterruptedException {
+    KeyRange range = ranges.getFirst();
+    if (KeyRanges.isOneKey(range)) {
+      store.get(range.from()).ifPresent(page::add);
+    } else {
+      if (pages == null) {
+        pages = store.scan(range, reverse);
+      }
+      if (page.addAll(pages.next())) {
+        return;
+      }
+    }
+    pages = null;
+    ranges.removeFirst();
+    if (page.isEmpty() && !ranges.isEmpty()) {
+      advanceTo(reverse ? range.from() : ranges.getFirst().from());
+    }
+  }
+
+  private void advanceTo(Bytes next) {
+    position = next;
+    hasAdvanced = true;
+  }
+
+  boolean isAtEnd() {
+    return ranges.isEmpty() && page.isEmpty();
+  }
+
+  /// The border between the keys that were read and the others.
+  Bytes position() {
+    return position;
+  }
+}

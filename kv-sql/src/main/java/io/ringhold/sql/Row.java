@@ -1,0 +1,143 @@
+package io.ringhold.sql;
+
+import io.ringhold.json.JsonText;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// Computes expressions for one entry, or for one group.
+final class Row {
+  private final Store.@Nullable Entry entry;
+  private final List<Value> group;
+  private final Budget budget;
+  private @Nullable Map<String, JsonText> members;
+
+  Row(Store.Entry entry, Budget budget) {
+    this.entry = entry;
+    this.group = List.of();
+    this.budget = budget;
+  }
+
+  Row(List<Value> group, Budget budget) {
+    this.entry = null;
+    this.group = group;
+    this.budget = budget;
+  }
+
+  Store.Entry entry() {
+    if (entry == null) {
+      throw SqlException.invalid("VALUES cannot use columns. Put a text in single quotes: 'text'");
+    }
+    return entry;
+  }
+
+  List<Value> compute(List<Expr> expressions) {
+    List<Value> values = new ArrayList<>();
+    long bytes = 0;
+    for (Expr expression : expressions) {
+      values.add(compute(expression));
+      bytes += Budget.bytes(values.getLast());
+      Budget.requireRoom(1, bytes);
+    }
+    return values;
+  }
+
+  Value compute(Expr expression) {
+    budget.checkTime();
+    return switch (expression) {
+      case Expr.Constant(var value) -> value;
+      case Expr.Column column -> column(column);
+      case Expr.Member(var path) -> member(path);
+      case Expr.Binary(var operator, var left, var right) ->
+          operator.apply(compute(left), compute(right));
+      case Expr.Call(var function, var arguments) -> call(function, arguments);
+      case Expr.OfGroup(var index) -> group.get(index);
+    };
+  }
+
+  private Value column(Expr.Column column) {
+    return switch (column) {
+      case KEY -> Value.ofKey(entry().key());
+      case KEY_BYTES -> new Value.Text(entry().key());
+      case VALUE -> new Value.Text(entry().value());
+      case VERSION -> new Value.Int(entry().version());
+      case EXPIRES_AT ->
+          entry().expiresAtMs() == 0 ? new Value.Null() : new Value.Int(entry().expiresAtMs());
+    };
+  }
+
+  private Value member(List<String> path) {
+    if (members == null) {
+      members = JsonText.membersOf(entry().value());
+    }
+    JsonText found = members.get(spelling(members, path.getFirst()));
+    for (int i = 1; found != null && i < path.size(); i++) {
+      Map<String, JsonText> inner = found.members();
+      found = inner.get(spelling(inner, path.get(i)));
+    }
+    return found == null ? new Value.Null() : Value.of(found);
+  }
+
+  /// Names ignore case, unless an object has a member with exactly this name.
+  static String spelling(Map<String, JsonText> members, String name) {
+    return members.containsKey(name)
+        ? name
+        : members.keySet().stream().filter(name::equalsIgnoreCase).findFirst().orElse(name);
+  }
+
+  private Value call(Expr.Function function, List<Expr> arguments) {
+    Expr first = arguments.getFirst();
+    return switch (function) {
+      case AND -> decidedBy(false, arguments);
+      case OR -> decidedBy(true, arguments);
+      case NOT -> unlessNull(first, value -> Value.of(!value.isTrue()));
+      case IS_NULL -> Value.of(compute(first) instanceof Value.Null);
+      case COALESCE ->
+          arguments.stream()
+              .map(this::compute)
+              .filter(value -> !(value instanceof Value.Null))
+              .findFirst()
+              .orElse(new Value.Null());
+      case LENGTH ->
+          unlessNull(
+              first,
+              value ->
+                  new Value.Int(
+                      value.bytes().text() instanceof String text
+                          ? text.codePointCount(0, text.length())
+                          : value.bytes().length()));
+      case LOWER -> ofText(first, text -> text.toLowerCase(Locale.ROOT));
+      case UPPER -> ofText(first, text -> text.toUpperCase(Locale.ROOT));
+      case JSON -> unlessNull(first, value -> Value.of(JsonText.parse(value.bytes())));
+    };
+  }
+
+  /// One false operand decides AND, and one true operand decides OR, even if others are NULL.
+  private Value decidedBy(boolean deciding, List<Expr> operands) {
+    Value result = Value.of(!deciding);
+    for (Expr operand : operands) {
+      Value value = compute(operand);
+      if (value instanceof Value.Null) {
+        result = value;
+      } else if (value.isTrue() == deciding) {
+        return Value.of(deciding);
+      }
+    }
+    return result;
+  }
+
+  private Value ofText(Expr argument, UnaryOperator<String> function) {
+    return unlessNull(
+        argument,
+        value ->
+            value.bytes().text() instanceof String text ? Value.of(function.apply(text)) : value);
+  }
+
+  private Value unlessNull(Expr argument, UnaryOperator<Value> function) {
+    Value value = compute(argument);
+    return value instanceof Value.Null ? value : function.apply(value);
+  }
+}

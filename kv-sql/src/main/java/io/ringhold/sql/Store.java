@@ -1,0 +1,37 @@
+package io.ringhold.sql;
+
+import io.ringhold.storage.Bytes;
+import io.ringhold.storage.KeyRange;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// One keyspace, as a statement reads and writes it.
+public interface Store {
+  /// @param expiresAtMs 0 = never
+  record Entry(Bytes key, Bytes value, long version, long expiresAtMs) {}
+
+  /// @param value null deletes the key
+  /// @param ifVersion the version that the key must have, or [#ABSENT], or [#ANY]
+  record Change(Bytes key, @Nullable Bytes value, long expiresAtMs, long ifVersion) {
+    public static final long ABSENT = 0;
+    public static final long ANY = -1;
+  }
+
+  interface Pages {
+    /// Empty after the last page.
+    List<Entry> next() throws InterruptedException;
+  }
+
+  /// How many changes [#write] should get at most.
+  int changesAtOnce();
+
+  Optional<Entry> get(Bytes key) throws InterruptedException;
+
+  Pages scan(KeyRange range, boolean reverse) throws InterruptedException;
+
+  /// Applies each change by itself, in any order.
+  ///
+  /// @return the changes whose condition did not hold
+  List<Change> write(List<Change> changes) throws InterruptedException;
+}

@@ -1,0 +1,107 @@
+package io.ringhold.sql;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Prepares a statement for JSqlParser, which knows the keywords of many dialects. Here every word
+/// that is not one of ours is put in quotes. So `default`, `user` or `size` can be names, and no
+/// input reaches the rest of that grammar.
+final class Tokens {
+  /// The parser would split a name at a dot, even in quotes. This character has no other meaning.
+  static final char DOT_IN_NAME = 0xe000;
+
+  private static final int CHARACTERS_MAX = 64 * 1024;
+  private static final int DEPTH_MAX = 10;
+  private static final Pattern TOKEN =
+      Pattern.compile(
+          """
+          (?<space> \\s+ | --[^\\n]* | ;(?=(?:\\s++|--[^\\n]*+)*+\\z) )
+          | (?<text> (?:'[^']*+')++ )
+          | [xX]'(?:\\p{XDigit}{2})*+'
+          | "[^"\\\\\\r\\n]+"
+          | (?<word> [\\p{L}_][\\p{L}\\d_]* )
+          | \\d+(?:\\.\\d+)?(?:[eE][-+]?\\d+)?
+          | <= | >= | <> | != | \\|\\| | [-+*/%=<>(),.]
+          """,
+          Pattern.COMMENTS);
+  private static final Pattern KEYWORD =
+      Pattern.compile(
+          "SELECT|DISTINCT|AS|FROM|WHERE|GROUP|BY|HAVING|ORDER|ASC|DESC|LIMIT|INSERT|UPSERT|INTO|VALUES|UPDATE|SET|DELETE|AND|OR|NOT|IN|IS|NULL|LIKE|BETWEEN|TRUE|FALSE|EXPLAIN");
+
+  private Tokens() {}
+
+  static List<String> of(String statement) {
+    if (statement.length() > CHARACTERS_MAX) {
+      throw SqlException.limit(
+          "a statement can have at most %d characters. Store large values with put"
+              .formatted(CHARACTERS_MAX));
+    }
+    List<String> tokens = new ArrayList<>();
+    Matcher token = TOKEN.matcher(statement);
+    int depth = 0;
+    for (int at = 0; at < statement.length(); at = token.end()) {
+      if (!token.region(at, statement.length()).lookingAt()) {
+        throw unexpected(statement, at);
+      }
+      String text = token.group();
+      depth += text.equals("(") ? 1 : text.equals(")") ? -1 : 0;
+      if (depth > DEPTH_MAX) {
+        throw SqlException.limit("parentheses can be nested %d deep at most".formatted(DEPTH_MAX));
+      }
+      if (token.group("word") != null) {
+        tokens.add(word(text, tokens));
+      } else if (token.group("text") != null && text.contains("\\")) {
+        // A backslash escapes a quote in some dialects, so the parser must not see it.
+        tokens.add("x'" + HexFormat.of().formatHex(unquoted(text).getBytes(UTF_8)) + "'");
+      } else if (text.startsWith("\"")) {
+        tokens.add(text.replace('.', DOT_IN_NAME));
+      } else if (token.group("space") == null) {
+        tokens.add(text.equals("!=") ? "<>" : text);
+      }
+    }
+    return tokens;
+  }
+
+  static String unquoted(String literal) {
+    return literal.substring(1, literal.length() - 1).replace("''", "'");
+  }
+
+  private static String word(String word, List<String> before) {
+    String upper = word.toUpperCase(Locale.ROOT);
+    String refusal =
+        switch (upper) {
+          case "JOIN", "UNION", "INTERSECT", "EXCEPT" ->
+              upper
+                  + " is not supported: a statement reads one keyspace. Run a statement for each, and combine the results in your program";
+          case "OFFSET" -> "OFFSET is not supported. Continue with WHERE key > 'the last key'";
+          case "CASE" ->
+              "CASE is not supported. COALESCE replaces NULL, and a comparison counts as 1 or 0";
+          case "SELECT" ->
+              before.isEmpty() || before.equals(List.of("EXPLAIN"))
+                  ? null
+                  : "subqueries are not supported. Run the inner SELECT first, and put its result into IN (...)";
+          default -> null;
+        };
+    if (refusal != null) {
+      throw SqlException.invalid(refusal);
+    }
+    return KEYWORD.matcher(upper).matches() ? upper : '"' + word + '"';
+  }
+
+  private static SqlException unexpected(String statement, int at) {
+    return SqlException.invalid(
+        switch (statement.charAt(at)) {
+          case ';' -> "send one statement at a time: there is more after the semicolon";
+          case '\'', '"' -> "the quote at character %d is not closed".formatted(at + 1);
+          default ->
+              "character %d, '%s', has no meaning here"
+                  .formatted(at + 1, Character.toString(statement.codePointAt(at)));
+        });
+  }
+}

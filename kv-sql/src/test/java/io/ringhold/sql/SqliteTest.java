@@ -1,0 +1,80 @@
+package io.ringhold.sql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ringhold.json.JsonText;
+import io.ringhold.storage.KeyRange;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Test;
+
+/// SQLite runs the same random statements, and must give the same answers.
+class SqliteTest {
+  @Test
+  void tenThousandStatementsGiveTheSameAnswers() throws Exception {
+    compare(new MemoryStore());
+  }
+
+  @Test
+  void aScanThatMissesItsFirstKeyIsCaught() {
+    var broken =
+        new MemoryStore() {
+          @Override
+          public Pages scan(KeyRange range, boolean reverse) {
+            return super.scan(new KeyRange(range.from().next(), range.to()), reverse);
+          }
+        };
+    assertThatThrownBy(() -> compare(broken)).isInstanceOf(AssertionError.class);
+  }
+
+  private static void compare(MemoryStore store) throws Exception {
+    long seed = Long.getLong("ringhold.seed", System.nanoTime());
+    System.out.println("SqliteTest: -Dringhold.seed=" + seed);
+    var random = new Random(seed);
+    var statements = new RandomStatements(random);
+    try (var connection = DriverManager.getConnection("jdbc:sqlite::memory:");
+        var sqlite = connection.createStatement()) {
+      sqlite.execute("PRAGMA case_sensitive_like = ON");
+      sqlite.execute("CREATE TABLE t (key PRIMARY KEY, section, description, size, price)");
+      for (int i = 0; i < 10_000; i++) {
+        String statement = statements.next();
+        List<Value> expected =
+            sqlite.execute(statement.replaceFirst("^UPSERT", "REPLACE"))
+                ? cells(sqlite.getResultSet())
+                : List.of(new Value.Int(sqlite.getUpdateCount()));
+        var rows =
+            Assertions.assertDoesNotThrow(
+                () -> store.run(statement, 20 + random.nextInt(300)), statement);
+        assertThat(rows.stream().flatMap(List::stream))
+            .as(statement)
+            .usingElementComparator(SqliteTest::roughly)
+            .isEqualTo(expected);
+      }
+    }
+  }
+
+  /// SQLite adds real numbers with a correction for rounding.
+  private static int roughly(Value a, Value b) {
+    return a instanceof Value.Real(var x)
+            && b instanceof Value.Real(var y)
+            && Math.abs(x - y) < 1e-6
+        ? 0
+        : Value.compare(a, b);
+  }
+
+  private static List<Value> cells(ResultSet rows) throws SQLException {
+    List<Value> cells = new ArrayList<>();
+    while (rows.next()) {
+      for (int i = 1; i <= rows.getMetaData().getColumnCount(); i++) {
+        cells.add(Value.of(JsonText.of(rows.getObject(i))));
+      }
+    }
+    return cells;
+  }
+}
