@@ -118,7 +118,7 @@ public final class Requests {
   /// more.
   private static Bytes boundary(ByteString key) {
     if (key.size() > Limits.KEY_BYTES_MAX + 1) {
-      throw Errors.limit("the key", key.size(), Limits.KEY_BYTES_MAX, "bytes");
+      throw Errors.limit("an end of the range", key.size(), Limits.KEY_BYTES_MAX + 1, "bytes");
     }
     return Bytes.wrap(key.toByteArray());
   }

@@ -100,10 +100,20 @@ class RequestsTest {
         "the key", KEY_MAX, () -> Requests.operations(Keyspaces.DEFAULT, batch(delete(tooLong))));
     assertInvalid(
         "EMPTY_KEY", () -> Requests.operations(Keyspaces.DEFAULT, batch(delete(ByteString.EMPTY))));
+  }
+
+  @Test
+  void aScanCanContinueAfterTheLongestKey() {
+    assertThat(Requests.range(Keyspaces.DEFAULT, bytes(KEY_MAX + 1), ByteString.EMPTY)).isNotNull();
+    ByteString tooLong = bytes(KEY_MAX + 2);
     assertLimit(
-        "the key", KEY_MAX, () -> Requests.range(Keyspaces.DEFAULT, tooLong, ByteString.EMPTY));
+        "an end of the range",
+        KEY_MAX + 1,
+        () -> Requests.range(Keyspaces.DEFAULT, tooLong, ByteString.EMPTY));
     assertLimit(
-        "the key", KEY_MAX, () -> Requests.range(Keyspaces.DEFAULT, ByteString.EMPTY, tooLong));
+        "an end of the range",
+        KEY_MAX + 1,
+        () -> Requests.range(Keyspaces.DEFAULT, ByteString.EMPTY, tooLong));
   }
 
   @Test
