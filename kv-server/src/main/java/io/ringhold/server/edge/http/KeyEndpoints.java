@@ -17,6 +17,7 @@ import io.ringhold.server.edge.kv.KeyValueService;
 import io.ringhold.server.edge.kv.Rewrites;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.raft.Deadline;
+import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.wire.Errors;
 import io.ringhold.server.wire.Responses;
 import io.ringhold.storage.Bytes;
@@ -106,17 +107,20 @@ record KeyEndpoints(NodeHolder nodes) {
     Condition asked = request.condition();
     Deadline deadline = Calls.deadline();
     for (long reserved = 0; ; ) {
-      Entry old = read(request).getEntry();
+      GetResponse found = read(request);
+      Entry old = found.getEntry();
+      if (asked.hasIfVersion() && asked.getIfVersion() != old.getVersion()) {
+        throw Errors.conditionFailed(
+            new Outcome.ConditionFailed(
+                Responses.receipt(found.getReceipt()), 0, old.getVersion()));
+      }
       CallMemory.current().reserve(old.getValue().size() - reserved);
       reserved = old.getValue().size();
       try {
         return write(
             putOf(request, MergePatch.apply(json(old), patch).bytes())
-                .setTtlMs(Rewrites.ttlMs(old.getExpiresAtMs()))
-                .setCondition(
-                    asked.hasIfVersion()
-                        ? asked
-                        : Condition.newBuilder().setIfVersion(old.getVersion()).build()));
+                .setTtlMs(Rewrites.ttlMs(nodes.serving(), old.getExpiresAtMs()))
+                .setCondition(Condition.newBuilder().setIfVersion(old.getVersion()).build()));
       } catch (StatusRuntimeException e) {
         if (!Rewrites.isConflict(e) || asked.hasIfVersion() || deadline.isOver()) {
           throw e;

@@ -1,6 +1,7 @@
 package io.ringhold.server.edge.kv;
 
 import io.grpc.StatusRuntimeException;
+import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.wire.ErrorReader;
 import java.util.concurrent.ThreadLocalRandom;
@@ -12,9 +13,12 @@ public final class Rewrites {
 
   private Rewrites() {}
 
-  /// The time to live that keeps an expiry, by this node's clock.
-  public static long ttlMs(long expiresAtMs) {
-    return expiresAtMs == 0 ? 0 : Math.max(1, expiresAtMs - System.currentTimeMillis());
+  /// The time to live that keeps an expiry, by the time that most nodes agree on.
+  public static long ttlMs(ServingNode node, long expiresAtMs) {
+    return expiresAtMs == 0
+        ? 0
+        : Math.max(
+            1, expiresAtMs - System.currentTimeMillis() + node.raft().clockAhead().toMillis());
   }
 
   public static boolean isConflict(StatusRuntimeException e) {

@@ -135,7 +135,7 @@ record StatementStore(ServingNode node, String keyspace, AtomicLong changed) imp
     return conflicts;
   }
 
-  private static Command.Write command(Keyspace keyspace, Change change) {
+  private Command.Write command(Keyspace keyspace, Change change) {
     var condition =
         change.ifVersion() > 0
             ? Condition.newBuilder().setIfVersion(change.ifVersion())
@@ -148,7 +148,7 @@ record StatementStore(ServingNode node, String keyspace, AtomicLong changed) imp
                 .setKey(key)
                 .setValue(Responses.wrap(value))
                 .setCondition(condition)
-                .setTtlMs(Rewrites.ttlMs(change.expiresAtMs()))
+                .setTtlMs(Rewrites.ttlMs(node, change.expiresAtMs()))
                 .build())
         : Requests.delete(
             keyspace, DeleteRequest.newBuilder().setKey(key).setCondition(condition).build());
