@@ -59,6 +59,20 @@ networkPolicy:
     podSelector:
       matchLabels: {app.kubernetes.io/name: kv-operator}
 
+# The console and the HTTP API, from outside of Kubernetes. Also add the pods of your ingress controller or gateway to networkPolicy.clients.
+ingress:
+  # -- Creates an Ingress for this host name.
+  host: ""
+  className: ""
+  # -- The Secret with the certificate for that name. Empty: the default certificate of the controller.
+  secretName: ""
+  # -- The controller must use HTTPS to reach the nodes. Each controller has its own setting for that.
+  annotations: {nginx.ingress.kubernetes.io/backend-protocol: HTTPS}
+httpRoute:
+  # -- Creates an HTTPRoute for these gateways, and a BackendTLSPolicy. Needs Gateway API 1.4.
+  parentRefs: []
+  hostnames: []
+
 metrics:
   podMonitor:
     # -- Created only if the Prometheus operator is installed.

@@ -20,5 +20,6 @@ networkPolicy:
   clients:
   - namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: shop}}
     podSelector: {matchLabels: {ringhold-client: "true"}}
+ingress: {host: orders.example.org}
 metrics:
   grafanaDashboard: {enabled: true}

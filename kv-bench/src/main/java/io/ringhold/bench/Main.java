@@ -55,6 +55,9 @@ final class Main implements Callable<Integer> {
           "Ringhold with TLS, a password and a role, beside Ringhold without. Needs openssl.")
   private boolean withTls;
 
+@Option(names = "--http", description = "HTTP beside the Java client, on the same cluster.")
+private boolean withHttp;
+
   @Option(
       names = "--workloads",
       split = ",",
@@ -151,7 +154,12 @@ final class Main implements Callable<Integer> {
       subjects.addFirst(TlsCluster.start(subjects.getFirst(), servers));
       return;
     }
-    if (withRheaKv) {
+    if (withHttp) {
+Subject grpc = subjects.getFirst();
+subjects.addFirst(new Subject("http", ((RingholdStore) grpc.store()).overHttp(), grpc.pids()));
+return;
+}
+if (withRheaKv) {
       subjects.add(RheaKvCluster.start(home, servers));
       return;
     }

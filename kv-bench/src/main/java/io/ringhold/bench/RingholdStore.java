@@ -1,5 +1,7 @@
 package io.ringhold.bench;
 
+import io.ringhold.client.ClusterMap;
+import java.net.URI;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ringhold.client.Condition;
@@ -12,6 +14,7 @@ import java.util.List;
 /// Ringhold, through its own client.
 final class RingholdStore implements Store {
   private static final byte[] TO_THE_END = {};
+private static final int HTTP_PORT_OFFSET = 200;
 
   private final KvClient client;
 
@@ -53,4 +56,11 @@ final class RingholdStore implements Store {
   public void close() {
     client.close();
   }
+
+/// The same cluster, through the HTTP port of the node that leads its first shard.
+Store overHttp() {
+ClusterMap map = client.clusterMap();
+String preferredLeader = map.shards().getFirst().replicas().getFirst();
+return new HttpStore(URI.create("//" + map.node(preferredLeader).orElseThrow().address()).getPort() + HTTP_PORT_OFFSET);
+}
 }

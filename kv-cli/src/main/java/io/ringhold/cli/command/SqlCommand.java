@@ -69,7 +69,7 @@ public final class SqlCommand implements Callable<Integer> {
       if (changed > 0) {
         throw Failure.of(
             ExitCode.INDETERMINATE,
-            "at least %s rows stay changed, and then the statement failed: %s"
+            "the statement failed after it had changed at least %s rows, which stay changed: %s"
                 .formatted(Units.count(changed), e.getMessage()));
       }
       throw e.reason().equals("INVALID_SQL") ? Failure.usage(String.valueOf(e.getMessage())) : e;

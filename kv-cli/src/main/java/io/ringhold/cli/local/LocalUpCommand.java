@@ -202,7 +202,7 @@ final class LocalUpCommand implements Callable<Integer> {
     }
     console.line("");
     console.line(
-        "HTTP API: http://%s:%d/api.html"
+        "Console and HTTP API: http://%s:%d"
             .formatted(cluster.host(), cluster.httpPort(cluster.nodes().getFirst())));
     console.line("");
     console.line(detach ? "Try:" : "Try in another terminal:");

@@ -98,8 +98,7 @@ final class Session {
   }
 
   private int command(String verb, List<String> rest, Console console) {
-    int exitCode =
-        commands.run(
+    int exitCode = commands.run(
             console,
             defaults,
             Stream.concat(Stream.of(ALIASES.getOrDefault(verb, verb)), rest.stream()).toList());

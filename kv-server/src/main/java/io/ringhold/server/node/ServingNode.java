@@ -26,4 +26,7 @@ public record ServingNode(
   public String name() {
     return self.name();
   }
+
+/// The time that most nodes agree on, in ms since 1970.
+public long nowMs() { return System.currentTimeMillis() - raft.clockAhead().toMillis(); }
 }

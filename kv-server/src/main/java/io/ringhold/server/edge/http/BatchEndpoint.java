@@ -31,7 +31,7 @@ record BatchEndpoint(NodeHolder nodes) implements Endpoint.Handler {
         .map(JsonText::elements)
         .orElse(List.of())
         .forEach(one -> batch.addOperations(operation(one)));
-    request.identity().ifPresent(batch::setIdentity);
+    request.identity(nodes.serving().nowMs()).ifPresent(batch::setIdentity);
     BatchResponse written = Batches.write(nodes.serving(), batch.build());
     return Reply.json(
         Map.of(

@@ -94,7 +94,7 @@ record KeyEndpoints(NodeHolder nodes) {
         "Send the whole value as it shall be stored", "Content-Encoding", "Content-Range");
     PutRequest.Builder put =
         putOf(request, request.body()).setCondition(request.condition()).setTtlMs(request.ttlMs());
-    request.identity().ifPresent(put::setIdentity);
+    request.identity(nodes.serving().nowMs()).ifPresent(put::setIdentity);
     return write(put);
   }
 
@@ -150,7 +150,7 @@ record KeyEndpoints(NodeHolder nodes) {
             .setKeyspace(request.keyspace())
             .setKey(request.key())
             .setCondition(request.condition());
-    request.identity().ifPresent(delete::setIdentity);
+    request.identity(nodes.serving().nowMs()).ifPresent(delete::setIdentity);
     DeleteResponse deleted = KeyValueService.delete(nodes.serving(), delete.build());
     return Reply.json(
         Map.of(

@@ -175,7 +175,7 @@ final class Request {
 
   /// The whole request and its user go into the identity. So a key that is used again by mistake
   /// never swallows another write.
-  Optional<RequestIdentity> identity() {
+  Optional<RequestIdentity> identity(long nowMs) {
     String key = header("Idempotency-Key");
     if (key.isEmpty()) {
       return Optional.empty();
@@ -197,7 +197,7 @@ final class Request {
     long issuedAtMs =
         timed.matches()
             ? Long.parseLong(timed.group(1) + timed.group(2), 16)
-            : System.currentTimeMillis();
+            : nowMs;
     return Optional.of(
         RequestIdentity.newBuilder()
             .setClientId(ByteString.copyFrom(hash, 0, 16))

@@ -18,7 +18,7 @@ public final class Rewrites {
     return expiresAtMs == 0
         ? 0
         : Math.max(
-            1, expiresAtMs - System.currentTimeMillis() + node.raft().clockAhead().toMillis());
+            1, expiresAtMs - node.nowMs());
   }
 
   public static boolean isConflict(StatusRuntimeException e) {

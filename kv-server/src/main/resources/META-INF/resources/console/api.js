@@ -1,0 +1,36 @@
+// Calls the HTTP API. Credentials stay in this module, and are never stored.
+const TIMEOUT_MS = 15_000;
+let credentials = {};
+
+export const utf8 = text => new TextEncoder().encode(text);
+
+export function logIn(user, secret) {
+  const basic = () => btoa(String.fromCharCode(...utf8(`${user}:${secret}`)));
+  credentials = {Authorization: user ? `Basic ${basic()}` : `Bearer ${encodeURI(secret)}`};
+}
+
+/** A path with parameters, which are texts or bytes. Empty ones are left out. */
+export function url(path, parameters) {
+  const escape = value =>
+    typeof value === "string"
+      ? encodeURIComponent(value)
+      : Array.from(value, byte => "%" + byte.toString(16).padStart(2, "0")).join("");
+  const given = Object.entries(parameters).filter(([, value]) => value?.length);
+  return `${path}?${given.map(([name, value]) => `${name}=${escape(value)}`).join("&")}`;
+}
+
+/** Throws an Error for people. If the node has answered, the error has its `reason`. */
+export async function call(method, path, body, headers) {
+  const request = {method, body, headers: {...credentials, ...headers}, signal: AbortSignal.timeout(TIMEOUT_MS)};
+  const response = await fetch(`api/v1/${path}`, request).catch(() => null);
+  if (response?.ok) return response;
+  const problem = await response?.json().catch(() => null);
+  if (!problem?.reason) {
+    const outcome = method === "GET" ? "This page may be out of date." : "A change may have been applied: check before you retry.";
+    throw new Error(`The node at ${location.host} does not answer. ${outcome}`);
+  }
+  if (response.status === 401) dispatchEvent(new CustomEvent("unauthenticated", {detail: problem.detail}));
+  throw Object.assign(new Error(problem.detail), {reason: problem.reason});
+}
+
+export const get = async path => (await call("GET", path)).json();

@@ -1,0 +1,83 @@
+// Health, the ring, nodes, shards and moves.
+import {call, get} from "./api.js";
+import {badge, button, card, html, muted, problemLine, report, table, update} from "./dom.js";
+import {bytes, shardName, words} from "./format.js";
+import {LivePage} from "./live.js";
+import {colour, ring} from "./ring.js";
+
+const MOVES_SHOWN = 10;
+const TONES = {WHOLE: "good", AT_RISK: "warn", UNAVAILABLE: "bad", UNKNOWN: "bad"};
+const SUMMARIES = {
+  WHOLE: "Every shard has all of its replicas.",
+  AT_RISK: "The cluster works, but some shards lack a replica.",
+  UNAVAILABLE: "Some shards have no majority, and take no writes.",
+  UNKNOWN: "Too few nodes answer to tell the state of all shards.",
+};
+
+export class ClusterPage extends LivePage {
+  #refusal = problemLine();
+  #content = html("div");
+  #cluster = {cluster: "", members: [], shards: [], moves: []};
+
+  constructor() {
+    super();
+    this.append(html("h1", {}, "Cluster"), this.problem, this.#refusal, this.#content);
+  }
+
+  async refresh() {
+    const health = await get("health");
+    // Without a majority there is no description, and that is when the health matters most.
+    if (health.map_confirmed) this.#cluster = await get("cluster");
+    const cluster = this.#cluster;
+    update(this.#content,
+      html("div", {class: `summary ${TONES[health.level]}`, role: "status"},
+        html("strong", {}, SUMMARIES[health.level]), health.advice.map(advice => html("p", {}, advice))),
+      html("div", {class: "columns"},
+        card(`Ring ${cluster.cluster && `of “${cluster.cluster}”`}`, cluster.shards.length > 0 && ring(cluster, health),
+          muted("Each arc is a shard, and each band a replica. The leader is the outer band. A pale replica does not answer.")),
+        html("div", {},
+          card("Nodes", table("Nodes", ["Node", "State", "Zone", "Replicas", "Leads", "Version", "Action"],
+            health.nodes.map((node, i) => this.#node(node, i)))),
+          card("Shards", table("Shards", ["Shard", "State", "Leader", "Replicas", "Note"], health.shards.map(shardRow))))),
+      card(cluster.moves_paused ? "Moves (paused)" : "Moves", moves(cluster)));
+  }
+
+  #node(node, index) {
+    const member = this.#cluster.members.find(one => one.store_id === node.store_id);
+    const verb = {ACTIVE: "Drain", DRAINING: "Undrain"}[node.state];
+    return [
+      html("span", {class: `dot ${colour(index)}`}, node.node),
+      html("span", {title: node.why}, nodeState(node)),
+      member?.zone || "–", node.replicas, node.leaders, node.version,
+      verb ? button(verb, () => this.#change(verb, node.node), {"aria-label": `${verb} ${node.node}`}) : "",
+    ];
+  }
+
+  #change(verb, name) {
+    if (verb === "Drain" && !confirm(`Move all replicas off ${name}? The cluster keeps serving meanwhile.`)) return;
+    report(this.#refusal, () => call(verb === "Drain" ? "PUT" : "DELETE", `drains/${encodeURIComponent(name)}`));
+  }
+}
+
+function nodeState(node) {
+  if (!node.answers) return badge("bad", "no answer");
+  if (node.state === "DRAINING" && node.replicas === 0) return badge("warn", "drained");
+  if (node.state !== "ACTIVE") return badge("warn", words(node.state));
+  return node.ready ? badge("good", "ready") : badge("warn", "not ready");
+}
+
+function shardRow({shard, level, leader, replicas, why}) {
+  const nodes = replicas.map(replica => replica.node).sort().join(", ");
+  return [shardName(shard), badge(TONES[level], words(level)), leader || "none", nodes, muted(why)];
+}
+
+function moves(cluster) {
+  if (cluster.moves.length === 0) return muted(cluster.splits ? "A shard is being split." : "No replica is moving.");
+  const progress = ({bytes_done: value, bytes_total: max}) => [
+    html("progress", {value, max, "aria-label": "Copied"}), ` of ${bytes(max)}`];
+  return table("Moves", ["Shard", "From", "To", "Phase", "Reason", "Progress"],
+    cluster.moves.slice(0, MOVES_SHOWN).map(move => [
+      shardName(move.shard), move.from_node || "–", move.to_node || "–", words(move.phase), move.reason,
+      move.phase === "COPYING" && move.bytes_total ? progress(move) : muted(move.note),
+    ]));
+}

@@ -1,0 +1,143 @@
+// Shows and changes one value. Each write has a condition, so it never replaces a version that the user has not seen.
+import {call, url, utf8} from "./api.js";
+import {button, form, html, label, problemLine, report, submit} from "./dom.js";
+import {bytes, compact, indented} from "./format.js";
+
+const HEX_BYTES_SHOWN = 4096;
+
+export class Editor {
+  #name = html("input", {required: true, spellcheck: "false"});
+  #text = html("textarea", {rows: 16, spellcheck: "false"});
+  #isJson = html("input", {type: "checkbox"});
+  #ttl = html("input", {placeholder: "never, or 90s, 2h, 7d"});
+  #status = html("p", {class: "muted", role: "status"});
+  #problem = problemLine();
+  #conflict = html("div");
+  #delete = button("Delete", () => this.#remove(), {disabled: true});
+  #keyspace;
+  #key;
+  #onChange;
+  #isBusy = false;
+  /** What the user has last seen of the key; null if it does not exist. */
+  #stored = null;
+  /** What was loaded into the text field. */
+  #loaded = null;
+
+  /** @param key null for a new one */
+  constructor(keyspace, key, onChange) {
+    [this.#keyspace, this.#key, this.#onChange] = [keyspace, key, onChange];
+    this.#name.value = key?.name ?? "";
+    this.#name.readOnly = key !== null;
+    this.element = form(() => this.#save(),
+      label("Key", this.#name), label("Value", this.#text),
+      html("label", {class: "check"}, this.#isJson, "JSON: check it, and store it without indentation"),
+      this.#problem, this.#conflict,
+      html("div", {class: "row"}, label("Expires in", this.#ttl), submit("Save"), this.#delete), this.#status);
+    if (key) this.#run(() => this.#load(""));
+  }
+
+  async #run(action) {
+    if (this.#isBusy) return;
+    this.#isBusy = true;
+    await report(this.#problem, action);
+    this.#delete.disabled = !this.#stored;
+    this.#name.readOnly ||= this.#stored !== null;
+    this.#isBusy = false;
+  }
+
+  #url(ttl) {
+    return url("kv/", {keyspace: this.#keyspace, key: this.#key?.bytes ?? utf8(this.#name.value), ttl});
+  }
+
+  async #load(outcome) {
+    const stored = (this.#loaded = this.#stored = await read(this.#url()));
+    this.#status.textContent = outcome + describe(stored);
+    if (!stored) return;
+    this.#text.value = stored.text;
+    this.#text.readOnly = stored.isBinary;
+    this.#isJson.checked = stored.isJson;
+    this.#ttl.value = stored.expiresAtMs ? `${Math.max(1, Math.ceil((stored.expiresAtMs - Date.now()) / 1000))}s` : "";
+  }
+
+  #body() {
+    const text = this.#text.value;
+    if (text === this.#loaded?.text) return this.#loaded.value;
+    if (!this.#isJson.checked) return text;
+    try {
+      JSON.parse(text);
+    } catch (error) {
+      throw new Error(`Nothing was saved, because this is not JSON: ${error.message}`);
+    }
+    return compact(text);
+  }
+
+  #save() {
+    this.#run(async () => {
+      await this.#write("PUT", this.#url(this.#ttl.value.trim().replace(/^never$/, "")), this.#body());
+      await this.#load("Saved. ");
+    });
+  }
+
+  #remove() {
+    if (!confirm(`Delete ${this.#name.value}?`)) return;
+    this.#run(async () => {
+      await this.#write("DELETE", this.#url());
+      this.#stored = null;
+      this.#status.textContent = "Deleted. Save creates it again.";
+    });
+  }
+
+  async #write(method, path, body) {
+    this.#status.textContent = "";
+    try {
+      await call(method, path, body, this.#stored ? {"If-Match": this.#stored.tag} : {"If-None-Match": "*"});
+    } catch (error) {
+      if (error.reason !== "CONDITION_FAILED") throw error;
+      this.#showConflict(await read(this.#url()));
+      throw new Error("Somebody else has changed this key, so your change was not applied. Your text is still above.");
+    }
+    this.#conflict.replaceChildren();
+    this.#onChange();
+  }
+
+  #showConflict(theirs) {
+    const accept = () => this.#run(() => {
+      this.#stored = theirs;
+      this.#conflict.replaceChildren();
+      this.#status.textContent = "Save now replaces their version.";
+    });
+    this.#name.readOnly = true;
+    this.#conflict.replaceChildren(
+      label(`Stored now. ${describe(theirs)}`, html("textarea", {readonly: true, rows: 6}, theirs?.text ?? "")),
+      html("div", {class: "row"}, button("Keep my text", accept)));
+  }
+}
+
+async function read(path) {
+  const response = await call("GET", path).catch(error => {
+    if (error.reason !== "NOT_FOUND") throw error;
+  });
+  if (!response) return null;
+  const value = new Uint8Array(await response.arrayBuffer());
+  const text = new TextDecoder("utf-8", {ignoreBOM: true}).decode(value);
+  const isJson = response.headers.get("Content-Type") === "application/json";
+  // A text field would change these characters.
+  const isBinary = !isJson && /[\0-\x08\x0b-\x1f\ufffd]/.test(text);
+  return {
+    value, isJson, isBinary,
+    text: isJson ? indented(text) : isBinary ? hex(value) : text,
+    tag: response.headers.get("ETag").replace("W/", ""), // a proxy that compresses makes it weak
+    expiresAtMs: Number(response.headers.get("Ringhold-Expires-At-Ms")),
+  };
+}
+
+function hex(value) {
+  const shown = Array.from(value.subarray(0, HEX_BYTES_SHOWN), byte => byte.toString(16).padStart(2, "0"));
+  return shown.join(" ") + (value.length > HEX_BYTES_SHOWN ? " …" : "");
+}
+
+function describe(stored) {
+  if (!stored) return "The key does not exist.";
+  const binary = stored.isBinary ? " Binary values are shown in hex, and cannot be edited here." : "";
+  return `Version ${stored.tag.slice(1, -1)}, ${bytes(stored.value.length)}.${binary}`;
+}

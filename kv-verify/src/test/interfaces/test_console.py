@@ -1,0 +1,223 @@
+import subprocess
+
+from axe_playwright_python.sync_playwright import Axe
+from conftest import REWRITE, ROOT, Cluster, until
+from playwright.sync_api import expect
+
+
+def serious_findings(page):
+    found = Axe().run(page).response["violations"]
+    return [(one["id"], one["nodes"][0]["html"]) for one in found if one["impact"] in ("serious", "critical")]
+
+
+def review(page, picture=None):
+    for scheme in ("light", "dark"):
+        page.emulate_media(color_scheme=scheme)
+        assert serious_findings(page) == []
+        if REWRITE and picture:
+            page.screenshot(path=ROOT / f"docs/pictures/{picture}-{scheme}.png", full_page=True)
+    wide = page.viewport_size
+    page.set_viewport_size({"width": 360, "height": 700})
+    assert page.evaluate("document.documentElement.scrollWidth") <= 360
+    page.set_viewport_size(wide)
+
+
+def click(page, name):
+    page.get_by_role("button", name=name, exact=True).click()
+
+
+def row(page, table, text):
+    return page.get_by_role("region", name=table).get_by_role("row").filter(has_text=text).first
+
+
+def shows(page, text):
+    expect(page.get_by_text(text).first).to_be_visible()
+
+
+def open_key(page, prefix, name=None):
+    page.get_by_label("Prefix").fill(prefix)
+    page.keyboard.press("Enter")
+    click(page, name or prefix)
+    shows(page, "Version ")
+
+
+def sql(page, statement):
+    page.get_by_label("Statement").fill(statement)
+    page.keyboard.press("Control+Enter")
+
+
+def test_axe_finds_a_planted_defect(page):
+    page.set_content("<button></button>")
+    assert "button-name" in dict(serious_findings(page))
+
+
+def test_keys_come_page_by_page(cluster, page):
+    keys = cluster.run("kv scan --prefix pkg/python3- --limit 21 --keys-only").split()
+    page.goto(cluster.url + "/#keys")
+    open_key(page, "pkg/python3-", keys[3])
+    review(page, "keys")
+    click(page, "Next")
+    expect(page.get_by_role("listitem").first).to_have_text(keys[20])
+    click(page, "Previous")
+    expect(page.get_by_role("listitem")).to_have_text(keys[:20])
+
+
+def test_an_edit_does_not_overwrite_what_it_has_not_seen(cluster, page):
+    cluster.run("""kv put order '{"id":9007199254740993,"n":1}' --ttl 1h""")
+    page.goto(cluster.url + "/#keys")
+    open_key(page, "order")
+    value = page.get_by_label("Value", exact=True)
+    mine = value.input_value().replace('"n": 1', '"n": "a, b"')
+    value.fill("[1 2]")
+    click(page, "Save")
+    shows(page, "this is not JSON")
+    value.fill(mine)
+    cluster.run("kv put order theirs")
+    click(page, "Save")
+    expect(page.get_by_label("Stored now")).to_have_value("theirs")
+    assert cluster.run("kv get order") == "theirs"
+    review(page)
+    click(page, "Keep my text")
+    click(page, "Save")
+    shows(page, "Saved.")
+    assert cluster.run("kv get order") == '{"id":9007199254740993,"n":"a, b"}'
+    expect(page.get_by_label("Expires in")).not_to_be_empty()
+    click(page, "Delete")
+    shows(page, "Deleted.")
+    assert cluster.attempt("kv get order").returncode == 1
+
+
+def test_hostile_keys_and_values_stay_data(cluster, page):
+    hostile = "<img src=x>/../&key=%zz"
+    page.goto(cluster.url + "/#keys")
+    click(page, "New key")
+    page.get_by_label("Key", exact=True).fill(hostile)
+    page.get_by_label("Value").fill("x" * (2**20 + 1))
+    click(page, "Save")
+    shows(page, "1048576")
+    page.get_by_label("Value").fill(hostile)
+    click(page, "Save")
+    shows(page, "Saved.")
+    open_key(page, hostile)
+    expect(page.locator("main img")).to_have_count(0)
+
+    binary = cluster.url + "/api/v1/kv/bin%ff"
+    page.request.put(binary, data=b"\xff\r\n")
+    open_key(page, "bin", "x'62696eff'")
+    click(page, "Save")
+    shows(page, "Saved.")
+    assert page.request.get(binary).body() == b"\xff\r\n"
+
+
+def test_sql(cluster, page):
+    page.goto(cluster.url + "/#sql")
+    sql(page, "SELECT section, COUNT(*) AS packages, SUM(size) / 1000000 AS mb\nFROM default WHERE key LIKE 'pkg/%'\n"
+        "GROUP BY section ORDER BY packages DESC LIMIT 8")
+    expect(row(page, "Result", "libs")).to_be_visible()
+    review(page, "sql")
+    sql(page, "SELECT 9007199254740992 + 1 AS n FROM default")
+    expect(page.locator("td").first).to_have_text("9007199254740993")
+    shows(page, "not finished")
+    sql(page, "SELECT * FROM a JOIN b")
+    expect(page.get_by_role("alert")).to_contain_text("join", ignore_case=True)
+
+
+def test_traffic(cluster, page):
+    page.goto(cluster.url + "/#traffic")
+    page.request.put(cluster.url + "/api/v1/kv/absent", headers={"If-Match": '"1"'})
+    expect(row(page, "Slow and failed", "CONDITION_FAILED")).to_be_visible()
+    rates = set()
+
+    def has_seen_several_rates():
+        cluster.run(f"curl -sS -X PUT -d x '{cluster.url}/api/v1/kv/load/[1-40]'")
+        rates.add(row(page, "Nodes", "node-0").get_by_role("cell").nth(1).inner_text())
+        return len(rates) > (12 if REWRITE else 2)
+
+    until(has_seen_several_rates)
+    review(page, "traffic")
+
+
+def test_an_open_tab_does_not_grow(cluster, page):
+    """Refreshes as often as in eight hours."""
+    page.goto(cluster.url + "/#traffic")
+    page.evaluate("""async () => {
+        const stats = await (await fetch("api/v1/stats")).json();
+        window.fetch = async () => {
+            stats.nodes.forEach(node => { node.uptime_ms += 2000; node.traffic.operations += Math.random() * 999; });
+            return {ok: true, json: async () => structuredClone(stats)};
+        };
+        document.getElementById("page").hidden = true;
+    }""")
+    chrome = page.context.new_cdp_session(page)
+
+    def size_after(refreshes):
+        for _ in range(refreshes // 200):
+            page.locator("traffic-page").evaluate("async it => { for (let i = 0; i < 200; i++) await it.refresh(); }")
+        chrome.send("HeapProfiler.collectGarbage")
+        return chrome.send("Runtime.getHeapUsage")["usedSize"], chrome.send("Memory.getDOMCounters")["nodes"]
+
+    early, late = size_after(1_000), size_after(13_400)
+    print("heap bytes and DOM nodes:", early, late)
+    assert late[0] < early[0] + 500_000 and late[1] < early[1] + 1_000
+
+
+def test_a_node_dies_comes_back_and_is_drained(cluster, page):
+    page.goto(cluster.url)
+    shows(page, "Every shard has all of its replicas.")
+    review(page, "cluster")
+    node = row(page, "Nodes", "node-2")
+    cluster.run("kv local stop 2 --kill")
+    expect(node).to_contain_text("no answer")
+    shows(page, "some shards lack a replica")
+    review(page)
+    cluster.run("kv local start 2")
+    shows(page, "Every shard has all of its replicas.")
+    click(page, "Drain node-2")
+    expect(row(page, "Moves", "drain node-2")).to_be_visible()
+    expect(node).to_contain_text("drained")
+    click(page, "Undrain node-2")
+    expect(node.get_by_text("ready", exact=True)).to_be_visible()
+    page.context.set_offline(True)
+    shows(page, "may be out of date")
+
+
+def test_swagger_ui_lists_the_requests(cluster, page):
+    page.goto(cluster.url + "/api.html")
+    expect(page.locator("[data-path='/kv/range']")).to_be_visible()
+
+
+def test_a_user_sees_only_what_the_role_permits(cluster, page, tmp_path):
+    locked = Cluster(tmp_path, "https")
+    certificate = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes"
+    locked.run(f"""cd {tmp_path} && {certificate} -subj /CN=ca -keyout ca.key -out ca.crt &&
+        {certificate} -subj /CN=node -keyout tls.key -out tls.crt -CA ca.crt -CAkey ca.key \
+          -addext subjectAltName=URI:ringhold://local/node,IP:127.0.0.1""")
+    settings = {f"{name}_PORT": locked.port + 100 * i for i, name in enumerate(("GRPC", "RAFT", "HTTP", "MANAGEMENT"))}
+    settings |= {"HOST": "127.0.0.1", "DATA_DIR": tmp_path / "data", "TLS_DIR": tmp_path}
+    node = subprocess.Popen(
+        [cluster.run(f"{ROOT}/tools/find-jdk").strip() + "/bin/java", "@server.jvm", "-jar", "target/quarkus-app/quarkus-run.jar"],
+        cwd=ROOT / "kv-server", env={f"RINGHOLD_{name}": str(value) for name, value in settings.items()})
+    try:
+        admin = f"--endpoints 127.0.0.1:{locked.port} --cacert {tmp_path}/ca.crt --cert {tmp_path}/tls.crt --cert-key {tmp_path}/tls.key"
+        until(lambda: locked.attempt(f"kv role grant reader read --prefix open {admin}").returncode == 0)
+        locked.run(f"kv user set ada reader {admin} && kv put open 1 {admin} && kv put secret 2 {admin}")
+        page.goto(locked.url)
+        page.get_by_label("User").fill("ada")
+        page.get_by_label("Password").fill("wrong")
+        click(page, "Log in")
+        shows(page, "the password is wrong")
+        review(page)
+        page.get_by_label("Password").fill(locked.run(f"kv user password ada {admin}").strip())
+        click(page, "Log in")
+        shows(page, "permission 'observe'")
+        page.get_by_role("link", name="Keys").click()
+        shows(page, "may not read")
+        expect(page.get_by_role("listitem")).to_have_count(0)
+        open_key(page, "open")
+        click(page, "Save")
+        shows(page, "may not write")
+        click(page, "Log out")
+        expect(page.get_by_label("Password")).to_be_visible()
+    finally:
+        node.kill()
+        node.wait()
