@@ -23,6 +23,7 @@
     <module>kv-api</module>
     <module>kv-server</module>
     <module>kv-client</module>
+    <module>kv-backup</module>
     <module>kv-cli</module>
     <module>kv-operator</module>
     <module>kv-verify</module>
@@ -110,6 +111,11 @@
       <dependency>
         <groupId>io.ringhold</groupId>
         <artifactId>kv-ring</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.ringhold</groupId>
+        <artifactId>kv-backup</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -13,6 +13,10 @@
   <dependencies>
     <dependency>
       <groupId>io.ringhold</groupId>
+      <artifactId>kv-backup</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.ringhold</groupId>
       <artifactId>kv-client</artifactId>
     </dependency>
     <dependency>

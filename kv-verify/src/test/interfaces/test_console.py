@@ -91,7 +91,7 @@ def test_hostile_keys_and_values_stay_data(cluster, page):
     hostile = "<img src=x>/../&key=%zz"
     page.goto(cluster.url + "/#keys")
     click(page, "New key")
-    page.get_by_label("Key", exact=True).fill(hostile)
+    page.get_by_label("Key in default").fill(hostile)
     page.get_by_label("Value").fill("x" * (2**20 + 1))
     click(page, "Save")
     shows(page, "1048576")

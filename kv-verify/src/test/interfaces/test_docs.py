@@ -66,5 +66,5 @@ def test_the_table_for_users_of_other_stores(cluster):
 
 def test_the_api_keeps_to_its_description(cluster, tmp_path):
     cluster.run(f"""cd {tmp_path} && {Path(sys.executable).parent}/schemathesis run {cluster.url}/openapi.yaml \
-        --url {cluster.url}/api/v1 --max-examples 20 --phases examples,coverage,fuzzing \
+        --url {cluster.url}/api/v1 --exclude-path /watch --max-examples 20 --phases examples,coverage,fuzzing \
         --checks not_a_server_error,status_code_conformance,content_type_conformance,response_schema_conformance""")

@@ -28,6 +28,7 @@ paths:
       - $ref: "#/components/parameters/key"
       - $ref: "#/components/parameters/keyspace"
       - $ref: "#/components/parameters/ttl"
+      - $ref: "#/components/parameters/fence"
       - $ref: "#/components/parameters/If-Match"
       - $ref: "#/components/parameters/If-None-Match"
       - $ref: "#/components/parameters/Idempotency-Key"
@@ -65,6 +66,7 @@ paths:
       - $ref: "#/components/parameters/keyspace"
       - $ref: "#/components/parameters/If-Match"
       - $ref: "#/components/parameters/Idempotency-Key"
+      - $ref: "#/components/parameters/fence"
       responses:
         "200":
           description: Done.
@@ -106,6 +108,22 @@ paths:
           content:
             application/json: {schema: {$ref: "#/components/schemas/Page"}}
             application/x-ndjson: {schema: {type: string}}
+        default: {$ref: "#/components/responses/Problem"}
+  /watch:
+    get:
+      summary: Streams changes as server-sent events. Try it with curl -N, because this page waits for the end.
+      parameters:
+      - $ref: "#/components/parameters/keyspace"
+      - $ref: "#/components/parameters/prefix"
+      - $ref: "#/components/parameters/from"
+      - $ref: "#/components/parameters/to"
+      - {name: position, in: query, schema: {type: string}, description: The id of the last event that you got.}
+      - {name: old_values, in: query, schema: {type: boolean}}
+      responses:
+        "200":
+          description: The data of each event is a JSON list of changes.
+          content:
+            text/event-stream: {schema: {type: string}}
         default: {$ref: "#/components/responses/Problem"}
   /sql:
     post:
@@ -208,6 +226,7 @@ components:
     keyspace: {name: keyspace, in: query, schema: {type: string, default: default}, description: "The keyspace."}
     level: {name: level, in: query, schema: {type: string, default: linearizable}, description: "linearizable, stale, bounded:MILLISECONDS or session:RECEIPT."}
     pointer: {name: pointer, in: query, schema: {type: string}, description: "Only this part of a JSON value, such as /address/city."}
+    fence: {name: fence, in: query, schema: {type: string}, description: "LEASE:TOKEN. Writes only while this lease is held."}
     ttl: {name: ttl, in: query, schema: {type: string}, description: "Seconds, or a duration such as 500ms, 2m, 3h or 4d."}
     prefix: {name: prefix, in: query, schema: {type: string}, description: "Only keys that begin like this."}
     from: {name: from, in: query, schema: {type: string}, description: "The first key."}

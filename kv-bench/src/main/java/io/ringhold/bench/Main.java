@@ -55,8 +55,8 @@ final class Main implements Callable<Integer> {
           "Ringhold with TLS, a password and a role, beside Ringhold without. Needs openssl.")
   private boolean withTls;
 
-@Option(names = "--http", description = "HTTP beside the Java client, on the same cluster.")
-private boolean withHttp;
+  @Option(names = "--http", description = "HTTP beside the Java client, on the same cluster.")
+  private boolean withHttp;
 
   @Option(
       names = "--workloads",
@@ -155,11 +155,12 @@ private boolean withHttp;
       return;
     }
     if (withHttp) {
-Subject grpc = subjects.getFirst();
-subjects.addFirst(new Subject("http", ((RingholdStore) grpc.store()).overHttp(), grpc.pids()));
-return;
-}
-if (withRheaKv) {
+      Subject grpc = subjects.getFirst();
+      subjects.addFirst(
+          new Subject("http", ((RingholdStore) grpc.store()).overHttp(), grpc.pids()));
+      return;
+    }
+    if (withRheaKv) {
       subjects.add(RheaKvCluster.start(home, servers));
       return;
     }

@@ -1,20 +1,20 @@
 package io.ringhold.bench;
 
-import io.ringhold.client.ClusterMap;
-import java.net.URI;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ringhold.client.ClusterMap;
 import io.ringhold.client.Condition;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.KvClientOptions;
 import io.ringhold.client.ReadLevel;
 import io.ringhold.client.ScanRange;
+import java.net.URI;
 import java.util.List;
 
 /// Ringhold, through its own client.
 final class RingholdStore implements Store {
   private static final byte[] TO_THE_END = {};
-private static final int HTTP_PORT_OFFSET = 200;
+  private static final int HTTP_PORT_OFFSET = 200;
 
   private final KvClient client;
 
@@ -57,10 +57,12 @@ private static final int HTTP_PORT_OFFSET = 200;
     client.close();
   }
 
-/// The same cluster, through the HTTP port of the node that leads its first shard.
-Store overHttp() {
-ClusterMap map = client.clusterMap();
-String preferredLeader = map.shards().getFirst().replicas().getFirst();
-return new HttpStore(URI.create("//" + map.node(preferredLeader).orElseThrow().address()).getPort() + HTTP_PORT_OFFSET);
-}
+  /// The same cluster, through the HTTP port of the node that leads its first shard.
+  Store overHttp() {
+    ClusterMap map = client.clusterMap();
+    String preferredLeader = map.shards().getFirst().replicas().getFirst();
+    return new HttpStore(
+        URI.create("//" + map.node(preferredLeader).orElseThrow().address()).getPort()
+            + HTTP_PORT_OFFSET);
+  }
 }

@@ -1,7 +1,9 @@
 package io.ringhold.cli;
 
+import io.ringhold.backup.BackupException;
 import io.ringhold.cli.access.RoleCommand;
 import io.ringhold.cli.access.UserCommand;
+import io.ringhold.cli.backup.BackupCommand;
 import io.ringhold.cli.cluster.HealthCommand;
 import io.ringhold.cli.cluster.KeyspaceCommand;
 import io.ringhold.cli.cluster.MoveCommand;
@@ -17,11 +19,13 @@ import io.ringhold.cli.command.DigestCommand;
 import io.ringhold.cli.command.ExportCommand;
 import io.ringhold.cli.command.GetCommand;
 import io.ringhold.cli.command.LoadCommand;
+import io.ringhold.cli.command.LockCommand;
 import io.ringhold.cli.command.PutCommand;
 import io.ringhold.cli.command.ScanCommand;
 import io.ringhold.cli.command.ShardsCommand;
 import io.ringhold.cli.command.SqlCommand;
 import io.ringhold.cli.command.StatusCommand;
+import io.ringhold.cli.command.WatchCommand;
 import io.ringhold.cli.command.WhereCommand;
 import io.ringhold.cli.console.Console;
 import io.ringhold.cli.console.ExitCode;
@@ -96,6 +100,9 @@ public final class Cli {
   private void addOtherCommands() {
     commands
         .addSubcommand(new ShellCommand(console, new ForShell()))
+        .addSubcommand(new WatchCommand(console))
+        .addSubcommand(new LockCommand(console))
+        .addSubcommand(BackupCommand.of(console))
         .addSubcommand(new BatchCommand(console))
         .addSubcommand(new LoadCommand(console))
         .addSubcommand(new ExportCommand(console))
@@ -221,10 +228,11 @@ public final class Cli {
               ExitCode.INDETERMINATE,
               "INTERRUPTED",
               "interrupted; what the command has changed or started stays so");
+      case BackupException backup -> report(json, ExitCode.REFUSED, "BACKUP", message(backup));
       case StorageException storage -> report(json, ExitCode.REFUSED, "STORAGE", message(storage));
       case Failure failure -> report(json, failure.exitCode(), "FAILURE", message(failure));
       // The reader of a pipe has closed it, as in `kv scan | head`.
-      case IOException io when message(io).contains("Broken pipe") -> ExitCode.OK;
+      case IOException io when message(io).startsWith("Broken pipe") -> ExitCode.OK;
       case FileSystemException file -> report(json, ExitCode.USAGE, "FILE", Failure.reason(file));
       case IOException io -> report(json, ExitCode.REFUSED, "IO", message(io));
       case null, default ->

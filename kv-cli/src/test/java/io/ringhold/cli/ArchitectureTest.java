@@ -24,6 +24,7 @@ class ArchitectureTest {
               "com.fasterxml.jackson.core..",
               "io.ringhold.cli..",
               "io.ringhold.client",
+              "io.ringhold.backup",
               "io.ringhold.storage..");
 
   @ArchTest
@@ -51,7 +52,10 @@ class ArchitectureTest {
           .definedBy("io.ringhold.cli.moves")
           .layer("store")
           .definedBy("io.ringhold.cli.store")
-          .layer("shell").definedBy("io.ringhold.cli.shell").whereLayer("shell").mayOnlyBeAccessedByLayers("run")
+          .layer("shell")
+          .definedBy("io.ringhold.cli.shell")
+          .whereLayer("shell")
+          .mayOnlyBeAccessedByLayers("run")
           .layer("console")
           .definedBy("io.ringhold.cli.console")
           .whereLayer("run")

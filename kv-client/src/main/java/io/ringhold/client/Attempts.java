@@ -18,6 +18,8 @@ final class Attempts {
   // Nobody has to wait for a follower: the leader is there.
   private static final Duration FOLLOWER_TIMEOUT = Duration.ofMillis(500);
 
+  private static final Set<String> JUDGED =
+      Set.of(Failure.CONDITION_FAILED, "FENCED", "TOO_MANY_LEASES");
   private static final Set<String> MOVED = Set.of(Failure.SHARD_MOVED, "SHARD_SPLIT");
   private static final Set<String> ELSEWHERE = Set.of("NOT_LEADER", Failure.SHARD_MOVED);
 
@@ -129,7 +131,7 @@ final class Attempts {
   /// Only the shard itself, which knows the request's identity, can say that no earlier attempt was
   /// applied: with the judgement of the condition. Who refuses before that has not looked.
   private KvException refused(Failure failure) {
-    return doubt != null && !failure.reason().equals(Failure.CONDITION_FAILED)
+    return doubt != null && !JUDGED.contains(failure.reason())
         ? indeterminate(failure)
         : failure.as(Kind.REFUSED, failure.message());
   }

@@ -21,8 +21,10 @@ import org.jspecify.annotations.Nullable;
 /// Splits batches by shard, since only one shard's part can be applied as a whole.
 final class Batches {
   private final Calls calls;
+  private final Wire.Guard guard;
 
-  Batches(Calls calls) {
+  Batches(Calls calls, Wire.Guard guard) {
+    this.guard = guard;
     this.calls = calls;
   }
 
@@ -33,7 +35,7 @@ final class Batches {
 
   private BatchResult batch(String keyspace, List<Operation> operations, BatchRequest.Scope scope) {
     var request = BatchRequest.newBuilder().setKeyspace(keyspace).setScope(scope);
-    operations.forEach(operation -> request.addOperations(Wire.operation(operation)));
+    operations.forEach(operation -> request.addOperations(Wire.operation(operation, guard)));
     Calls.Routing routing = map -> operations.isEmpty() ? 0 : map.shardOf(operations.get(0).key());
     BatchResponse answer =
         calls.write(

@@ -1,14 +1,17 @@
 package io.ringhold.client;
 
+import com.google.protobuf.ByteString;
 import io.grpc.ChannelCredentials;
 import io.grpc.Grpc;
 import io.grpc.ManagedChannelBuilder;
+import io.ringhold.api.v1.AcquireLeaseRequest;
 import io.ringhold.api.v1.DeleteRequest;
 import io.ringhold.api.v1.GetRequest;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.api.v1.PutRequest;
 import io.ringhold.api.v1.ScanRequest;
 import io.ringhold.api.v1.SqlRequest;
+import io.ringhold.api.v1.WatchRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -39,23 +42,32 @@ public final class KvClient implements AutoCloseable {
   private final Channels channels;
   private final MapCache mapCache;
   private final Calls calls;
-  private final boolean ownsChannels;
 
-  private KvClient(KvClient owner) {
+  /// With limits of their own, so that writes and leases never wait for each other.
+  private final Calls leaseCalls;
+
+  private final boolean ownsChannels;
+  private final Wire.Guard guard;
+
+  private KvClient(KvClient owner, Wire.Guard guard) {
+    this.guard = guard;
     options = owner.options;
     channels = owner.channels;
     mapCache = owner.mapCache;
     calls = owner.calls;
+    leaseCalls = owner.leaseCalls;
     ownsChannels = false;
   }
 
   KvClient(KvClientOptions options, Function<String, ManagedChannelBuilder<?>> connecting) {
     this.options = options;
     this.ownsChannels = true;
+    this.guard = Wire.Guard.NONE;
     var epochs = new Epochs();
     this.channels =
         new Channels(connecting, epochs, options.attemptTimeout(), Channels.CONNECT_TIME_MAX);
     this.mapCache = new MapCache(channels, epochs, options.endpoints());
+    this.leaseCalls = new Calls(channels, mapCache, options);
     this.calls = new Calls(channels, mapCache, options);
   }
 
@@ -103,7 +115,7 @@ public final class KvClient implements AutoCloseable {
             .setKeyspace(keyspace)
             .setKey(Wire.bytes(key))
             .setValue(Wire.bytes(value))
-            .setCondition(Wire.condition(condition))
+            .setCondition(Wire.condition(condition, guard))
             .setTtlMs(Wire.ttlMs(ttl));
     var answer =
         calls.write(
@@ -135,7 +147,7 @@ public final class KvClient implements AutoCloseable {
         DeleteRequest.newBuilder()
             .setKeyspace(keyspace)
             .setKey(Wire.bytes(key))
-            .setCondition(Wire.condition(condition));
+            .setCondition(Wire.condition(condition, guard));
     var answer =
         calls.write(
             KvGrpc.getDeleteMethod(),
@@ -147,7 +159,7 @@ public final class KvClient implements AutoCloseable {
   /// Applies several changes. When only some parts of a [Scope#PER_SHARD] batch could be applied,
   /// the failure is [KvException.Kind#INDETERMINATE] with the reason `PARTIALLY_APPLIED`.
   public BatchResult batch(String keyspace, List<Operation> operations, Scope scope) {
-    var batches = new Batches(calls);
+    var batches = new Batches(calls, guard);
     return switch (scope) {
       case ATOMIC -> batches.atomic(keyspace, operations);
       case PER_SHARD -> batches.perShard(keyspace, operations, known());
@@ -181,6 +193,9 @@ public final class KvClient implements AutoCloseable {
   ///
   /// @param cursor empty at first
   public SqlResult sql(String statement, String cursor) {
+    if (!guard.equals(Wire.Guard.NONE)) {
+      throw new IllegalStateException("a fence cannot protect SQL; use put, delete or batch");
+    }
     var request = SqlRequest.newBuilder().setStatement(statement).setCursor(cursor).build();
     // A node works on a call for about 2 s, longer than other attempts may take.
     var anyNode =
@@ -196,9 +211,56 @@ public final class KvClient implements AutoCloseable {
             : anyNode.changeOnce(KvGrpc.getSqlMethod(), request));
   }
 
+  /// Watches the keys of a range; its direction and limit do not matter. The watch must be closed.
+  ///
+  /// @param position [Watch#position] of an earlier watch, or [Watch#FROM_NOW]: then it sees every
+  ///   write that begins after this method has returned
+  /// @param oldValues whether each change also has the value before it
+  public Watch watch(String keyspace, ScanRange range, String position, boolean oldValues) {
+    var request =
+        WatchRequest.newBuilder()
+            .setKeyspace(keyspace)
+            .setStart(ByteString.copyFrom(range.from()))
+            .setEnd(ByteString.copyFrom(range.to()))
+            .setPosition(position)
+            .setOldValues(oldValues);
+    return new Watch(channels, mapCache, options.deadline(), request);
+  }
+
+  /// Waits until the key `name` is free, and makes it a lease. Others can get or watch that key to
+  /// see who holds it.
+  ///
+  /// @param ttl from 1 s to 1 day: how long others wait if this process dies
+  public Lease acquire(String keyspace, String name, byte[] holder, Duration ttl) {
+    return tryAcquire(keyspace, name, holder, ttl, Duration.ofDays(36_500)).orElseThrow();
+  }
+
+  /// Like [#acquire], but empty if the key still exists after `wait`.
+  public Optional<Lease> tryAcquire(
+      String keyspace, String name, byte[] holder, Duration ttl, Duration wait) {
+    var request =
+        AcquireLeaseRequest.newBuilder()
+            .setKeyspace(keyspace)
+            .setKey(ByteString.copyFromUtf8(name))
+            .setValue(Wire.bytes(holder))
+            .setTtlMs(Wire.ttlMs(ttl));
+    return Lease.acquire(
+        new KvClient(this, Wire.Guard.NONE), leaseCalls, request, Deadline.in(wait));
+  }
+
+  /// [Lease#fenced] or [Lease#attached], for a lease that another process renews. Closing the
+  /// result does nothing.
+  public KvClient fenced(Fence fence, boolean attach) {
+    return new KvClient(this, Wire.Guard.of(fence, attach));
+  }
+
+  public KvClientOptions options() {
+    return options;
+  }
+
   /// This client, for code that closes what it is given: closing the result does nothing.
   public KvClient unclosable() {
-    return new KvClient(this);
+    return new KvClient(this, guard);
   }
 
   /// Asks a node for the map of the cluster now.

@@ -99,7 +99,7 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
       return true;
     } catch (FailedException e) {
       drop();
-      recover(e.failure(), deadline, backoff);
+      recover(e.failure(), mapCache, address, deadline, backoff);
       return false;
     }
   }
@@ -142,7 +142,13 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
         : rest.setStart(page.getResume()).build();
   }
 
-  private void recover(Failure failure, Deadline deadline, Backoff backoff)
+  /// Waits before a broken stream is opened again, or throws if that would be in vain.
+  static void recover(
+      Failure failure,
+      MapCache mapCache,
+      @Nullable String address,
+      Deadline deadline,
+      Backoff backoff)
       throws InterruptedException {
     switch (failure.verdict()) {
       case REFUSED -> throw failure.as(Kind.REFUSED, failure.message());

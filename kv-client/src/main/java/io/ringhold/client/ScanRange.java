@@ -39,6 +39,11 @@ public record ScanRange(byte[] from, byte[] to, boolean reverse, long limit) {
     return new ScanRange(from, to, reverse, limit);
   }
 
+  /// One key alone.
+  public static ScanRange key(byte[] key) {
+    return between(key, Arrays.copyOf(key, key.length + 1));
+  }
+
   // The first key behind a prefix: its last byte that can grow, grown by one; nothing is behind a
   // prefix of 0xff alone.
   private static byte[] behind(byte[] prefix) {

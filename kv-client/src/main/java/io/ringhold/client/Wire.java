@@ -23,8 +23,33 @@ final class Wire {
     return UnsafeByteOperations.unsafeWrap(bytes);
   }
 
-  static io.ringhold.api.v1.Condition condition(Condition condition) {
-    var wire = io.ringhold.api.v1.Condition.newBuilder();
+  /// What all writes of a client require in addition to their own condition.
+  record Guard(io.ringhold.api.v1.Condition wire) {
+    static final Guard NONE = new Guard(io.ringhold.api.v1.Condition.getDefaultInstance());
+
+    static Guard of(Fence fence, boolean attach) {
+      var wire = NONE.wire().toBuilder();
+      wire.getFenceBuilder()
+          .setLease(ByteString.copyFromUtf8(fence.lease()))
+          .setToken(fence.token())
+          .setAttach(attach);
+      return new Guard(wire.build());
+    }
+  }
+
+  static Change change(io.ringhold.api.v1.Change wire) {
+    return new Change(
+        wire.getKey().toByteArray(),
+        wire.hasValue() ? wire.getValue().toByteArray() : null,
+        wire.getVersion(),
+        Instant.ofEpochMilli(wire.getWrittenAtMs()),
+        wire.getExpiresAtMs() == 0 ? null : Instant.ofEpochMilli(wire.getExpiresAtMs()),
+        wire.hasOldValue() ? wire.getOldValue().toByteArray() : null,
+        wire.getOldValueUnknown());
+  }
+
+  static io.ringhold.api.v1.Condition condition(Condition condition, Guard guard) {
+    var wire = guard.wire().toBuilder();
     if (condition instanceof Condition.IfAbsent) {
       wire.setIfAbsent(true);
     } else if (condition instanceof Condition.IfVersion is) {
@@ -53,15 +78,15 @@ final class Wire {
     return whole + Integer.signum(ttl.compareTo(Duration.ofMillis(whole)));
   }
 
-  static BatchOperation operation(Operation operation) {
+  static BatchOperation operation(Operation operation, Guard guard) {
     var wire = BatchOperation.newBuilder();
     if (operation instanceof Operation.Put put) {
       wire.getPutBuilder().setValue(bytes(put.value())).setTtlMs(ttlMs(put.ttl()));
-      wire.getPutBuilder().setKey(bytes(put.key())).setCondition(condition(put.condition()));
+      wire.getPutBuilder().setKey(bytes(put.key())).setCondition(condition(put.condition(), guard));
     } else {
       wire.getDeleteBuilder()
           .setKey(bytes(operation.key()))
-          .setCondition(condition(operation.condition()));
+          .setCondition(condition(operation.condition(), guard));
     }
     return wire.build();
   }

@@ -76,4 +76,12 @@ public interface ServerConfig {
   /// Below this much free disk the node takes no writes.
   @WithDefault("256")
   long diskFreeMibMin();
+
+  /// How long a shard keeps its changes for watchers and backups.
+  @WithDefault("60")
+  int historyMinutes();
+
+  /// How much of them each shard keeps.
+  @WithDefault("256")
+  int historyMib();
 }

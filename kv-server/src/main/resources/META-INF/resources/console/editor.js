@@ -29,7 +29,7 @@ export class Editor {
     this.#name.value = key?.name ?? "";
     this.#name.readOnly = key !== null;
     this.element = form(() => this.#save(),
-      label("Key", this.#name), label("Value", this.#text),
+      label(`Key in ${keyspace || "default"}`, this.#name), label("Value", this.#text),
       html("label", {class: "check"}, this.#isJson, "JSON: check it, and store it without indentation"),
       this.#problem, this.#conflict,
       html("div", {class: "row"}, label("Expires in", this.#ttl), submit("Save"), this.#delete), this.#status);
@@ -50,9 +50,10 @@ export class Editor {
   }
 
   async #load(outcome) {
-    const stored = (this.#loaded = this.#stored = await read(this.#url()));
+    const stored = (this.#stored = await read(this.#url()));
     this.#status.textContent = outcome + describe(stored);
     if (!stored) return;
+    this.#loaded = stored;
     this.#text.value = stored.text;
     this.#text.readOnly = stored.isBinary;
     this.#isJson.checked = stored.isJson;
@@ -79,7 +80,7 @@ export class Editor {
   }
 
   #remove() {
-    if (!confirm(`Delete ${this.#name.value}?`)) return;
+    if (!confirm(`Delete ${this.#name.value} in the keyspace ${this.#keyspace || "default"}?`)) return;
     this.#run(async () => {
       await this.#write("DELETE", this.#url());
       this.#stored = null;

@@ -1,11 +1,5 @@
 package io.ringhold.server;
 
-import io.ringhold.storage.Bytes;
-import io.ringhold.json.MergePatch;
-import io.ringhold.json.JsonText;
-import io.ringhold.sql.SqlException;
-import io.ringhold.sql.Store;
-import io.ringhold.sql.Sql;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
@@ -16,6 +10,8 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.ringhold.api.v1.BatchRequest;
 import io.ringhold.api.v1.ScanRequest;
+import io.ringhold.json.JsonText;
+import io.ringhold.json.MergePatch;
 import io.ringhold.server.access.Access;
 import io.ringhold.server.cluster.AccessVerbs;
 import io.ringhold.server.cluster.ClusterState;
@@ -30,6 +26,10 @@ import io.ringhold.server.shard.LogEntryCodec;
 import io.ringhold.server.shard.StorageKeys;
 import io.ringhold.server.tokens.TokenIssuers;
 import io.ringhold.server.wire.Requests;
+import io.ringhold.sql.Sql;
+import io.ringhold.sql.SqlException;
+import io.ringhold.sql.Store;
+import io.ringhold.storage.Bytes;
 import io.ringhold.storage.KeyRange;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -70,11 +70,14 @@ public class FuzzTest {
         case 0 -> batch(BatchRequest.parseFrom(bytes));
         case 1 -> scan(ScanRequest.parseFrom(bytes));
         case 2 -> name(new String(bytes, UTF_8));
-case 3 -> token(new String(bytes, ISO_8859_1));
-case 4 -> json(new String(bytes, ISO_8859_1).split("\n", 2));
-default -> sql(new String(bytes, UTF_8).split("\n", 2));
+        case 3 -> token(new String(bytes, ISO_8859_1));
+        case 4 -> json(new String(bytes, ISO_8859_1).split("\n", 2));
+        default -> sql(new String(bytes, UTF_8).split("\n", 2));
       }
-    } catch (InvalidProtocolBufferException | TokenIssuers.Refused | JsonText.InvalidException | SqlException _) {
+    } catch (InvalidProtocolBufferException
+        | TokenIssuers.Refused
+        | JsonText.InvalidException
+        | SqlException _) {
       // The node answers these with an error.
     } catch (StatusRuntimeException e) {
       assertThat(e.getStatus().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
@@ -120,28 +123,44 @@ default -> sql(new String(bytes, UTF_8).split("\n", 2));
     throw new AssertionError("a forged token was taken for " + ISSUERS.identity(token));
   }
 
-/// A value, and a pointer or a patch.
-private static void json(String[] lines) {
-JsonText value = JsonText.parse(Bytes.wrap(lines[0].getBytes(ISO_8859_1)));
-String change = lines[lines.length - 1];
-Optional<JsonText> result = change.startsWith("/") ? value.at(change) : Optional.of(MergePatch.apply(value, JsonText.parse(Bytes.utf8(change))));
-result.ifPresent(json -> assertThat(JsonText.tryParse(json.bytes())).isPresent());
-}
+  /// A value, and a pointer or a patch.
+  private static void json(String[] lines) {
+    JsonText value = JsonText.parse(Bytes.wrap(lines[0].getBytes(ISO_8859_1)));
+    String change = lines[lines.length - 1];
+    Optional<JsonText> result =
+        change.startsWith("/")
+            ? value.at(change)
+            : Optional.of(MergePatch.apply(value, JsonText.parse(Bytes.utf8(change))));
+    result.ifPresent(json -> assertThat(JsonText.tryParse(json.bytes())).isPresent());
+  }
 
-/// A statement, and perhaps a cursor.
-private static void sql(String[] lines) throws InterruptedException {
-var _ = Sql.run(lines[0], lines.length > 1 ? lines[1] : "", _ -> new OneRow());
-}
+  /// A statement, and perhaps a cursor.
+  private static void sql(String[] lines) throws InterruptedException {
+    var _ = Sql.run(lines[0], lines.length > 1 ? lines[1] : "", _ -> new OneRow());
+  }
 
-private record OneRow() implements Store {
-private static final Entry ROW = new Entry(Bytes.utf8("k"), Bytes.utf8("{\"n\":1,\"t\":\"x\",\"o\":{\"r\":0.5}}"), 1, 0);
+  private record OneRow() implements Store {
+    private static final Entry ROW =
+        new Entry(Bytes.utf8("k"), Bytes.utf8("{\"n\":1,\"t\":\"x\",\"o\":{\"r\":0.5}}"), 1, 0);
 
-@Override public int changesAtOnce() { return 1; }
+    @Override
+    public int changesAtOnce() {
+      return 1;
+    }
 
-@Override public Optional<Entry> get(Bytes key) { return Optional.of(ROW); }
+    @Override
+    public Optional<Entry> get(Bytes key) {
+      return Optional.of(ROW);
+    }
 
-@Override public Pages scan(KeyRange range, boolean reverse) { return List.of(List.of(ROW), List.<Entry>of()).iterator()::next; }
+    @Override
+    public Pages scan(KeyRange range, boolean reverse) {
+      return List.of(List.of(ROW), List.<Entry>of()).iterator()::next;
+    }
 
-@Override public List<Change> write(List<Change> changes) { return List.of(); }
-}
+    @Override
+    public List<Change> write(List<Change> changes) {
+      return List.of();
+    }
+  }
 }

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param position up to where its tables hold the shard's history
 /// @param files all that belongs to it, tables first
-public record Checkpoint(LogPosition position, List<File> files) {
+public record Checkpoint(
+    LogPosition position, long lastSequence, Bytes attachment, List<File> files) {
   public Checkpoint {
     files = List.copyOf(files);
   }
@@ -45,7 +46,10 @@ public record Checkpoint(LogPosition position, List<File> files) {
       }
       var state = manifest.live().state();
       return new Checkpoint(
-          new LogPosition(state.term(), state.index(), state.timestampMs()), found);
+          new LogPosition(state.term(), state.index(), state.timestampMs()),
+          state.lastSequence(),
+          Bytes.wrap(state.attachment()),
+          found);
     } catch (IOException e) {
       throw StorageException.of(e, "reading the checkpoint " + directory);
     }

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// replays its log from there.
 public final class Shard implements AutoCloseable {
   private static final int SEALED_MAX = 2;
+  private static final WriteBatch NO_NOTES = new WriteBatch();
 
   private enum State {
     OPEN,
@@ -90,11 +91,22 @@ public final class Shard implements AutoCloseable {
   ///
   /// @return the sequence of the first operation
   public long write(WriteBatch batch) {
+    return write(batch, NO_NOTES);
+  }
+
+  /// The same, with more entries that take no sequences: they share that of the batch's last
+  /// operation.
+  ///
+  /// @param notes their keys must differ from each other and from those of the batch
+  public long write(WriteBatch batch, WriteBatch notes) {
     checkWritable();
     long first = visible + 1;
     var memtable = view.active();
     for (int i = 0; i < batch.size(); i++) {
       batch.addTo(memtable, i, first + i);
+    }
+    for (int i = 0; i < notes.size(); i++) {
+      notes.addTo(memtable, i, first + batch.size() - 1);
     }
     visible = first + batch.size() - 1;
     return first;

@@ -29,9 +29,15 @@ class AccessIT extends WithUsers {
   private static final List<String> WRITES =
       List.of("put inside", "batch inside", "upsert inside", "put in a pipeline inside");
   private static final List<String> READS =
-      List.of("get inside", "scan inside", "select inside", "get in a pipeline inside");
+      List.of(
+          "get inside", "scan inside", "watch inside", "select inside", "get in a pipeline inside");
   private static final List<String> BOTH =
-      List.of("put if absent inside", "delete inside", "insert inside");
+      List.of(
+          "put if absent inside",
+          "delete inside",
+          "insert inside",
+          "acquire inside",
+          "renew inside");
   private static final List<String> USERS = List.of("ringhold.v1.Kv/ClusterMap");
   private static final List<String> OBSERVERS =
       List.of(

@@ -16,17 +16,21 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.ringhold.api.admin.v1.AdminGrpc;
 import io.ringhold.api.peer.v1.PeerGrpc;
+import io.ringhold.api.v1.AcquireLeaseRequest;
 import io.ringhold.api.v1.BatchOperation;
 import io.ringhold.api.v1.BatchRequest;
 import io.ringhold.api.v1.Condition;
 import io.ringhold.api.v1.DeleteRequest;
+import io.ringhold.api.v1.Fence;
 import io.ringhold.api.v1.GetRequest;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.api.v1.PipelineRequest;
 import io.ringhold.api.v1.PipelineResponse;
 import io.ringhold.api.v1.PutRequest;
+import io.ringhold.api.v1.RenewLeaseRequest;
 import io.ringhold.api.v1.ScanRequest;
 import io.ringhold.api.v1.SqlRequest;
+import io.ringhold.api.v1.WatchRequest;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashMap;
@@ -56,6 +60,15 @@ final class AccessMatrix {
             .setScope(BatchRequest.Scope.PER_SHARD)
             .addOperations(operation(inside))
             .addOperations(operation(outside))
+            .build());
+    add(
+        "fence outside",
+        KvGrpc.getPutMethod(),
+        PutRequest.newBuilder()
+            .setKey(bytes(inside + "{t}"))
+            .setCondition(
+                Condition.newBuilder()
+                    .setFence(Fence.newBuilder().setLease(bytes(outside + "{t}"))))
             .build());
     add("scan all", KvGrpc.getScanMethod(), ScanRequest.getDefaultInstance());
     add(
@@ -95,6 +108,23 @@ final class AccessMatrix {
         "insert " + where,
         KvGrpc.getSqlMethod(),
         sql("INSERT INTO default VALUES ('%s1', '')".formatted(prefix)));
+    // With this position it ends at once, if it is let in.
+    add(
+        "watch " + where,
+        KvGrpc.getWatchMethod(),
+        WatchRequest.newBuilder()
+            .setStart(bytes(prefix))
+            .setEnd(bytes(prefix + "9"))
+            .setPosition("?")
+            .build());
+    add(
+        "acquire " + where,
+        KvGrpc.getAcquireLeaseMethod(),
+        AcquireLeaseRequest.newBuilder().setKey(key).setTtlMs(1_000).build());
+    add(
+        "renew " + where,
+        KvGrpc.getRenewLeaseMethod(),
+        RenewLeaseRequest.newBuilder().setKey(key).build());
     add("get " + where, KvGrpc.getGetMethod(), get);
     add(
         "delete " + where,

@@ -69,7 +69,7 @@ class SplitsIT {
   }
 
   /// The cluster may change at any moment, and the order is then refused.
-  private static void split(KvAdmin admin, int shard, int shards) {
+  static void split(KvAdmin admin, int shard, int shards) {
     await()
         .atMost(TIMEOUT)
         .ignoreExceptions()

@@ -2,6 +2,7 @@ package io.ringhold.cli.cluster;
 
 import io.ringhold.cli.console.Console;
 import io.ringhold.cli.console.Json;
+import io.ringhold.cli.console.Sizes;
 import io.ringhold.client.Keyspace;
 import io.ringhold.client.KvAdmin;
 import org.jspecify.annotations.Nullable;

@@ -5,6 +5,7 @@ import io.ringhold.cli.console.Console;
 import io.ringhold.cli.console.ExitCode;
 import io.ringhold.cli.console.Failure;
 import io.ringhold.cli.console.Json;
+import io.ringhold.cli.console.Sizes;
 import io.ringhold.cli.console.Units;
 import io.ringhold.client.KvAdmin;
 import io.ringhold.client.Move;

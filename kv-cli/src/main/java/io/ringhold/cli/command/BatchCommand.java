@@ -38,6 +38,7 @@ public final class BatchCommand implements Callable<Integer> {
       description = "Allow any keys. Each shard applies all of its part or nothing.")
   private boolean perShard;
 
+  @Mixin private final FenceOption fence = new FenceOption();
   @Mixin private final KeyspaceOption keyspace = new KeyspaceOption();
   @Mixin private final Connection connection;
 
@@ -51,7 +52,9 @@ public final class BatchCommand implements Callable<Integer> {
     List<Operation> operations = read();
     try (var client = connection.open()) {
       BatchResult result =
-          client.batch(keyspace.name(), operations, perShard ? Scope.PER_SHARD : Scope.ATOMIC);
+          fence
+              .on(client)
+              .batch(keyspace.name(), operations, perShard ? Scope.PER_SHARD : Scope.ATOMIC);
       if (connection.json()) {
         console.line(json(result));
       } else {

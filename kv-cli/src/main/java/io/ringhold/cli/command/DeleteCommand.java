@@ -21,6 +21,7 @@ public final class DeleteCommand implements Callable<Integer> {
   private String key = "";
 
   @Mixin private final ConditionOption condition = new ConditionOption();
+  @Mixin private final FenceOption fence = new FenceOption();
   @Mixin private final KeyspaceOption keyspace = new KeyspaceOption();
   @Mixin private final Connection connection;
 
@@ -32,7 +33,8 @@ public final class DeleteCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     try (var client = connection.open()) {
-      Deleted deleted = client.delete(keyspace.name(), Utf8.bytes(key), condition.condition());
+      Deleted deleted =
+          fence.on(client).delete(keyspace.name(), Utf8.bytes(key), condition.condition());
       if (connection.json()) {
         console.line(
             Json.object()

@@ -38,6 +38,7 @@ public final class PutCommand implements Callable<Integer> {
   private Duration ttl = Duration.ZERO;
 
   @Mixin private final ConditionOption condition = new ConditionOption();
+  @Mixin private final FenceOption fence = new FenceOption();
   @Mixin private final KeyspaceOption keyspace = new KeyspaceOption();
   @Mixin private final Connection connection;
 
@@ -51,7 +52,7 @@ public final class PutCommand implements Callable<Integer> {
     byte[] bytes = bytes();
     try (var client = connection.open()) {
       Written written =
-          client.put(keyspace.name(), Utf8.bytes(key), bytes, condition.condition(), ttl);
+          fence.on(client).put(keyspace.name(), Utf8.bytes(key), bytes, condition.condition(), ttl);
       if (connection.json()) {
         console.line(
             Json.object()

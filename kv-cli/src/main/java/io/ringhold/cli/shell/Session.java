@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 final class Session {
   static final Map<String, String> ALIASES =
       Map.of("delete", "del", "info", "nodes", "stats", "status");
-  static final Set<String> OUTSIDE = Set.of("shell", "local", "store");
+  static final Set<String> OUTSIDE = Set.of("shell", "local", "store", "backup", "lock");
   private static final Duration WATCH_PERIOD = Duration.ofSeconds(2);
   private static final String HELP =
       """
@@ -98,7 +98,8 @@ final class Session {
   }
 
   private int command(String verb, List<String> rest, Console console) {
-    int exitCode = commands.run(
+    int exitCode =
+        commands.run(
             console,
             defaults,
             Stream.concat(Stream.of(ALIASES.getOrDefault(verb, verb)), rest.stream()).toList());

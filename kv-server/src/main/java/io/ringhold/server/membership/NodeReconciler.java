@@ -5,6 +5,7 @@ import io.ringhold.server.cluster.Member;
 import io.ringhold.server.cluster.Move;
 import io.ringhold.server.cluster.NextStep;
 import io.ringhold.server.raft.RaftNode;
+import io.ringhold.server.raft.Replica;
 import io.ringhold.server.raft.ReplicaState;
 import io.ringhold.server.raft.ShardGroup;
 import java.io.IOException;
@@ -104,6 +105,9 @@ public final class NodeReconciler implements AutoCloseable {
       dropWhatWent(state);
       reportDamage(state);
       droppedKeyspaces.sweep(state);
+      for (Replica replica : raft.replicas()) {
+        replica.endDueLeases();
+      }
     } catch (RuntimeException e) {
       LOG.log(Level.WARNING, "replica check failed; retrying: {0}", e.toString());
     }

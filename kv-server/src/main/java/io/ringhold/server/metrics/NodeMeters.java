@@ -41,6 +41,14 @@ public final class NodeMeters implements AutoCloseable {
   }
 
   private void shards(RaftNode raft) {
+    gauge(
+        "ringhold.leases",
+        "Leases in the shards that this node leads.",
+        () ->
+            raft.replicas().stream()
+                .filter(Replica::leads)
+                .mapToInt(replica -> replica.machine().leases())
+                .sum());
     gauge("ringhold.node.replicas", "Replicas on this node.", () -> replicas.reports().size());
     gauge(
         "ringhold.node.leaderships",

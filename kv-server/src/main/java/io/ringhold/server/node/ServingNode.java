@@ -27,6 +27,8 @@ public record ServingNode(
     return self.name();
   }
 
-/// The time that most nodes agree on, in ms since 1970.
-public long nowMs() { return System.currentTimeMillis() - raft.clockAhead().toMillis(); }
+  /// The time that most nodes agree on, in ms since 1970.
+  public long nowMs() {
+    return System.currentTimeMillis() - raft.clockAhead().toMillis();
+  }
 }

@@ -5,7 +5,6 @@ import io.ringhold.server.shard.StorageKeys;
 import io.ringhold.storage.Bytes;
 import io.ringhold.storage.Cursor;
 import io.ringhold.storage.Direction;
-import io.ringhold.storage.KeyRange;
 import io.ringhold.storage.Snapshot;
 import io.ringhold.storage.StorageException;
 import io.ringhold.storage.Versioned;
@@ -76,7 +75,7 @@ public final class Digests {
     long entries = 0;
     // What has expired some replicas have dropped already.
     long nowMs = snapshot.position().timestampMs();
-    try (Cursor cursor = snapshot.scan(KeyRange.all(), Direction.FORWARD, nowMs)) {
+    try (Cursor cursor = snapshot.scan(StorageKeys.DATA, Direction.FORWARD, nowMs)) {
       while (cursor.next()) {
         // What belongs to another shard since this one was split, some have dropped already, too.
         if (!StorageKeys.isIn(arc, cursor.key())) {

@@ -12,11 +12,13 @@ import io.ringhold.storage.Shard;
 import io.ringhold.storage.StorageException;
 import io.ringhold.storage.Versioned;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -155,8 +157,7 @@ public final class Replica implements TermConfirmation.Leader, ShardReplica {
     try {
       return parts.machine().answer(query);
     } catch (StorageException e) {
-      parts.stateMachine().unreadable(e);
-      return new Answer.Refused(unavailable());
+      return new Answer.Refused(unreadable(e));
     }
   }
 
@@ -395,6 +396,43 @@ public final class Replica implements TermConfirmation.Leader, ShardReplica {
       return Math.max(0, committed - applied.get());
     } catch (IOException _) {
       return -1;
+    }
+  }
+
+  public ShardMachine machine() {
+    return parts.machine();
+  }
+
+  /// Waits until the state is as fresh as the level asks. Returns why that failed, or null.
+  public @Nullable Refusal awaitFresh(ReadLevel level, Deadline deadline)
+      throws InterruptedException {
+    return freshness.await(level, deadline);
+  }
+
+  /// Waits until a condition on the state holds, or the deadline passes.
+  public void awaitState(BooleanSupplier condition, Deadline deadline) throws InterruptedException {
+    for (long seen = applied.get();
+        !condition.getAsBoolean() && !deadline.isOver();
+        seen = applied.get()) {
+      applied.await(seen + 1, deadline);
+    }
+  }
+
+  /// Reports that the store could not be read, which closes the replica.
+  public Refusal unreadable(StorageException cause) {
+    parts.stateMachine().unreadable(cause);
+    return unavailable();
+  }
+
+  /// Leases end by the time of the log, which stands still while nobody writes.
+  public void endDueLeases() throws InterruptedException {
+    long endMs = parts.machine().nextLeaseEndMs();
+    Deadline deadline = Deadline.in(Duration.ofMillis(250));
+    if (endMs != Long.MAX_VALUE
+        && standing() instanceof Standing.Claim claim
+        && clock.await(claim, deadline)
+        && endMs <= clock.millis()) {
+      var _ = write(Command.Write.NOTHING, deadline); // the next round tries again
     }
   }
 

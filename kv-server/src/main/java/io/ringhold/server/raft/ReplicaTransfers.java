@@ -107,6 +107,11 @@ public final class ReplicaTransfers implements AutoCloseable {
     return checkpoints.open(storeName, replica.store(), () -> node.flush(replica), reader);
   }
 
+  /// Keeps a checkpoint under a name of its own, so that a long backup does not hold the log.
+  public String openForBackup(Replica replica, String reader) {
+    return checkpoints.open("backup", replica.store(), () -> node.flush(replica), reader);
+  }
+
   /// Fetches a shard that this node does not have, and commits it as the one to open.
   void fetch(ShardGroup group, String sourceNode, boolean votes, TransferProgress progress)
       throws IOException, InterruptedException {

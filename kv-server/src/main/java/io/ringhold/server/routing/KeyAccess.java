@@ -27,6 +27,10 @@ final class KeyAccess {
     return new KeyAudit(state);
   }
 
+  ClusterState state() {
+    return state.get();
+  }
+
   Access current() {
     return state.get().access();
   }
@@ -38,6 +42,9 @@ final class KeyAccess {
     }
     for (Operation operation : operations) {
       require(caller, Permission.WRITE, operation.key());
+      if (operation.condition() instanceof Condition.IfHeld fence) {
+        require(caller, Permission.READ, fence.lease());
+      }
       if (tellsWhatIsThere(operation)) {
         require(caller, Permission.READ, operation.key());
       }

@@ -40,12 +40,14 @@ record KeyAudit(Supplier<ClusterState> state) {
     String result = answer instanceof Answer.Refused(var refusal) ? refusal.reason().name() : "OK";
     switch (query) {
       case Query.Get(var key) -> log(caller, "get", key, result);
-      case Query.Scan scan -> {
-        KeyRange keys = KeyAccess.userKeys(scan.range());
-        String end = keys.to() == null ? "the end" : "'" + keys.to() + "'";
-        log(caller, "scan", scan.range(), "'%s' to %s".formatted(keys.from(), end), result);
-      }
+      case Query.Scan scan -> range(caller, "scan", scan.range(), result);
     }
+  }
+
+  void range(Identity caller, String verb, KeyRange range, String result) {
+    KeyRange keys = KeyAccess.userKeys(range);
+    String end = keys.to() == null ? "the end" : "'" + keys.to() + "'";
+    log(caller, verb, range, "'%s' to %s".formatted(keys.from(), end), result);
   }
 
   private void log(Identity caller, String verb, Bytes key, String result) {

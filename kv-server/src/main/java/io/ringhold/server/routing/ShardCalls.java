@@ -8,12 +8,14 @@ import io.ringhold.server.raft.Deadline;
 import io.ringhold.server.raft.ShardReplica;
 import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
+import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.storage.Bytes;
+import io.ringhold.storage.KeyRange;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.IntSupplier;
@@ -91,11 +93,42 @@ public final class ShardCalls {
   public Outcome write(Keyspace keyspace, Command.Write write, Caller caller)
       throws InterruptedException {
     requirePermitted(keyspace, write, caller);
+    return counted(write, caller, () -> route(keyspace, write, caller));
+  }
+
+  /// Acquires or renews a lease, with the permissions, the quota and the audit of a write. A full
+  /// keyspace does not refuse it.
+  public Outcome lease(Command.Write write, Caller caller, Attempt<Outcome> onLeader)
+      throws InterruptedException {
+    access.requireWrite(caller.who(), write.operations());
+    BuildTooOld.check(access.state());
+    return counted(write, caller, onLeader);
+  }
+
+  /// Checks that the caller may get the next changes of a range.
+  public void admitWatch(KeyRange range, Caller caller) {
+    access.requireRead(caller.who(), range);
+    admit(caller);
+  }
+
+  public void chargeWatch(KeyRange range, Caller caller, long bytes) {
+    usage.charge(caller.who(), 1, () -> bytes);
+    if (access.current().audits(caller.who())) {
+      access.audit().range(caller.who(), "watch", range, "OK");
+    }
+  }
+
+  Routes routes() {
+    return routes;
+  }
+
+  private Outcome counted(Command.Write write, Caller caller, Attempt<Outcome> attempt)
+      throws InterruptedException {
     admit(caller);
     usage.charge(caller.who(), write.operations().size(), () -> bytes(write));
     Outcome outcome = null;
     try {
-      outcome = route(keyspace, write, caller);
+      outcome = attempt.make();
       return outcome;
     } finally {
       access.audit().wrote(caller.who(), write.operations(), outcome);
@@ -130,6 +163,11 @@ public final class ShardCalls {
   /// @throws KeyspaceFull when it has a put, and the keyspace has reached its quota
   public void requirePermitted(Keyspace keyspace, Command.Write write, Caller caller) {
     access.requireWrite(caller.who(), write.operations());
+    for (Operation operation : write.operations()) {
+      if (operation.condition() instanceof Condition.IfHeld) {
+        BuildTooOld.check(access.state());
+      }
+    }
     if (keyspace.full() && write.operations().stream().anyMatch(Operation.Put.class::isInstance)) {
       throw new KeyspaceFull(keyspace);
     }
@@ -275,7 +313,7 @@ public final class ShardCalls {
     };
   }
 
-  private interface Attempt<T> {
+  public interface Attempt<T> {
     T make() throws InterruptedException;
   }
 
@@ -351,7 +389,7 @@ public final class ShardCalls {
   }
 
   /// Whom to ask next for the shard.
-  private void learn(int shard, String asked, Refusal refusal) {
+  void learn(int shard, String asked, Refusal refusal) {
     if (refusal.leader() != null) {
       routes.leaderIs(shard, refusal.leader());
       return;
@@ -363,7 +401,7 @@ public final class ShardCalls {
     }
   }
 
-  private Refusal unreachable(int shard, String node) {
+  Refusal unreachable(int shard, String node) {
     return Refusal.of(
         Refusal.Reason.NO_LEADER,
         "node %s, which should lead shard %d, does not answer node %s; the request was not carried out"

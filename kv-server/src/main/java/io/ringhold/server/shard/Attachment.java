@@ -2,16 +2,27 @@ package io.ringhold.server.shard;
 
 import io.ringhold.ring.Arc;
 import io.ringhold.storage.Bytes;
+import io.ringhold.storage.entry.Entry;
 import java.nio.ByteBuffer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The part of a shard's state that lies beside its keys.
 ///
 /// @param arc the shard's part of the ring; all of it until the shard is split for the first time
 /// @param division what the next log entry splits off: the new shard begins from the same bytes
-record Attachment(long fence, Arc arc, @Nullable Division division, Sessions sessions) {
+record Attachment(
+    long fence,
+    Arc arc,
+    @Nullable Division division,
+    History history,
+    Leases leases,
+    Sessions sessions) {
   /// Follows the fence. Without it sessions do, whose own format is another number.
   private static final byte WITH_ARC = 16;
+
+  private static final byte WITH_HISTORY = 17;
+  private static final byte WITH_LEASES = 18;
 
   private static final int NO_CHILD = -1;
 
@@ -21,11 +32,24 @@ record Attachment(long fence, Arc arc, @Nullable Division division, Sessions ses
   Bytes encode() {
     byte[] encoded = sessions.encode().array();
     ByteBuffer out =
-        ByteBuffer.allocate(1 + 4 * Long.BYTES + Integer.BYTES + encoded.length).putLong(fence);
+        ByteBuffer.allocate(
+                3
+                    + 4 * Long.BYTES
+                    + Integer.BYTES
+                    + history.encodedBytes()
+                    + leases.encodedBytesMax()
+                    + encoded.length)
+            .putLong(fence);
     if (!arc.equals(Arc.ALL) || division != null) {
       out.put(WITH_ARC).putLong(arc.start()).putLong(arc.end());
       out.putInt(division == null ? NO_CHILD : division.child());
       out.putLong(division == null ? 0 : division.border());
+    }
+    if (history.wasAskedFor()) {
+      history.encode(out.put(WITH_HISTORY));
+    }
+    if (!leases.isEmpty()) {
+      leases.encode(out.put(WITH_LEASES));
     }
     out.put(encoded);
     byte[] exact = new byte[out.position()];
@@ -36,27 +60,58 @@ record Attachment(long fence, Arc arc, @Nullable Division division, Sessions ses
   /// @param shard whose state it is now: a new shard finds its own arc in what it was split from
   static Attachment decode(int shard, @Nullable Bytes encoded) {
     if (encoded == null || encoded.length() == 0) {
-      return new Attachment(0, Arc.ALL, null, new Sessions());
+      return new Attachment(0, Arc.ALL, null, new History(), new Leases(), new Sessions());
     }
     ByteBuffer in = ByteBuffer.wrap(encoded.array());
     long fence = in.getLong();
     Arc arc = decodeArc(shard, in);
+    History history = decodeHistory(in);
+    Leases leases = follows(WITH_LEASES, in) ? Leases.decode(in) : new Leases();
+    leases.retain(arc);
     return new Attachment(
-        fence, arc, null, Sessions.decode(encoded.slice(in.position(), encoded.length())));
+        fence,
+        arc,
+        null,
+        history,
+        leases,
+        Sessions.decode(encoded.slice(in.position(), encoded.length())));
   }
 
-  /// The arc alone, see [#decode].
-  static Arc arc(int shard, Bytes encoded) {
-    return encoded.length() == 0
-        ? Arc.ALL
-        : decodeArc(shard, ByteBuffer.wrap(encoded.array()).position(Long.BYTES));
+  /// The entries that a store with this attachment has to keep. It does not decode the sessions.
+  static Predicate<Entry> kept(int shard, Bytes encoded) {
+    ByteBuffer in =
+        ByteBuffer.wrap(encoded.array()).position(Math.min(encoded.length(), Long.BYTES));
+    Arc arc = decodeArc(shard, in);
+    History history = decodeHistory(in);
+    return kept(arc, history.wasAskedFor() ? history.firstKey() : StorageKeys.HISTORY);
+  }
+
+  /// Both halves of a split shard keep the whole history, so that its versions have no gaps.
+  static Predicate<Entry> kept(Arc arc, Bytes historyFrom) {
+    if (arc.equals(Arc.ALL) && historyFrom.equals(StorageKeys.HISTORY)) {
+      return _ -> true;
+    }
+    return entry -> {
+      Bytes key = Bytes.wrap(entry.copyOfKey());
+      return key.startsWith(StorageKeys.HISTORY)
+          ? key.compareTo(historyFrom) >= 0
+          : StorageKeys.isIn(arc, key);
+    };
+  }
+
+  /// Skips the tag if it is there.
+  private static boolean follows(byte tag, ByteBuffer in) {
+    return in.hasRemaining() && in.get(in.position()) == tag && in.get() == tag;
+  }
+
+  private static History decodeHistory(ByteBuffer in) {
+    return follows(WITH_HISTORY, in) ? History.decode(in) : new History();
   }
 
   private static Arc decodeArc(int shard, ByteBuffer in) {
-    if (!in.hasRemaining() || in.get(in.position()) != WITH_ARC) {
+    if (!follows(WITH_ARC, in)) {
       return Arc.ALL;
     }
-    in.get();
     Arc arc = new Arc(in.getLong(), in.getLong());
     int child = in.getInt();
     long border = in.getLong();

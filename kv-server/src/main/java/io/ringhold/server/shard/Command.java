@@ -1,5 +1,6 @@
 package io.ringhold.server.shard;
 
+import io.ringhold.storage.Bytes;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +16,13 @@ public sealed interface Command {
       operations = List.copyOf(operations);
     }
   }
+
+  /// Starts the time to live of a lease again, if it is still held.
+  record Renew(Bytes lease, long token) implements Command {}
+
+  /// Makes the shard record its [History] at least until the given times.
+  record KeepHistory(long untilMs, long oldValuesUntilMs, long ageMsMax, long bytesMax)
+      implements Command {}
 
   /// Asks each replica to hash its state right behind the log entry that carries this.
   record DigestMark() implements Command {}

@@ -1,5 +1,7 @@
 package io.ringhold.server.shard;
 
+import io.ringhold.storage.Bytes;
+
 /// What must hold for an operation's key, or the whole write is refused.
 public sealed interface Condition {
   record None() implements Condition {}
@@ -8,11 +10,21 @@ public sealed interface Condition {
 
   record IfVersion(long version) implements Condition {}
 
+  /// The key must not exist, and becomes a lease. Only for a write of one put.
+  record Acquire(long ttlMs) implements Condition {}
+
+  /// A lease must be held, which the shard checks first.
+  ///
+  /// @param attach the key of a put is deleted when the lease ends
+  /// @param also what must hold for the key itself
+  record IfHeld(Bytes lease, long token, boolean attach, Condition also) implements Condition {}
+
   /// @param currentVersion version of the key's value, 0 when it has none
   default boolean holds(long currentVersion) {
     return switch (this) {
       case None() -> true;
-      case IfAbsent() -> currentVersion == 0;
+      case IfAbsent _, Acquire _ -> currentVersion == 0;
+      case IfHeld fence -> fence.also().holds(currentVersion);
       case IfVersion(var version) -> currentVersion == version && version != 0;
     };
   }

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 
 /// Bytes of a [LogEntry], as drawn in `docs/formats.md`; the Raft log frames and checksums them.
 public final class LogEntryCodec {
@@ -17,6 +18,8 @@ public final class LogEntryCodec {
   private static final byte DIGEST_MARK = 3;
   private static final byte FENCE = 4;
   private static final byte SPLIT = 5;
+  private static final byte RENEW = 6;
+  private static final byte KEEP_HISTORY = 7;
   private static final byte PUT = 0;
   private static final byte DELETE = 1;
   private static final int CONDITION_SHIFT = 1;
@@ -25,6 +28,12 @@ public final class LogEntryCodec {
   private static final byte CONDITION_NONE = 0;
   private static final byte CONDITION_IF_ABSENT = 1;
   private static final byte CONDITION_IF_VERSION = 2;
+  private static final byte CONDITION_ACQUIRE = 3;
+
+  /// In place of the kind of an operation. The lease, its token and the operation follow.
+  private static final byte IF_HELD = 16;
+
+  private static final byte IF_HELD_ATTACH = 17;
   private static final int IDENTITY_BYTES = RequestIdentity.CLIENT_ID_BYTES + 3 * Long.BYTES;
 
   private LogEntryCodec() {}
@@ -33,6 +42,8 @@ public final class LogEntryCodec {
   public static int encodedBytesMax(Command command) {
     return switch (command) {
       case Command.DigestMark() -> 1;
+      case Command.Renew renew -> leaseBytes(renew.lease());
+      case Command.KeepHistory _ -> 1 + 4 * Long.BYTES;
       case Command.Fence(var _) -> 1 + Long.BYTES;
       case Command.Split split -> {
         int bytes = 1 + 4 * Long.BYTES + 2 * Integer.BYTES;
@@ -46,11 +57,19 @@ public final class LogEntryCodec {
         int bytes = 1 + IDENTITY_BYTES + Integer.BYTES;
         for (Operation operation : operations) {
           bytes += 1 + Long.BYTES + 2 * Integer.BYTES + operation.key().length();
+          bytes +=
+              operation.condition() instanceof Condition.IfHeld fence
+                  ? leaseBytes(fence.lease())
+                  : 0;
           bytes += operation instanceof Operation.Put put ? put.value().length() + Long.BYTES : 0;
         }
         yield bytes;
       }
     };
+  }
+
+  private static int leaseBytes(Bytes lease) {
+    return 1 + Integer.BYTES + lease.length() + Long.BYTES;
   }
 
   public static byte[] encode(LogEntry entry) {
@@ -70,6 +89,11 @@ public final class LogEntryCodec {
   private static void encode(Command command, ByteBuffer out) {
     switch (command) {
       case Command.DigestMark() -> out.put(DIGEST_MARK);
+      case Command.Renew(var lease, var token) -> {
+        putBytes(lease, out.put(RENEW));
+        out.putLong(token);
+      }
+      case Command.KeepHistory limits -> putLimits(limits, out.put(KEEP_HISTORY));
       case Command.Fence(var epoch) -> out.put(FENCE).putLong(epoch);
       case Command.Split(var fence, var child, var group, var border, var voters) -> {
         out.put(SPLIT).putLong(fence).putInt(child);
@@ -98,12 +122,7 @@ public final class LogEntryCodec {
           case Operation.Put put -> put.ttlMs() == 0 ? PUT : PUT | WITH_TTL;
           case Operation.Delete _ -> DELETE;
         };
-    switch (operation.condition()) {
-      case Condition.None() -> out.put(kind(verb, CONDITION_NONE));
-      case Condition.IfAbsent() -> out.put(kind(verb, CONDITION_IF_ABSENT));
-      case Condition.IfVersion(var version) ->
-          out.put(kind(verb, CONDITION_IF_VERSION)).putLong(version);
-    }
+    encode(verb, operation.condition(), out);
     putBytes(operation.key(), out);
     if (operation instanceof Operation.Put put) {
       putBytes(put.value(), out);
@@ -113,11 +132,34 @@ public final class LogEntryCodec {
     }
   }
 
+  private static void encode(int verb, Condition condition, ByteBuffer out) {
+    switch (condition) {
+      case Condition.None() -> out.put(kind(verb, CONDITION_NONE));
+      case Condition.IfAbsent() -> out.put(kind(verb, CONDITION_IF_ABSENT));
+      case Condition.IfVersion(var version) ->
+          out.put(kind(verb, CONDITION_IF_VERSION)).putLong(version);
+      case Condition.Acquire(var ttlMs) -> out.put(kind(verb, CONDITION_ACQUIRE)).putLong(ttlMs);
+      case Condition.IfHeld(var lease, var token, var attach, var also) -> {
+        putBytes(lease, out.put(attach ? IF_HELD_ATTACH : IF_HELD));
+        encode(verb, also, out.putLong(token));
+      }
+    }
+  }
+
+  static void putLimits(Command.KeepHistory limits, ByteBuffer out) {
+    out.putLong(limits.untilMs()).putLong(limits.oldValuesUntilMs());
+    out.putLong(limits.ageMsMax()).putLong(limits.bytesMax());
+  }
+
+  static Command.KeepHistory getLimits(ByteBuffer in) {
+    return new Command.KeepHistory(in.getLong(), in.getLong(), in.getLong(), in.getLong());
+  }
+
   private static byte kind(int verb, byte condition) {
     return (byte) (verb | condition << CONDITION_SHIFT);
   }
 
-  private static void putBytes(Bytes bytes, ByteBuffer out) {
+  static void putBytes(Bytes bytes, ByteBuffer out) {
     out.putInt(bytes.length()).put(bytes.array());
   }
 
@@ -160,6 +202,8 @@ public final class LogEntryCodec {
         yield new Command.Write(identity, decodeOperations(in));
       }
       case DIGEST_MARK -> new Command.DigestMark();
+      case RENEW -> new Command.Renew(getBytes(in), in.getLong());
+      case KEEP_HISTORY -> getLimits(in);
       case FENCE -> new Command.Fence(in.getLong());
       case SPLIT ->
           new Command.Split(
@@ -202,23 +246,35 @@ public final class LogEntryCodec {
 
   private static Operation decodeOperation(ByteBuffer in) {
     byte kind = in.get();
+    if (kind != IF_HELD && kind != IF_HELD_ATTACH) {
+      return decodeOperation(kind, UnaryOperator.identity(), in);
+    }
+    Bytes lease = getBytes(in);
+    long token = in.getLong();
+    return decodeOperation(
+        in.get(), also -> new Condition.IfHeld(lease, token, kind == IF_HELD_ATTACH, also), in);
+  }
+
+  private static Operation decodeOperation(
+      byte kind, UnaryOperator<Condition> fenced, ByteBuffer in) {
     boolean withTtl = (kind & ~(CONDITION_MASK << CONDITION_SHIFT)) == (PUT | WITH_TTL);
     Condition condition =
         switch (withTtl ? kind >> CONDITION_SHIFT & CONDITION_MASK : kind >> CONDITION_SHIFT) {
           case CONDITION_NONE -> new Condition.None();
           case CONDITION_IF_ABSENT -> new Condition.IfAbsent();
           case CONDITION_IF_VERSION -> new Condition.IfVersion(in.getLong());
+          case CONDITION_ACQUIRE -> new Condition.Acquire(in.getLong());
           default -> throw new IllegalArgumentException("unknown operation kind " + kind);
         };
     Bytes key = getBytes(in);
     if ((kind & 1) == DELETE) {
-      return new Operation.Delete(key, condition);
+      return new Operation.Delete(key, fenced.apply(condition));
     }
     Bytes value = getBytes(in);
-    return new Operation.Put(key, value, condition, withTtl ? in.getLong() : 0);
+    return new Operation.Put(key, value, fenced.apply(condition), withTtl ? in.getLong() : 0);
   }
 
-  private static Bytes getBytes(ByteBuffer in) {
+  static Bytes getBytes(ByteBuffer in) {
     byte[] bytes = new byte[length(in)];
     in.get(bytes);
     return Bytes.wrap(bytes);

@@ -12,8 +12,12 @@ public sealed interface Outcome {
   /// Nothing was changed: the condition of an operation did not hold.
   ///
   /// @param operation position in the write, from 0
-  /// @param currentVersion version of the key's value, 0 when it has none
-  record ConditionFailed(Receipt receipt, int operation, long currentVersion) implements Outcome {}
+  /// @param currentVersion version of the key's value, 0 when it has none; or one of the constants,
+  ///   when the key was not the cause
+  record ConditionFailed(Receipt receipt, int operation, long currentVersion) implements Outcome {
+    public static final long LEASE_ENDED = -1;
+    public static final long TOO_MANY_LEASES = -2;
+  }
 
   /// Nothing was changed by this attempt: whether an earlier attempt was applied is no longer
   /// known.

@@ -19,6 +19,8 @@ public final class ShardMachine {
   private final int shard;
   private final Shard store;
   private final Sessions sessions;
+  private final History history;
+  private final Leases leases;
   private long fence;
 
   /// What the shard owns of the ring. Its store may still have keys of others.
@@ -29,24 +31,38 @@ public final class ShardMachine {
     this.store = store;
     Attachment attachment = Attachment.decode(shard, store.attachment());
     this.sessions = attachment.sessions();
+    this.history = attachment.history();
+    this.leases = attachment.leases();
     this.fence = attachment.fence();
     this.arc = attachment.arc();
   }
 
   /// Which entries of a shard's store are its own; those of others are left from before a split.
   public static Predicate<Entry> kept(int shard, Bytes attachment) {
-    return in(Attachment.arc(shard, attachment));
+    return Attachment.kept(shard, attachment);
   }
 
-  private static Predicate<Entry> in(Arc own) {
-    return own.equals(Arc.ALL)
-        ? _ -> true
-        : entry -> own.contains(StorageKeys.hash(Bytes.wrap(entry.copyOfKey())));
+  /// The leases in a checkpoint, and the keys that are attached to them.
+  public static List<Bytes> leasedKeys(int shard, Bytes attachment) {
+    return Attachment.decode(shard, attachment).leases().keys();
+  }
+
+  public int leases() {
+    return leases.count();
+  }
+
+  public History history() {
+    return history;
+  }
+
+  /// The first log entry at or after this time ends a lease.
+  public long nextLeaseEndMs() {
+    return leases.nextEndMs();
   }
 
   /// Size of the shard's tables; empty until merges have left out what the last split gave away.
   public OptionalLong bytes() {
-    return store.bytesOf(in(arc));
+    return store.bytesOf(Attachment.kept(arc, StorageKeys.HISTORY));
   }
 
   public int shard() {
@@ -63,11 +79,21 @@ public final class ShardMachine {
     long nowMs = Math.max(store.applied().timestampMs(), entry.timestampMs());
     Receipt receipt = new Receipt(shard, term, index);
     List<Outcome> outcomes = new ArrayList<>(entry.commands().size());
+    // A split changes no key: the new shard begins from the state before its entry.
+    if (leases.nextEndMs() <= nowMs
+        && entry.commands().stream().noneMatch(Command.Split.class::isInstance)) {
+      history.write(store, leases.expire(nowMs), leases::contains, nowMs);
+    }
     for (Command command : entry.commands()) {
       outcomes.add(
           switch (command) {
             case Command.Write write ->
                 isOwn(write) ? applyOnce(write, receipt, nowMs) : new Outcome.Refused(split());
+            case Command.Renew renew -> renew(renew, receipt, nowMs);
+            case Command.KeepHistory limits -> {
+              history.keep(limits);
+              yield new Outcome.Written(receipt, 0, List.of());
+            }
             case Command.DigestMark() -> new Outcome.Marked(receipt);
             case Command.Fence(var epoch) -> {
               fence = Math.max(fence, epoch);
@@ -76,12 +102,14 @@ public final class ShardMachine {
             case Command.Split split -> {
               if (isDividedBy(split)) {
                 arc = arc.before(split.border());
+                leases.retain(arc);
               }
               fence = Math.max(fence, split.fence());
               yield new Outcome.Fenced(receipt, fence);
             }
           });
     }
+    history.endEntry(nowMs);
     if (entry.limitsAnswers()) {
       sessions.limitAnswers();
     }
@@ -105,11 +133,22 @@ public final class ShardMachine {
         .allMatch(operation -> StorageKeys.isIn(arc, operation.key()));
   }
 
-  private Refusal split() {
+  public Refusal split() {
     return Refusal.of(
         Refusal.Reason.SHARD_SPLIT,
         "shard %d was split, and what was asked for belongs to another shard now; nothing was done, try again"
             .formatted(shard));
+  }
+
+  private Outcome renew(Command.Renew renew, Receipt receipt, long nowMs) {
+    if (!StorageKeys.isIn(arc, renew.lease())) {
+      return new Outcome.Refused(split());
+    }
+    if (!leases.isHeld(renew.lease(), renew.token())) {
+      return new Outcome.ConditionFailed(receipt, 0, Outcome.ConditionFailed.LEASE_ENDED);
+    }
+    leases.renew(renew.lease(), nowMs);
+    return new Outcome.Written(receipt, renew.token(), List.of());
   }
 
   private Outcome applyOnce(Command.Write write, Receipt receipt, long nowMs) {
@@ -150,6 +189,10 @@ public final class ShardMachine {
     List<Boolean> existed = new ArrayList<>(operations.size());
     for (int i = 0; i < operations.size(); i++) {
       Operation operation = operations.get(i);
+      if (operation.condition() instanceof Condition.IfHeld held
+          && !leases.isHeld(held.lease(), held.token())) {
+        return new Outcome.ConditionFailed(receipt, i, Outcome.ConditionFailed.LEASE_ENDED);
+      }
       long version = needsCurrentVersion(operation) ? versionOf(operation.key(), nowMs) : 0;
       if (!operation.condition().holds(version)) {
         return new Outcome.ConditionFailed(receipt, i, version);
@@ -161,7 +204,12 @@ public final class ShardMachine {
         case Operation.Delete(var key, var _) -> batch.delete(key);
       }
     }
-    return new Outcome.Written(receipt, store.write(batch), existed);
+    if (!leases.haveRoomFor(operations)) {
+      return new Outcome.ConditionFailed(receipt, 0, Outcome.ConditionFailed.TOO_MANY_LEASES);
+    }
+    leases.apply(operations, batch, store.lastSequence() + 1, nowMs);
+    long firstVersion = history.write(store, batch, leases::contains, nowMs);
+    return new Outcome.Written(receipt, firstVersion, existed);
   }
 
   /// A plain put answers nothing about what was there, and is spared the look.
@@ -220,13 +268,18 @@ public final class ShardMachine {
 
   /// The part of the state that lives beside the keys; goes with each flush and checkpoint.
   public Bytes attachment() {
-    return new Attachment(fence, arc, null, sessions).encode();
+    return new Attachment(fence, arc, null, history, leases, sessions).encode();
   }
 
   /// The same in front of the log entry that splits the shard: the new shard begins from it, too.
   public Bytes attachment(Command.Split split) {
     return new Attachment(
-            fence, arc, new Attachment.Division(split.child(), split.border()), sessions)
+            fence,
+            arc,
+            new Attachment.Division(split.child(), split.border()),
+            history,
+            leases,
+            sessions)
         .encode();
   }
 }

@@ -3,10 +3,17 @@ package io.ringhold.server.shard;
 import io.ringhold.ring.Arc;
 import io.ringhold.ring.KeyHash;
 import io.ringhold.storage.Bytes;
+import io.ringhold.storage.KeyRange;
 import java.nio.ByteBuffer;
 
 /// Keys as a shard stores them: the id of the keyspace, in 4 bytes, and the user's key.
 public final class StorageKeys {
+  /// Begins the keys of a shard's [History]. No keyspace has this id.
+  static final Bytes HISTORY = prefix(-1);
+
+  /// The keys of all keyspaces.
+  public static final KeyRange DATA = new KeyRange(Bytes.EMPTY, HISTORY);
+
   private StorageKeys() {}
 
   public static Bytes prefix(int keyspace) {

@@ -123,6 +123,13 @@ public final class Checkpoints implements AutoCloseable {
     return id;
   }
 
+  /// Counts as a use, so the checkpoint is kept for another minute.
+  public Checkpoint use(String id) throws IOException {
+    Kept one = find(id);
+    touch(one);
+    return one.contents;
+  }
+
   public LogPosition position(String id) throws IOException {
     return find(id).contents.position();
   }

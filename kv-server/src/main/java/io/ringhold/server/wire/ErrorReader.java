@@ -46,7 +46,7 @@ public final class ErrorReader {
   public static Optional<Outcome> outcome(StatusRuntimeException e) {
     ErrorInfo info = info(e).orElse(ErrorInfo.getDefaultInstance());
     return switch (info.getReason()) {
-      case Errors.CONDITION_FAILED ->
+      case Errors.CONDITION_FAILED, Errors.FENCED, Errors.TOO_MANY_LEASES ->
           Optional.of(
               new Outcome.ConditionFailed(
                   receipt(info), (int) number(info, "operation"), number(info, "current_version")));

@@ -10,6 +10,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
+import io.ringhold.server.shard.Leases;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Refusal;
 import java.time.Duration;
@@ -21,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// `RetryInfo` where a retry is safe.
 public final class Errors {
   static final String CONDITION_FAILED = "CONDITION_FAILED";
+  static final String FENCED = "FENCED";
+  static final String TOO_MANY_LEASES = "TOO_MANY_LEASES";
   static final String SESSION_EXPIRED = "SESSION_EXPIRED";
   static final String CLOCK_AHEAD = "CLOCK_AHEAD";
   static final String INDETERMINATE = "INDETERMINATE";
@@ -67,6 +70,16 @@ public final class Errors {
     return error(Code.RESOURCE_EXHAUSTED, "QUOTA_EXCEEDED", message, Map.of(), retryAfter);
   }
 
+  public static StatusRuntimeException historyGone(int shard, long version) {
+    return error(
+        Code.OUT_OF_RANGE,
+        "HISTORY_GONE",
+        "shard %d does not have the changes after version %d. The data itself is intact. Start again from now, and then read the keys. The settings ringhold.history-minutes and ringhold.history-mib limit the history"
+            .formatted(shard, version),
+        Map.of("shard", Integer.toString(shard)),
+        null);
+  }
+
   public static StatusRuntimeException keyspaceFull(String message) {
     return error(Code.RESOURCE_EXHAUSTED, "KEYSPACE_FULL", message, Map.of(), null);
   }
@@ -80,6 +93,29 @@ public final class Errors {
   }
 
   public static StatusRuntimeException conditionFailed(Outcome.ConditionFailed failed) {
+    Map<String, String> metadata =
+        Map.of(
+            "operation", Integer.toString(failed.operation()),
+            "current_version", Long.toString(failed.currentVersion()),
+            "shard", Integer.toString(failed.receipt().shard()),
+            "index", Long.toString(failed.receipt().index()));
+    if (failed.currentVersion() == Outcome.ConditionFailed.LEASE_ENDED) {
+      return error(
+          Code.FAILED_PRECONDITION,
+          FENCED,
+          "the lease has ended, and somebody else may hold it now; nothing was changed. Acquire it again, and read your data again",
+          metadata,
+          null);
+    }
+    if (failed.currentVersion() == Outcome.ConditionFailed.TOO_MANY_LEASES) {
+      return error(
+          Code.FAILED_PRECONDITION,
+          TOO_MANY_LEASES,
+          "the names of the leases and attached keys of shard %d have reached the limit of %d bytes; nothing was changed. Release some, or split the shard"
+              .formatted(failed.receipt().shard(), Leases.BYTES_MAX),
+          metadata,
+          null);
+    }
     String now =
         failed.currentVersion() == 0
             ? "the key does not exist"
@@ -89,11 +125,7 @@ public final class Errors {
         CONDITION_FAILED,
         "the condition of operation %d does not hold: %s; nothing was changed"
             .formatted(failed.operation(), now),
-        Map.of(
-            "operation", Integer.toString(failed.operation()),
-            "current_version", Long.toString(failed.currentVersion()),
-            "shard", Integer.toString(failed.receipt().shard()),
-            "index", Long.toString(failed.receipt().index())),
+        metadata,
         null);
   }
 

@@ -3,6 +3,7 @@ package io.ringhold.server.wire;
 import io.ringhold.api.v1.BatchOperation;
 import io.ringhold.api.v1.BatchRequest;
 import io.ringhold.api.v1.DeleteRequest;
+import io.ringhold.api.v1.Fence;
 import io.ringhold.api.v1.GetRequest;
 import io.ringhold.api.v1.PutRequest;
 import io.ringhold.server.cluster.Keyspace;
@@ -78,6 +79,16 @@ public final class ForwardedRequests {
 
   private static io.ringhold.api.v1.Condition condition(Condition condition) {
     return switch (condition) {
+      case Condition.Acquire _ ->
+          throw new IllegalStateException("AcquireLease is forwarded as a whole");
+      case Condition.IfHeld(var lease, var token, var attach, var also) ->
+          condition(also).toBuilder()
+              .setFence(
+                  Fence.newBuilder()
+                      .setLease(Responses.wrap(Keyspace.userKey(lease)))
+                      .setToken(token)
+                      .setAttach(attach))
+              .build();
       case Condition.None() -> io.ringhold.api.v1.Condition.getDefaultInstance();
       case Condition.IfAbsent() ->
           io.ringhold.api.v1.Condition.newBuilder().setIfAbsent(true).build();

@@ -1,9 +1,11 @@
 package io.ringhold.server.wire;
 
 import com.google.protobuf.ByteString;
+import io.ringhold.api.v1.AcquireLeaseRequest;
 import io.ringhold.api.v1.BatchOperation;
 import io.ringhold.api.v1.BatchRequest;
 import io.ringhold.api.v1.DeleteRequest;
+import io.ringhold.api.v1.Fence;
 import io.ringhold.api.v1.PutRequest;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.shard.Command;
@@ -11,6 +13,7 @@ import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.RequestIdentity;
+import io.ringhold.server.shard.StorageKeys;
 import io.ringhold.storage.Bytes;
 import io.ringhold.storage.KeyRange;
 import java.time.Duration;
@@ -30,7 +33,7 @@ public final class Requests {
                 keyspace,
                 request.getKey(),
                 request.getValue(),
-                condition(request.getCondition()),
+                condition(keyspace, request.getKey(), request.getCondition()),
                 request.getTtlMs())));
   }
 
@@ -39,7 +42,8 @@ public final class Requests {
         request.hasIdentity() ? identity(request.getIdentity()) : null,
         List.of(
             new Operation.Delete(
-                storageKey(keyspace, request.getKey()), condition(request.getCondition()))));
+                storageKey(keyspace, request.getKey()),
+                condition(keyspace, request.getKey(), request.getCondition()))));
   }
 
   public static @Nullable RequestIdentity identity(BatchRequest request) {
@@ -60,6 +64,10 @@ public final class Requests {
       operations.add(operation(keyspace, operation));
       bytes += operation.getPut().getKey().size() + operation.getPut().getValue().size();
       bytes += operation.getDelete().getKey().size();
+      bytes +=
+          operations.getLast().condition() instanceof Condition.IfHeld fence
+              ? fence.lease().length()
+              : 0;
     }
     if (bytes > Limits.BATCH_BYTES_MAX) {
       throw Errors.limit("the batch", bytes, Limits.BATCH_BYTES_MAX, "bytes of keys and values");
@@ -74,12 +82,13 @@ public final class Requests {
               keyspace,
               operation.getPut().getKey(),
               operation.getPut().getValue(),
-              condition(operation.getPut().getCondition()),
+              condition(keyspace, operation.getPut().getKey(), operation.getPut().getCondition()),
               operation.getPut().getTtlMs());
       case DELETE ->
           new Operation.Delete(
               storageKey(keyspace, operation.getDelete().getKey()),
-              condition(operation.getDelete().getCondition()));
+              condition(
+                  keyspace, operation.getDelete().getKey(), operation.getDelete().getCondition()));
       case OPERATION_NOT_SET ->
           throw Errors.invalid(
               "EMPTY_OPERATION", "an operation of the batch is neither put nor delete");
@@ -130,6 +139,40 @@ public final class Requests {
       throw Errors.invalid("INVALID_RANGE", "the range ends before it begins: start > end");
     }
     return keyspace.range(start, end);
+  }
+
+  public static Command.Write acquire(Keyspace keyspace, AcquireLeaseRequest request) {
+    if (request.getTtlMs() < Limits.LEASE_MS_MIN || request.getTtlMs() > Limits.LEASE_MS_MAX) {
+      throw Errors.invalid(
+          "INVALID_LEASE",
+          "the time to live of a lease must be between 1 s and 1 day, not %d ms"
+              .formatted(request.getTtlMs()));
+    }
+    return new Command.Write(
+        request.hasIdentity() ? identity(request.getIdentity()) : null,
+        List.of(
+            put(
+                keyspace,
+                request.getKey(),
+                request.getValue(),
+                new Condition.Acquire(request.getTtlMs()),
+                0)));
+  }
+
+  private static Condition condition(
+      Keyspace keyspace, ByteString key, io.ringhold.api.v1.Condition condition) {
+    if (!condition.hasFence()) {
+      return condition(condition);
+    }
+    Fence fence = condition.getFence();
+    Bytes lease = storageKey(keyspace, fence.getLease());
+    if (StorageKeys.hash(lease) != StorageKeys.hash(storageKey(keyspace, key))) {
+      throw Errors.invalid(
+          "INVALID_LEASE",
+          "the lease '%s' cannot protect the key '%s', which can be in another shard. Use one {tag}: the lease jobs protects {jobs}/1"
+              .formatted(Keyspace.userKey(lease), key(keyspace, key)));
+    }
+    return new Condition.IfHeld(lease, fence.getToken(), fence.getAttach(), condition(condition));
   }
 
   private static Condition condition(io.ringhold.api.v1.Condition condition) {

@@ -10,6 +10,7 @@ import io.ringhold.api.v1.PutResponse;
 import io.ringhold.api.v1.Receipt;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.shard.Answer;
+import io.ringhold.server.shard.Change;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.storage.Bytes;
 import io.ringhold.storage.Versioned;
@@ -49,7 +50,7 @@ public final class Responses {
   }
 
   /// @throws io.grpc.StatusRuntimeException when it is not
-  private static Outcome.Written written(Outcome outcome) {
+  public static Outcome.Written written(Outcome outcome) {
     return switch (outcome) {
       case Outcome.Written written -> written;
       case Outcome.ConditionFailed failed -> throw Errors.conditionFailed(failed);
@@ -124,6 +125,25 @@ public final class Responses {
         .setVersion(row.version())
         .setExpiresAtMs(wire(row.expiresAtMs()))
         .build();
+  }
+
+  /// With its storage key.
+  public static io.ringhold.api.v1.Change change(Change change, boolean withOld) {
+    var sent =
+        io.ringhold.api.v1.Change.newBuilder()
+            .setKey(wrap(change.key()))
+            .setVersion(change.version())
+            .setWrittenAtMs(change.writtenAtMs())
+            .setExpiresAtMs(wire(change.expiresAtMs()))
+            .setOldValueUnknown(withOld && !change.knowsOld())
+            .setLeased(change.leased());
+    if (change.value() instanceof Bytes value) {
+      sent.setValue(wrap(value));
+    }
+    if (withOld && change.old() instanceof Bytes old) {
+      sent.setOldValue(wrap(old));
+    }
+    return sent.build();
   }
 
   static long expiresAtMs(Entry entry) {

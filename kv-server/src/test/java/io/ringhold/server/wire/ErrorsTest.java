@@ -76,6 +76,15 @@ class ErrorsTest {
     for (Refusal.Reason reason : Refusal.Reason.values()) {
       errors.add(Errors.refused(Refusal.of(reason, "why")));
     }
+    errors.add(Errors.historyGone(0, 1));
+    errors.add(Errors.invalid("INVALID_POSITION", "damaged"));
+    errors.add(Errors.invalid("INVALID_LEASE", "another tag"));
+    errors.add(
+        Errors.conditionFailed(
+            new Outcome.ConditionFailed(RECEIPT, 0, Outcome.ConditionFailed.LEASE_ENDED)));
+    errors.add(
+        Errors.conditionFailed(
+            new Outcome.ConditionFailed(RECEIPT, 0, Outcome.ConditionFailed.TOO_MANY_LEASES)));
     errors.add(Errors.notReady("starting"));
     errors.add(Errors.denied("for nodes"));
     errors.add(Errors.overQuota("too many", Duration.ofSeconds(1)));

@@ -73,8 +73,8 @@ class PromisesIT {
             "3: a write is answered with the position of another one",
             new Defect(
                 "shard/ShardMachine.java",
-                "Written(receipt,",
-                "Written(new Receipt(shard, receipt.term(), receipt.index() ^ 1),"),
+                "Written(receipt, firstVersion",
+                "Written(new Receipt(shard, receipt.term(), receipt.index() ^ 1), firstVersion"),
             1,
             Set.of(),
             5,

@@ -18,6 +18,7 @@ import io.ringhold.api.admin.v1.FlushRequest;
 import io.ringhold.api.admin.v1.FlushResponse;
 import io.ringhold.api.admin.v1.HealthRequest;
 import io.ringhold.api.admin.v1.HealthResponse;
+import io.ringhold.api.admin.v1.HistoryPage;
 import io.ringhold.api.admin.v1.KeyspaceResponse;
 import io.ringhold.api.admin.v1.LimitKeyspaceRequest;
 import io.ringhold.api.admin.v1.LimitMovesRequest;
@@ -27,8 +28,13 @@ import io.ringhold.api.admin.v1.MarkDigestResponse;
 import io.ringhold.api.admin.v1.MoveShardRequest;
 import io.ringhold.api.admin.v1.MovesRequest;
 import io.ringhold.api.admin.v1.NodeRequest;
+import io.ringhold.api.admin.v1.OpenBackupRequest;
+import io.ringhold.api.admin.v1.OpenBackupResponse;
+import io.ringhold.api.admin.v1.ReadBackupFileRequest;
+import io.ringhold.api.admin.v1.ReadBackupFileResponse;
 import io.ringhold.api.admin.v1.ReadDigestRequest;
 import io.ringhold.api.admin.v1.ReadDigestResponse;
+import io.ringhold.api.admin.v1.ReadHistoryRequest;
 import io.ringhold.api.admin.v1.RebalanceRequest;
 import io.ringhold.api.admin.v1.RebalanceResponse;
 import io.ringhold.api.admin.v1.ReplaceNodeRequest;
@@ -43,6 +49,8 @@ import io.ringhold.api.admin.v1.TransferLeaderResponse;
 import io.ringhold.server.edge.calls.Calls;
 import io.ringhold.server.edge.calls.MetaLeader;
 import io.ringhold.server.edge.calls.OperationTimes;
+import io.ringhold.server.edge.history.BackupCalls;
+import io.ringhold.server.edge.history.Histories;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.raft.Digests;
@@ -51,6 +59,7 @@ import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.wire.Errors;
+import io.ringhold.server.wire.Limits;
 import io.ringhold.server.wire.Responses;
 import java.util.function.Function;
 
@@ -59,8 +68,10 @@ import java.util.function.Function;
 public class AdminService extends AdminGrpc.AdminImplBase {
   private final NodeHolder nodes;
   private final OperationTimes times;
+  private final Histories histories;
 
-  AdminService(NodeHolder nodes, OperationTimes times) {
+  AdminService(NodeHolder nodes, OperationTimes times, Histories histories) {
+    this.histories = histories;
     this.times = times;
     this.nodes = nodes;
   }
@@ -264,6 +275,32 @@ public class AdminService extends AdminGrpc.AdminImplBase {
   @Override
   public void dropUser(DropUserRequest request, StreamObserver<ChangeResponse> answer) {
     verb(answer, node -> AccessCalls.dropUser(node, request), stub -> stub.dropUser(request));
+  }
+
+  @Override
+  public void readHistory(ReadHistoryRequest request, StreamObserver<HistoryPage> answer) {
+    Calls.reading(
+        answer,
+        request.getWait() ? 0 : Limits.PAGE_BYTES_MAX,
+        () -> histories.read(request, Calls.caller().endsHere()));
+  }
+
+  @Override
+  public void openBackup(OpenBackupRequest request, StreamObserver<OpenBackupResponse> answer) {
+    Calls.streaming(
+        answer,
+        stream ->
+            BackupCalls.open(
+                nodes.serving(),
+                replica(nodes.serving(), request.getArc().getShard()),
+                request,
+                stream));
+  }
+
+  @Override
+  public void readBackupFile(
+      ReadBackupFileRequest request, StreamObserver<ReadBackupFileResponse> answer) {
+    Calls.streaming(answer, stream -> BackupCalls.read(nodes.serving(), request, stream));
   }
 
   private interface Here<T> {

@@ -40,9 +40,13 @@ final class ClusterAnswers {
             .setBytesPerSecond(state.moves().bytesPerSecond())
             .setSplits(splits(state));
     state.members().forEach(member -> answer.addMembers(member(state, member)));
-var starts = state.sharding().starts();
+    var starts = state.sharding().starts();
     for (int shard = 0; shard < state.shards(); shard++) {
-      answer.addShardsBuilder().setShard(shard).addAllNodes(state.nodesOf(shard)).setRingStart((starts.get(shard) >>> 1) / 0x1p63);
+      answer
+          .addShardsBuilder()
+          .setShard(shard)
+          .addAllNodes(state.nodesOf(shard))
+          .setRingStart((starts.get(shard) >>> 1) / 0x1p63);
     }
     state.keyspaces().stream()
         .filter(keyspace -> !keyspace.dropped())

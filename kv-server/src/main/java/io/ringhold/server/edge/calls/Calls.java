@@ -10,6 +10,7 @@ import io.ringhold.server.access.Denied;
 import io.ringhold.server.access.OverQuota;
 import io.ringhold.server.node.NotServing;
 import io.ringhold.server.raft.Deadline;
+import io.ringhold.server.routing.BuildTooOld;
 import io.ringhold.server.routing.Caller;
 import io.ringhold.server.routing.KeyspaceFull;
 import io.ringhold.server.routing.PeerError;
@@ -109,6 +110,7 @@ public final class Calls {
         yield Errors.denied(why);
       }
       case OverQuota e -> Errors.overQuota(why, e.retryAfter());
+      case BuildTooOld _ -> Errors.notReady(why);
       case KeyspaceFull _ -> Errors.keyspaceFull(why);
       case NotServing e -> Errors.notReady(e.why());
       case InterruptedException _ ->

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -32,6 +33,9 @@ public class OperationTimes implements ServerInterceptor {
   private static final Duration SLOW = Duration.ofMillis(250);
   private static final String OK = "ok";
   private static final String PIPELINE = "pipeline";
+
+  /// These take long on purpose, and would hide how fast the node is.
+  private static final Set<String> WAITING = Set.of("watch", "acquirelease");
 
   private static final Duration[] BUCKETS = {
     Duration.ofNanos(250_000),
@@ -114,6 +118,9 @@ public class OperationTimes implements ServerInterceptor {
   }
 
   private void ended(String verb, String outcome, long beganAtNanos) {
+    if (WAITING.contains(verb)) {
+      return;
+    }
     var operation = new Operation(verb, outcome);
     long nanos = System.nanoTime() - beganAtNanos;
     timers.computeIfAbsent(operation, this::timer).record(nanos, TimeUnit.NANOSECONDS);

@@ -1,5 +1,6 @@
 package io.ringhold.server.edge.http;
 
+import com.google.protobuf.ByteString;
 import io.ringhold.api.v1.Entry;
 import io.ringhold.json.JsonText;
 import io.ringhold.storage.Bytes;
@@ -16,16 +17,20 @@ final class Entries {
     Map<String, Object> json = new LinkedHashMap<>();
     put(json, "key", Bytes.wrap(entry.getKey().toByteArray()));
     if (!keysOnly) {
-      Bytes value = Bytes.wrap(entry.getValue().toByteArray());
-      document(value)
-          .filter(whole -> whole.bytes().equals(value) && whole.toString().lines().count() == 1)
-          .ifPresentOrElse(whole -> json.put("value", whole), () -> put(json, "value", value));
+      putValue(json, "value", entry.getValue());
     }
     json.put("version", entry.getVersion());
     if (entry.getExpiresAtMs() != 0) {
       json.put("expires_at_ms", entry.getExpiresAtMs());
     }
     return json;
+  }
+
+  static void putValue(Map<String, Object> json, String name, ByteString stored) {
+    Bytes value = Bytes.wrap(stored.toByteArray());
+    document(value)
+        .filter(whole -> whole.bytes().equals(value) && whole.toString().lines().count() == 1)
+        .ifPresentOrElse(whole -> json.put(name, whole), () -> put(json, name, value));
   }
 
   /// Empty unless the value is a JSON object or array.

@@ -9,6 +9,7 @@ import io.ringhold.api.admin.v1.AdminGrpc;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.server.edge.admin.AdminService;
 import io.ringhold.server.edge.calls.HttpCalls;
+import io.ringhold.server.edge.history.Histories;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.wire.Errors;
 import io.vertx.core.http.HttpMethod;
@@ -38,6 +39,7 @@ class HttpApi {
   HttpApi(
       NodeHolder nodes,
       HttpCalls calls,
+      Histories histories,
       @GrpcService AdminService admin,
       @ConfigProperty(name = "quarkus.http.host") String host) {
     this.calls = calls;
@@ -48,9 +50,15 @@ class HttpApi {
         "GET",
         "kv/*",
         new Endpoint(KvGrpc.getGetMethod(), keys::get, "key", "keyspace", "level", "pointer"));
-    add("PUT", "kv/*", new Endpoint(KvGrpc.getPutMethod(), keys::put, "key", "keyspace", "ttl"));
+    add(
+        "PUT",
+        "kv/*",
+        new Endpoint(KvGrpc.getPutMethod(), keys::put, "key", "keyspace", "ttl", "fence"));
     add("PATCH", "kv/*", new Endpoint(KvGrpc.getPutMethod(), keys::patch, "key", "keyspace"));
-    add("DELETE", "kv/*", new Endpoint(KvGrpc.getDeleteMethod(), keys::delete, "key", "keyspace"));
+    add(
+        "DELETE",
+        "kv/*",
+        new Endpoint(KvGrpc.getDeleteMethod(), keys::delete, "key", "keyspace", "fence"));
     add(
         "POST",
         "kv/batch",
@@ -70,6 +78,18 @@ class HttpApi {
             "limit",
             "cursor",
             "keys_only"));
+    add(
+        "GET",
+        "watch",
+        new Endpoint(
+            KvGrpc.getWatchMethod(),
+            new WatchEndpoint(nodes, histories),
+            "keyspace",
+            "prefix",
+            "from",
+            "to",
+            "position",
+            "old_values"));
     add("POST", "sql", new Endpoint(KvGrpc.getSqlMethod(), new SqlEndpoint(nodes)));
     add("GET", "stats", new Endpoint(AdminGrpc.getStatusMethod(), _ -> cluster.stats()));
     add("GET", "health", new Endpoint(AdminGrpc.getHealthMethod(), _ -> cluster.health()));

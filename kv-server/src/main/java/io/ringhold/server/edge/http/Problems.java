@@ -50,7 +50,8 @@ final class Problems {
       case UNKNOWN_PATH, NOT_FOUND -> 404;
       case WRONG_METHOD -> 405;
       case NOT_JSON -> 409;
-      case "CONDITION_FAILED" -> 412;
+      case "HISTORY_GONE" -> 410;
+      case "CONDITION_FAILED", "FENCED" -> 412;
       case "LIMIT_EXCEEDED" -> 413;
       case "QUOTA_EXCEEDED" -> 429;
       // Not 502 to 504, which proxies retry.

@@ -56,7 +56,7 @@ record RangeEndpoint(NodeHolder nodes) implements Endpoint.Handler {
   }
 
   /// The keys that `prefix`, `from`, `to` and `cursor` all allow.
-  private static ScanRequest.Builder range(Request request) {
+  static ScanRequest.Builder range(Request request) {
     boolean reverse = request.flag("reverse");
     Bytes cursor = cursor(request);
     Bytes prefix = Bytes.wrap(request.bytes("prefix").toByteArray());

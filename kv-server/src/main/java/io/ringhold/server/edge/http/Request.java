@@ -8,6 +8,7 @@ import static java.util.Objects.requireNonNullElse;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.ringhold.api.v1.Condition;
+import io.ringhold.api.v1.Fence;
 import io.ringhold.api.v1.ReadLevel;
 import io.ringhold.api.v1.Receipt;
 import io.ringhold.api.v1.RequestIdentity;
@@ -31,6 +32,7 @@ final class Request {
       Pattern.compile("([1-9]\\d{0,8})(s|m|h|d)?|([1-9]\\d{0,14})ms");
   private static final Pattern LEVEL =
       Pattern.compile("linearizable|stale|bounded:\\d{1,9}|session:\\d{1,5}:\\d{1,18}:\\d{1,18}");
+  private static final Pattern FENCE = Pattern.compile("(?s)(.+):(\\d{1,18})");
   private static final Pattern TAG = Pattern.compile("\"[1-9]\\d{0,17}\"");
   private static final Pattern UUID_7 =
       Pattern.compile(
@@ -158,6 +160,22 @@ final class Request {
   }
 
   Condition condition() {
+    if (!parameters.containsKey("fence")) {
+      return versionCondition();
+    }
+    Matcher fence = FENCE.matcher(bytes("fence").toString(ISO_8859_1));
+    if (!fence.matches()) {
+      throw Problems.invalid("fence must be a lease and its token, such as jobs:17");
+    }
+    return versionCondition().toBuilder()
+        .setFence(
+            Fence.newBuilder()
+                .setLease(ByteString.copyFrom(fence.group(1), ISO_8859_1))
+                .setToken(Long.parseLong(fence.group(2))))
+        .build();
+  }
+
+  private Condition versionCondition() {
     if (!has("If-Match") && !has("If-None-Match")) {
       return Condition.getDefaultInstance();
     }
@@ -194,10 +212,7 @@ final class Request {
         Hashing.sha256().newHasher().putString(head, UTF_8).putBytes(body.array()).hash().asBytes();
     // With the time of the first attempt, a shard can refuse a retry that it has forgotten.
     Matcher timed = UUID_7.matcher(key);
-    long issuedAtMs =
-        timed.matches()
-            ? Long.parseLong(timed.group(1) + timed.group(2), 16)
-            : nowMs;
+    long issuedAtMs = timed.matches() ? Long.parseLong(timed.group(1) + timed.group(2), 16) : nowMs;
     return Optional.of(
         RequestIdentity.newBuilder()
             .setClientId(ByteString.copyFrom(hash, 0, 16))

@@ -2,6 +2,7 @@ package io.ringhold.server.edge.kv;
 
 import io.grpc.stub.StreamObserver;
 import io.quarkus.grpc.GrpcService;
+import io.ringhold.api.v1.AcquireLeaseRequest;
 import io.ringhold.api.v1.BatchRequest;
 import io.ringhold.api.v1.BatchResponse;
 import io.ringhold.api.v1.ClusterMapRequest;
@@ -15,13 +16,18 @@ import io.ringhold.api.v1.PipelineRequest;
 import io.ringhold.api.v1.PipelineResponse;
 import io.ringhold.api.v1.PutRequest;
 import io.ringhold.api.v1.PutResponse;
+import io.ringhold.api.v1.RenewLeaseRequest;
 import io.ringhold.api.v1.ScanPage;
 import io.ringhold.api.v1.ScanRequest;
 import io.ringhold.api.v1.SqlRequest;
 import io.ringhold.api.v1.SqlResponse;
+import io.ringhold.api.v1.WatchRequest;
+import io.ringhold.api.v1.WatchResponse;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.edge.calls.Calls;
 import io.ringhold.server.edge.calls.OperationTimes;
+import io.ringhold.server.edge.history.Histories;
+import io.ringhold.server.edge.history.Watcher;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.wire.Requests;
@@ -33,8 +39,11 @@ import io.ringhold.server.wire.Responses;
 public class KeyValueService extends KvGrpc.KvImplBase {
   private final NodeHolder nodes;
   private final OperationTimes times;
+  private final Histories histories;
+  private final LeaseCalls leases = new LeaseCalls();
 
-  KeyValueService(NodeHolder nodes, OperationTimes times) {
+  KeyValueService(NodeHolder nodes, OperationTimes times, Histories histories) {
+    this.histories = histories;
     this.nodes = nodes;
     this.times = times;
   }
@@ -102,5 +111,26 @@ public class KeyValueService extends KvGrpc.KvImplBase {
   @Override
   public void sql(SqlRequest request, StreamObserver<SqlResponse> answer) {
     Calls.unary(answer, () -> Statements.run(nodes.serving(), request));
+  }
+
+  @Override
+  public void watch(WatchRequest request, StreamObserver<WatchResponse> answer) {
+    Calls.streaming(
+        answer, responses -> watch(nodes.serving(), histories, request).sendTo(responses));
+  }
+
+  public static Watcher watch(ServingNode node, Histories histories, WatchRequest request)
+      throws InterruptedException {
+    return new Watcher(node, histories, Keyspaces.named(node, request.getKeyspace()), request);
+  }
+
+  @Override
+  public void acquireLease(AcquireLeaseRequest request, StreamObserver<PutResponse> answer) {
+    Calls.unary(answer, () -> leases.acquire(nodes.serving(), request));
+  }
+
+  @Override
+  public void renewLease(RenewLeaseRequest request, StreamObserver<PutResponse> answer) {
+    Calls.unary(answer, () -> leases.renew(nodes.serving(), request));
   }
 }

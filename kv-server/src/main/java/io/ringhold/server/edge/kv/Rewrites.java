@@ -15,10 +15,7 @@ public final class Rewrites {
 
   /// The time to live that keeps an expiry, by the time that most nodes agree on.
   public static long ttlMs(ServingNode node, long expiresAtMs) {
-    return expiresAtMs == 0
-        ? 0
-        : Math.max(
-            1, expiresAtMs - node.nowMs());
+    return expiresAtMs == 0 ? 0 : Math.max(1, expiresAtMs - node.nowMs());
   }
 
   public static boolean isConflict(StatusRuntimeException e) {

@@ -1,18 +1,17 @@
-package io.ringhold.cli.cluster;
+package io.ringhold.cli.console;
 
-import io.ringhold.cli.console.Failure;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
 /// Sizes as people write them.
-final class Sizes {
+public final class Sizes {
   private static final Pattern SIZE =
       Pattern.compile("(\\d{1,9})(b|k|kib|m|mib|g|gib)?(/s)?", Pattern.CASE_INSENSITIVE);
 
   private Sizes() {}
 
   /// Bytes: `32MiB`, `500k`, `4096`. Units are powers of 1024.
-  static long bytes(String text) {
+  public static long bytes(String text) {
     var matcher = SIZE.matcher(text);
     if (!matcher.matches()) {
       throw Failure.usage("'" + text + "' is not a size such as 4096, 500KiB or 32MiB");
@@ -23,7 +22,7 @@ final class Sizes {
   }
 
   /// The same, for what is counted in an `int`.
-  static int limit(String text) {
+  public static int limit(String text) {
     long bytes = bytes(text);
     if (bytes > Integer.MAX_VALUE) {
       throw Failure.usage("'" + text + "' is too large for a limit");

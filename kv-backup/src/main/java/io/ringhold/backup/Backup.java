@@ -1,0 +1,230 @@
+package io.ringhold.backup;
+
+import io.grpc.Context;
+import io.grpc.StatusRuntimeException;
+import io.ringhold.api.admin.v1.AccessRequest;
+import io.ringhold.api.admin.v1.AccessResponse;
+import io.ringhold.api.admin.v1.ClusterResponse;
+import io.ringhold.api.admin.v1.HistoryPage;
+import io.ringhold.api.admin.v1.OpenBackupRequest;
+import io.ringhold.api.admin.v1.OpenBackupResponse;
+import io.ringhold.api.admin.v1.ReadBackupFileRequest;
+import io.ringhold.api.admin.v1.ShardArc;
+import io.ringhold.api.admin.v1.ShardCheckpoint;
+import io.ringhold.api.backup.v1.Manifest;
+import io.ringhold.api.backup.v1.Segment;
+import io.ringhold.client.KvClientOptions;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/// Makes one backup. Its manifest is written last, so an unfinished backup is never listed. The
+/// next attempt reuses the tables that it has uploaded.
+public final class Backup {
+  private static final DateTimeFormatter ID =
+      DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss-", Locale.ROOT).withZone(ZoneOffset.UTC);
+  private static final int ATTEMPTS = 3;
+
+  /// The shards record their changes while the checkpoints are made.
+  private static final Duration RECORD = Duration.ofSeconds(30);
+
+  private static final Duration RECORD_PER_SHARD = Duration.ofSeconds(5);
+
+  private final Nodes nodes;
+  private final Repository repository;
+  private final long bytesPerSecond;
+  private final Consumer<String> progress;
+  private final Manifest.Builder manifest =
+      Manifest.newBuilder()
+          .setId(
+              ID.format(Instant.now())
+                  + HexFormat.of().toHexDigits((short) ThreadLocalRandom.current().nextInt()));
+
+  /// A checkpoint that a node keeps for as long as the call is open.
+  private record Held(
+      String address, ShardCheckpoint checkpoint, Iterator<OpenBackupResponse> call) {}
+
+  private Backup(
+      Nodes nodes, Repository repository, long bytesPerSecond, Consumer<String> progress) {
+    this.nodes = nodes;
+    this.repository = repository;
+    this.bytesPerSecond = bytesPerSecond;
+    this.progress = progress;
+  }
+
+  /// The backup has every write that was answered before this call.
+  ///
+  /// @param bytesPerSecond 0 for no limit
+  public static Repository.Summary create(
+      KvClientOptions cluster,
+      Repository repository,
+      long bytesPerSecond,
+      Consumer<String> progress)
+      throws IOException, InterruptedException {
+    for (int attempt = 1; ; attempt++) {
+      Context.CancellableContext calls = Context.current().withCancellation();
+      Context before = calls.attach();
+      try (var nodes = new Nodes(cluster)) {
+        return new Backup(nodes, repository, bytesPerSecond, progress).run();
+      } catch (IOException e) {
+        if (attempt == ATTEMPTS) {
+          throw new IOException(
+              "the backup was not finished; earlier ones are not affected. Run it again to continue. The cause: "
+                  + e.getMessage(),
+              e);
+        }
+        progress.accept("trying again: " + e.getMessage());
+      } finally {
+        calls.detachAndCancel(before, null);
+      }
+    }
+  }
+
+  private Repository.Summary run() throws IOException, InterruptedException {
+    ClusterResponse cluster = nodes.cluster();
+    repository.claimFor(cluster.getClusterId());
+    var history =
+        new HistoryReader(
+            nodes, RECORD.plus(RECORD_PER_SHARD.multipliedBy(cluster.getShardsCount())).toMillis());
+    List<Held> shards = new ArrayList<>();
+    for (HistoryPage start : history.read(0).getPagesList()) {
+      Held shard = hold(cluster, start.getArc());
+      shards.add(shard);
+      history.continueAfter(start.getArc(), shard.checkpoint().getVersion());
+      manifest
+          .addCheckpoints(shard.checkpoint())
+          .setTakenAtMs(Math.max(manifest.getTakenAtMs(), shard.checkpoint().getDigestAtMs()));
+    }
+    manifest.addAllKeyspaces(nodes.cluster().getKeyspacesList());
+    manifest.setAccess(
+        nodes.<AccessResponse>ask(admin -> admin.access(AccessRequest.getDefaultInstance())));
+    repository.write(Repository.RUNNING + manifest.getId(), manifest.build().toByteArray());
+    align(history);
+
+    Retention.awaitEnd(repository, progress);
+    Set<String> stored = repository.objects();
+    for (Held shard : shards) {
+      try {
+        upload(shard, stored);
+        progress.accept(
+            "shard %d: waiting for its digest".formatted(shard.checkpoint().getArc().getShard()));
+        manifest.addDigests(shard.call().next().getDigest());
+      } catch (StatusRuntimeException e) {
+        throw Nodes.failure(shard.address(), e);
+      }
+    }
+    return commit(manifest.build());
+  }
+
+  /// Tries the preferred leader last. Replicas share no tables, so each backup must try them in the
+  /// same order.
+  private Held hold(ClusterResponse cluster, ShardArc arc) throws IOException {
+    var request =
+        OpenBackupRequest.newBuilder().setClusterId(cluster.getClusterId()).setArc(arc).build();
+    var failure = new IOException("shard %d has just been split off".formatted(arc.getShard()));
+    List<String> replicas =
+        arc.getShard() < cluster.getShardsCount()
+            ? cluster.getShards(arc.getShard()).getNodesList()
+            : List.of();
+    for (String node : replicas.reversed()) {
+      String address =
+          cluster.getMembersList().reversed().stream()
+              .filter(member -> member.getNode().equals(node))
+              .findFirst()
+              .orElseThrow()
+              .getGrpcAddress();
+      try {
+        var call = nodes.at(address).openBackup(request);
+        return new Held(address, call.next().getCheckpoint(), call);
+      } catch (StatusRuntimeException e) {
+        failure = Nodes.failure(address, e);
+      }
+    }
+    throw failure;
+  }
+
+  /// Stores the changes that bring all shards to the same moment.
+  private void align(HistoryReader history) throws IOException, InterruptedException {
+    while (true) {
+      Segment segment = history.read(0).build();
+      String name = Repository.PARTS + manifest.getId() + ".changes-" + manifest.getSegmentsCount();
+      write(name, segment.toByteArray());
+      manifest.addSegments(name);
+      history.continueAfter(segment);
+      long behindMs = manifest.getTakenAtMs() - HistoryReader.completeAtMs(segment);
+      if (behindMs < 0) {
+        return;
+      }
+      if (!HistoryReader.hasMore(segment)) {
+        if (behindMs > RECORD.toMillis()) {
+          throw new BackupException(
+              "no backup was made, because the time of a shard is %d s ahead. Correct the clocks, and wait that long"
+                  .formatted(behindMs / 1_000));
+        }
+        Thread.sleep(behindMs + 1);
+      }
+    }
+  }
+
+  private void upload(Held shard, Set<String> stored) throws IOException, InterruptedException {
+    ShardCheckpoint checkpoint = shard.checkpoint();
+    int done = 0;
+    for (ShardCheckpoint.File file : checkpoint.getFilesList()) {
+      progress.accept(
+          "shard %d: copying file %d of %d"
+              .formatted(checkpoint.getArc().getShard(), ++done, checkpoint.getFilesCount()));
+      String name = Repository.nameOf(manifest.getId(), checkpoint, file);
+      if (stored.add(name)) {
+        long began = System.nanoTime();
+        ByteBuffer content = ByteBuffer.allocate(Math.toIntExact(file.getBytes()));
+        var request =
+            ReadBackupFileRequest.newBuilder()
+                .setCheckpoint(checkpoint.getId())
+                .setFile(file.getName())
+                .build();
+        nodes
+            .at(shard.address())
+            .withDeadlineAfter(10, TimeUnit.MINUTES)
+            .readBackupFile(request)
+            .forEachRemaining(response -> response.getPiece().copyTo(content));
+        if (content.hasRemaining()) {
+          throw new IOException(
+              "node %s sent only a part of %s".formatted(shard.address(), file.getName()));
+        }
+        write(name, content.array());
+        if (bytesPerSecond > 0) {
+          Thread.sleep(
+              Duration.ofSeconds(file.getBytes())
+                  .dividedBy(bytesPerSecond)
+                  .minusNanos(System.nanoTime() - began));
+        }
+      }
+    }
+  }
+
+  private void write(String name, byte[] content) throws IOException {
+    repository.write(name, content);
+    manifest.setUploadedBytes(manifest.getUploadedBytes() + content.length);
+  }
+
+  private Repository.Summary commit(Manifest whole) throws IOException {
+    if (!repository.objects().containsAll(Repository.objectsOf(whole))) {
+      throw new IOException(repository.bucket + " has lost objects of this backup");
+    }
+    repository.write(Repository.BACKUPS + whole.getId(), whole.toByteArray());
+    repository.bucket.delete(Repository.RUNNING + whole.getId());
+    return Repository.Summary.of(whole);
+  }
+}

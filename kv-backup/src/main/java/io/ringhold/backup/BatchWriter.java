@@ -1,0 +1,102 @@
+package io.ringhold.backup;
+
+import io.ringhold.client.KvClient;
+import io.ringhold.client.KvException;
+import io.ringhold.client.Operation;
+import io.ringhold.client.Scope;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.LongConsumer;
+
+/// Sends operations on different keys in batches, several at a time.
+final class BatchWriter implements AutoCloseable {
+  private static final int OPERATIONS_MAX = 1_000;
+  private static final int BYTES = 512 * 1024;
+  private static final int AT_ONCE = 4;
+
+  private final KvClient client;
+  private final String keyspace;
+  private final LongConsumer progress;
+  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+  private final Deque<Future<Integer>> sent = new ArrayDeque<>();
+  private final List<Operation> batch = new ArrayList<>();
+  private long bytes;
+  private long applied;
+
+  BatchWriter(KvClient client, String keyspace, LongConsumer progress) {
+    this.client = client;
+    this.keyspace = keyspace;
+    this.progress = progress;
+  }
+
+  void add(Operation operation) throws InterruptedException {
+    batch.add(operation);
+    bytes +=
+        operation.key().length + (operation instanceof Operation.Put put ? put.value().length : 0);
+    if (batch.size() == OPERATIONS_MAX || bytes >= BYTES) {
+      send(AT_ONCE - 1);
+    }
+  }
+
+  /// Waits for all answers, and returns the number of operations.
+  long finish() throws InterruptedException {
+    send(0);
+    return applied;
+  }
+
+  private void send(int unansweredMax) throws InterruptedException {
+    List<Operation> operations = List.copyOf(batch);
+    batch.clear();
+    bytes = 0;
+    if (!operations.isEmpty()) {
+      sent.add(threads.submit(() -> apply(operations)));
+    }
+    while (sent.size() > unansweredMax) {
+      applied += result(sent.remove());
+      progress.accept(applied);
+    }
+  }
+
+  /// An earlier attempt of the restore may have written some of the keys. They stay as they are.
+  private int apply(List<Operation> operations) throws InterruptedException {
+    if (!isApplied(operations)) {
+      List<Future<Boolean>> singly =
+          operations.stream().map(one -> threads.submit(() -> isApplied(List.of(one)))).toList();
+      for (Future<Boolean> one : singly) {
+        var _ = result(one);
+      }
+    }
+    return operations.size();
+  }
+
+  private boolean isApplied(List<Operation> operations) {
+    try {
+      client.batch(keyspace, operations, Scope.PER_SHARD);
+      return true;
+    } catch (KvException e) {
+      if (!e.metadata().getOrDefault("part_reason", e.reason()).equals("CONDITION_FAILED")) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
+  private static <T> T result(Future<T> call) throws InterruptedException {
+    try {
+      return call.get();
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof KvException failure ? failure : new IllegalStateException(e);
+    }
+  }
+
+  @Override
+  public void close() {
+    threads.close();
+  }
+}

@@ -1,0 +1,112 @@
+package io.ringhold.backup;
+
+import com.google.protobuf.Message;
+import io.ringhold.api.admin.v1.AccessRequest;
+import io.ringhold.api.admin.v1.AccessResponse;
+import io.ringhold.api.admin.v1.AdminGrpc;
+import io.ringhold.api.admin.v1.ClusterRequest;
+import io.ringhold.api.admin.v1.ClusterResponse;
+import io.ringhold.api.admin.v1.CreateKeyspaceRequest;
+import io.ringhold.api.admin.v1.DropKeyspaceRequest;
+import io.ringhold.api.admin.v1.Keyspace;
+import io.ringhold.api.admin.v1.LimitKeyspaceRequest;
+import io.ringhold.api.admin.v1.LimitUserRequest;
+import io.ringhold.api.admin.v1.Role;
+import io.ringhold.api.admin.v1.SetKeyspaceQuotaRequest;
+import io.ringhold.api.admin.v1.SetRoleRequest;
+import io.ringhold.api.admin.v1.SetUserRequest;
+import io.ringhold.api.admin.v1.User;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+
+/// The keyspaces, roles and users of the cluster that is restored into. Each change can be
+/// repeated.
+record Catalog(Nodes nodes) {
+  Map<String, Keyspace> keyspaces() throws IOException, InterruptedException {
+    return nodes.cluster().getKeyspacesList().stream()
+        .collect(Collectors.toMap(Keyspace::getName, keyspace -> keyspace));
+  }
+
+  private static Set<String> names(ClusterResponse cluster) {
+    return cluster.getKeyspacesList().stream().map(Keyspace::getName).collect(Collectors.toSet());
+  }
+
+  void create(String name) throws IOException, InterruptedException {
+    change((admin, now) ->
+        names(now).contains(name)
+            ? now
+            : admin.createKeyspace(
+                CreateKeyspaceRequest.newBuilder().setName(name).setEpoch(now.getEpoch()).build()));
+  }
+
+  void drop(String name) throws IOException, InterruptedException {
+    change((admin, now) ->
+        names(now).contains(name)
+            ? admin.dropKeyspace(
+                DropKeyspaceRequest.newBuilder().setName(name).setEpoch(now.getEpoch()).build())
+            : now);
+  }
+
+  void limit(Keyspace keyspace) throws IOException, InterruptedException {
+    var limits =
+        LimitKeyspaceRequest.newBuilder()
+            .setName(keyspace.getName())
+            .setKeyBytesMax(keyspace.getKeyBytesMax())
+            .setValueBytesMax(keyspace.getValueBytesMax());
+    change((admin, now) -> admin.limitKeyspace(limits.setEpoch(now.getEpoch()).build()));
+    var quota =
+        SetKeyspaceQuotaRequest.newBuilder()
+            .setName(keyspace.getName())
+            .setQuota(keyspace.getQuota());
+    change((admin, now) -> admin.setKeyspaceQuota(quota.setEpoch(now.getEpoch()).build()));
+  }
+
+  /// Leaves the roles and users alone that the cluster has already. A backup has no passwords.
+  void addMissing(AccessResponse saved) throws IOException, InterruptedException {
+    AccessResponse existing = nodes.ask(admin -> admin.access(AccessRequest.getDefaultInstance()));
+    for (Role role : saved.getRolesList()) {
+      if (existing.getRolesList().stream()
+          .noneMatch(other -> other.getName().equals(role.getName()))) {
+        change((admin, now) ->
+            admin.setRole(
+                SetRoleRequest.newBuilder()
+                    .setRole(withoutDropped(role, now))
+                    .setEpoch(now.getEpoch())
+                    .build()));
+      }
+    }
+    for (User user : saved.getUsersList()) {
+      if (existing.getUsersList().stream()
+          .noneMatch(other -> other.getName().equals(user.getName()))) {
+        var roles =
+            SetUserRequest.newBuilder().setName(user.getName()).addAllRoles(user.getRolesList());
+        change((admin, now) -> admin.setUser(roles.setEpoch(now.getEpoch()).build()));
+        var quota =
+            LimitUserRequest.newBuilder()
+                .setUser(user.getName())
+                .setOperationsPerSecond(user.getOperationsPerSecond())
+                .setBytesPerSecond(user.getBytesPerSecond());
+        change((admin, now) -> admin.limitUser(quota.setEpoch(now.getEpoch()).build()));
+      }
+    }
+  }
+
+  /// The log may have dropped a keyspace since the roles were saved.
+  private static Role withoutDropped(Role role, ClusterResponse cluster) {
+    var grants =
+        role.getGrantsList().stream()
+            .filter(grant ->
+                Set.of("", "*").contains(grant.getKeyspace())
+                    || names(cluster).contains(grant.getKeyspace()));
+    return role.toBuilder().clearGrants().addAllGrants(grants.toList()).build();
+  }
+
+  private void change(BiFunction<AdminGrpc.AdminBlockingStub, ClusterResponse, Message> change)
+      throws IOException, InterruptedException {
+    var _ =
+        nodes.ask(admin -> change.apply(admin, admin.cluster(ClusterRequest.getDefaultInstance())));
+  }
+}

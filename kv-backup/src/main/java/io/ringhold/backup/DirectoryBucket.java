@@ -1,0 +1,67 @@
+package io.ringhold.backup;
+
+import static java.util.Objects.requireNonNull;
+
+import io.ringhold.storage.io.DiskFileSystem;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Each object is a file.
+record DirectoryBucket(Path root) implements Bucket {
+  @Override
+  public void put(String name, byte[] content) throws IOException {
+    Path file = root.resolve(name);
+    Path folder = requireNonNull(file.getParent());
+    var disk = new DiskFileSystem();
+    disk.createDirectories(folder);
+    Path unfinished = Files.createTempFile(root, "unfinished-", "");
+    try (var out = FileChannel.open(unfinished, StandardOpenOption.WRITE)) {
+      for (ByteBuffer rest = ByteBuffer.wrap(content); rest.hasRemaining(); ) {
+        out.write(rest);
+      }
+      out.force(true);
+      Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
+      disk.syncDirectory(folder);
+    } catch (IOException e) {
+      Files.deleteIfExists(unfinished);
+      throw new IOException("cannot write %s: %s".formatted(file, e.getMessage()), e);
+    }
+  }
+
+  @Override
+  public Optional<byte[]> get(String name) throws IOException {
+    try {
+      return Optional.of(Files.readAllBytes(root.resolve(name)));
+    } catch (NoSuchFileException _) {
+      return Optional.empty();
+    }
+  }
+
+  @Override
+  public List<String> list(String folder) throws IOException {
+    try (Stream<Path> files = Files.list(root.resolve(folder))) {
+      return files.map(file -> folder + file.getFileName()).sorted().toList();
+    } catch (NoSuchFileException _) {
+      return List.of();
+    }
+  }
+
+  @Override
+  public void delete(String name) throws IOException {
+    Files.deleteIfExists(root.resolve(name));
+  }
+
+  @Override
+  public String toString() {
+    return root.toString();
+  }
+}

@@ -1,0 +1,85 @@
+package io.ringhold.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.SecureRandom;
+import java.util.Arrays;
+import java.util.Optional;
+import javax.crypto.Cipher;
+import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
+
+/// AES-256-GCM. The name of an object is authenticated too, so nobody can swap two objects.
+final class Encryption {
+  private static final int KEY_CHARACTERS_MIN = 32;
+  private static final byte FORMAT = 1;
+  private static final int NONCE_BYTES = 12;
+  private static final int HEADER_BYTES = 1 + NONCE_BYTES;
+  private static final int TAG_BYTES = 16;
+
+  /// The JVM uses the processor's AES instructions only in code that it has called often.
+  private static final int WARM_UP_CALLS = 20_000;
+
+  private static final int LARGE_BYTES = 1 << 20;
+
+  private final SecureRandom random = new SecureRandom();
+  private final SecretKeySpec key;
+  private boolean isWarm;
+
+  Encryption(String secret) {
+    if (secret.strip().length() < KEY_CHARACTERS_MIN) {
+      throw new BackupException(
+          "the key needs at least 32 random characters; make one with: openssl rand -base64 32");
+    }
+    try {
+      key =
+          new SecretKeySpec(
+              MessageDigest.getInstance("SHA-256").digest(secret.strip().getBytes(UTF_8)), "AES");
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every JDK has SHA-256", e);
+    }
+  }
+
+  byte[] encrypt(String name, byte[] plain) {
+    byte[] header = new byte[HEADER_BYTES];
+    random.nextBytes(header);
+    header[0] = FORMAT;
+    byte[] sealed = Arrays.copyOf(header, HEADER_BYTES + plain.length + TAG_BYTES);
+    try {
+      cipher(Cipher.ENCRYPT_MODE, name, sealed)
+          .doFinal(plain, 0, plain.length, sealed, HEADER_BYTES);
+      return sealed;
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every JDK has AES-GCM", e);
+    }
+  }
+
+  /// Empty if the object is damaged, or the key is wrong.
+  Optional<byte[]> decrypt(String name, byte[] sealed) {
+    if (sealed.length < HEADER_BYTES + TAG_BYTES || sealed[0] != FORMAT) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(
+          cipher(Cipher.DECRYPT_MODE, name, sealed)
+              .doFinal(sealed, HEADER_BYTES, sealed.length - HEADER_BYTES));
+    } catch (GeneralSecurityException _) {
+      return Optional.empty();
+    }
+  }
+
+  private Cipher cipher(int mode, String name, byte[] sealed) throws GeneralSecurityException {
+    if (sealed.length > LARGE_BYTES && !isWarm) {
+      isWarm = true;
+      for (int i = 0; i < WARM_UP_CALLS; i++) {
+        var _ = decrypt("", encrypt("", new byte[256]));
+      }
+    }
+    Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
+    cipher.init(mode, key, new GCMParameterSpec(TAG_BYTES * Byte.SIZE, sealed, 1, NONCE_BYTES));
+    cipher.updateAAD(name.getBytes(UTF_8));
+    return cipher;
+  }
+}

@@ -1,0 +1,116 @@
+package io.ringhold.backup;
+
+import io.grpc.Status;
+import io.ringhold.api.admin.v1.AdminGrpc;
+import io.ringhold.api.admin.v1.HistoryPage;
+import io.ringhold.api.admin.v1.ReadHistoryRequest;
+import io.ringhold.api.admin.v1.ShardArc;
+import io.ringhold.api.backup.v1.Segment;
+import io.ringhold.api.v1.Change;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Reads the changes of all shards, segment by segment.
+final class HistoryReader {
+  private static final int SEGMENT_BYTES = 16 << 20;
+
+  /// So that all pages are read within the deadline of one call.
+  private static final Duration READING_MAX = Duration.ofSeconds(3);
+
+  private final Nodes nodes;
+  private final long recordMs;
+
+  /// A shard that was split off continues from the version of the arc that contained it.
+  private final NavigableMap<Long, Long> versionByStart = new TreeMap<>(Long::compareUnsigned);
+
+  /// Begins now, unless it is given positions.
+  ///
+  /// @param recordMs how long the shards keep recording after each read; 0 for their maximum
+  HistoryReader(Nodes nodes, long recordMs) {
+    this.nodes = nodes;
+    this.recordMs = recordMs;
+  }
+
+  void continueAfter(ShardArc arc, long version) {
+    versionByStart.put(arc.getStart(), version);
+  }
+
+  void continueAfter(Segment segment) {
+    segment.getPagesList().forEach(page -> continueAfter(page.getArc(), page.getVersion()));
+  }
+
+  /// Does not advance: call [#continueAfter] when the segment is stored.
+  Segment.Builder read(long archivedAtMs) throws IOException, InterruptedException {
+    return nodes.ask(node -> {
+      List<ShardArc> arcs = Nodes.arcs(node);
+      if (arcs.size() < versionByStart.size()) {
+        throw Status.UNAVAILABLE
+            .withDescription("it has not heard of a split yet")
+            .asRuntimeException();
+      }
+      var segment = Segment.newBuilder();
+      for (ShardArc arc : arcs) {
+        var request =
+            ReadHistoryRequest.newBuilder()
+                .setArc(arc)
+                .setRecordMs(recordMs)
+                .setAdvanceTime(true)
+                .setArchivedAtMs(archivedAtMs);
+        Optional.ofNullable(versionByStart.floorEntry(arc.getStart()))
+            .map(Map.Entry::getValue)
+            .ifPresent(request::setAfterVersion);
+        segment.addAllPages(pages(node, request, arcs.size()));
+      }
+      return segment;
+    });
+  }
+
+  private static List<HistoryPage> pages(
+      AdminGrpc.AdminBlockingStub node, ReadHistoryRequest.Builder request, int shards) {
+    List<HistoryPage> pages = new ArrayList<>();
+    long began = System.nanoTime();
+    long bytes = 0;
+    do {
+      pages.add(node.readHistory(request.build()));
+      bytes += pages.getLast().getSerializedSize();
+      request.setAfterVersion(pages.getLast().getVersion()).setAdvanceTime(false);
+    } while (pages.getLast().getMore()
+        && bytes < SEGMENT_BYTES / shards
+        && System.nanoTime() - began < READING_MAX.toNanos() / shards);
+    return pages;
+  }
+
+  /// All changes before this time are in this segment or an earlier one.
+  static long completeAtMs(Segment segment) {
+    return lastPages(segment).mapToLong(HistoryPage::getCompleteAtMs).min().orElseThrow();
+  }
+
+  /// No change in the segment is newer.
+  static long newestAtMs(Segment segment) {
+    return segment.getPagesList().stream()
+        .flatMap(page ->
+            Stream.concat(
+                Stream.of(page.getCompleteAtMs()),
+                page.getChangesList().stream().map(Change::getWrittenAtMs)))
+        .reduce(0L, Math::max);
+  }
+
+  static boolean hasMore(Segment segment) {
+    return lastPages(segment).anyMatch(HistoryPage::getMore);
+  }
+
+  private static Stream<HistoryPage> lastPages(Segment segment) {
+    return segment.getPagesList().stream()
+        .collect(Collectors.toMap(HistoryPage::getArc, page -> page, (_, later) -> later))
+        .values()
+        .stream();
+  }
+}

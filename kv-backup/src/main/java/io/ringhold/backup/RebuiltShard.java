@@ -1,0 +1,111 @@
+package io.ringhold.backup;
+
+import com.google.protobuf.ByteString;
+import io.ringhold.api.admin.v1.ShardCheckpoint;
+import io.ringhold.api.backup.v1.Segment;
+import io.ringhold.api.v1.Change;
+import io.ringhold.ring.Arc;
+import io.ringhold.storage.Bytes;
+import io.ringhold.storage.Cursor;
+import io.ringhold.storage.Direction;
+import io.ringhold.storage.KeyRange;
+import io.ringhold.storage.Shard;
+import io.ringhold.storage.Snapshot;
+import io.ringhold.storage.StateDigest;
+import io.ringhold.storage.Versioned;
+import io.ringhold.storage.WriteBatch;
+import java.util.HashSet;
+import java.util.Set;
+
+/// One shard of a backup in the scratch engine: its checkpoint, with changes applied to it.
+final class RebuiltShard {
+  /// The ids of keyspaces are positive. The shard's history follows them.
+  private static final KeyRange DATA =
+      new KeyRange(Bytes.EMPTY, Bytes.wrap(new byte[] {(byte) 0x80}));
+
+  private final Shard store;
+  private final ShardCheckpoint checkpoint;
+  private final Arc arc;
+  private final Coverage beforeDigest;
+  private final Coverage coverage;
+  private final Set<ByteString> leased;
+
+  RebuiltShard(Shard store, ShardCheckpoint checkpoint) {
+    this.store = store;
+    this.checkpoint = checkpoint;
+    arc = Coverage.arc(checkpoint.getArc());
+    beforeDigest = new Coverage(arc, checkpoint.getVersion());
+    coverage = new Coverage(arc, checkpoint.getDigestVersion());
+    leased = new HashSet<>(checkpoint.getLeasedKeysList());
+  }
+
+  void applyBeforeDigest(Segment segment) {
+    segment
+        .getPagesList()
+        .forEach(page ->
+            beforeDigest.take(page).stream()
+                .filter(change -> change.getVersion() <= checkpoint.getDigestVersion())
+                .forEach(this::apply));
+  }
+
+  ByteString digest() {
+    var digest = new StateDigest();
+    try (Cursor cursor = scan(DATA, checkpoint.getDigestAtMs())) {
+      while (cursor.next()) {
+        if (owns(cursor.key())) {
+          digest.add(cursor);
+        }
+      }
+    }
+    return ByteString.copyFrom(digest.result().array());
+  }
+
+  void apply(Segment segment, long untilMs) {
+    segment
+        .getPagesList()
+        .forEach(page ->
+            coverage.take(page).stream()
+                .filter(change -> change.getWrittenAtMs() <= untilMs)
+                .forEach(this::apply));
+  }
+
+  private void apply(Change change) {
+    Bytes key = Bytes.wrap(change.getKey().toByteArray());
+    store.write(
+        change.hasValue()
+            ? new WriteBatch()
+                .put(
+                    key,
+                    Bytes.wrap(change.getValue().toByteArray()),
+                    change.getExpiresAtMs() == 0 ? Versioned.NEVER : change.getExpiresAtMs())
+            : new WriteBatch().delete(key));
+    if (change.getLeased()) {
+      leased.add(change.getKey());
+    } else {
+      leased.remove(change.getKey());
+    }
+    if (store.wantsRotation()) {
+      store.flush(Bytes.EMPTY);
+    }
+  }
+
+  long completeAtMs() {
+    return coverage.completeAtMs();
+  }
+
+  /// The entries of a range at a moment. Some are not to be restored: see [#restores].
+  Cursor scan(KeyRange range, long atMs) {
+    try (Snapshot snapshot = store.snapshot()) {
+      return snapshot.scan(range, Direction.FORWARD, atMs);
+    }
+  }
+
+  /// Nobody would renew a restored lease. And after a split, tables also have keys of other shards.
+  boolean restores(Bytes key) {
+    return owns(key) && !leased.contains(ByteString.copyFrom(key.array()));
+  }
+
+  private boolean owns(Bytes key) {
+    return arc.contains(Coverage.hash(key.array()));
+  }
+}

@@ -1,0 +1,176 @@
+package io.ringhold.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.ringhold.api.admin.v1.ShardCheckpoint;
+import io.ringhold.api.backup.v1.Manifest;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+
+/// The backups and the log of one cluster, encrypted in a [Bucket]. docs/formats.md lists its
+/// objects.
+public final class Repository implements AutoCloseable {
+  static final String BACKUPS = "backups/";
+  static final String RUNNING = "running/";
+  static final String TABLES = "tables/";
+  static final String PARTS = "parts/";
+  static final String LOG = "log/";
+  private static final String CLUSTER = "cluster";
+
+  /// After its folder, a name has the id of a table or of a backup.
+  private static final Pattern OURS =
+      Pattern.compile("\\w+/([-0-9a-f]{36}|\\d{8}-\\d{6}-\\p{XDigit}{4}(\\.[-.\\w]+)?)");
+
+  final Bucket bucket;
+  private final Encryption encryption;
+
+  /// @param uploadedBytes without the tables that the repository already had
+  public record Summary(String id, Instant takenAt, int shards, long bytes, long uploadedBytes) {
+    static Summary of(Manifest manifest) {
+      long bytes =
+          manifest.getCheckpointsList().stream()
+              .flatMap(shard -> shard.getFilesList().stream())
+              .mapToLong(ShardCheckpoint.File::getBytes)
+              .sum();
+      return new Summary(
+          manifest.getId(),
+          Instant.ofEpochMilli(manifest.getTakenAtMs()),
+          manifest.getCheckpointsCount(),
+          bytes,
+          manifest.getUploadedBytes());
+    }
+  }
+
+  /// @param key at least 32 random characters
+  /// @throws BackupException when the repository was made with another key
+  public Repository(Bucket bucket, String key) throws IOException {
+    this.bucket = bucket;
+    encryption = new Encryption(key);
+    if (bucket
+        .get(CLUSTER)
+        .filter(sealed -> encryption.decrypt(CLUSTER, sealed).isEmpty())
+        .isPresent()) {
+      throw new BackupException(
+          "this is not the key of %s, or its object '%s' is damaged".formatted(bucket, CLUSTER));
+    }
+  }
+
+  /// The versions of two clusters have nothing to do with each other, so their logs must not mix.
+  void claimFor(String clusterId) throws IOException {
+    if (find(CLUSTER).isEmpty()) {
+      if (!objects().isEmpty()) {
+        throw new BackupException(
+            "%s is neither empty nor a repository; choose another directory or prefix"
+                .formatted(bucket));
+      }
+      write(CLUSTER, clusterId.getBytes(UTF_8));
+    }
+    if (!new String(read(CLUSTER), UTF_8).equals(clusterId)) {
+      throw new BackupException(
+          "%s belongs to another cluster, and nothing was written to it. Each cluster needs its own directory or prefix, also one that was restored"
+              .formatted(bucket));
+    }
+  }
+
+  /// The complete backups, oldest first.
+  public List<Summary> list() throws IOException {
+    return manifests(BACKUPS).stream().map(Summary::of).toList();
+  }
+
+  /// The time up to which the log has all changes; empty without a log.
+  public Optional<Instant> logEnd() throws IOException {
+    return log().stream()
+        .map(SegmentName::completeAtMs)
+        .max(Comparator.naturalOrder())
+        .map(ms -> Instant.ofEpochMilli(ms - 1));
+  }
+
+  List<Manifest> manifests(String folder) throws IOException {
+    List<Manifest> all = new ArrayList<>();
+    for (String name : names(folder)) {
+      if (find(name).orElse(null) instanceof byte[] content) {
+        all.add(Manifest.parseFrom(content));
+      }
+    }
+    all.sort(Comparator.comparingLong(Manifest::getTakenAtMs));
+    return all;
+  }
+
+  /// The name of the manifest of a backup that exists.
+  String existing(String id) throws IOException {
+    if (!bucket.list(BACKUPS).contains(BACKUPS + id)) {
+      throw new BackupException("%s has no backup '%s'; see: kv backup list".formatted(bucket, id));
+    }
+    return BACKUPS + id;
+  }
+
+  List<SegmentName> log() throws IOException {
+    return bucket.list(LOG).stream().flatMap(name -> SegmentName.parse(name).stream()).toList();
+  }
+
+  static String nameOf(String backup, ShardCheckpoint shard, ShardCheckpoint.File file) {
+    return file.getTable().isEmpty()
+        ? PARTS + backup + "." + shard.getArc().getShard() + "." + file.getName()
+        : TABLES + file.getTable();
+  }
+
+  /// The names of all objects that a backup needs.
+  static Set<String> objectsOf(Manifest manifest) {
+    Set<String> names = new TreeSet<>(manifest.getSegmentsList());
+    manifest
+        .getCheckpointsList()
+        .forEach(shard ->
+            shard.getFilesList().forEach(file -> names.add(nameOf(manifest.getId(), shard, file))));
+    return names;
+  }
+
+  /// The names of the objects that backups can refer to.
+  Set<String> objects() throws IOException {
+    Set<String> names = new HashSet<>(names(TABLES));
+    names.addAll(names(PARTS));
+    return names;
+  }
+
+  private List<String> names(String folder) throws IOException {
+    return bucket.list(folder).stream().filter(OURS.asMatchPredicate()).toList();
+  }
+
+  void write(String name, byte[] content) throws IOException {
+    bucket.put(name, encryption.encrypt(name, content));
+  }
+
+  byte[] read(String name) throws IOException {
+    return find(name).orElseThrow(() -> unusable(name, "missing"));
+  }
+
+  private Optional<byte[]> find(String name) throws IOException {
+    Optional<byte[]> sealed = bucket.get(name);
+    if (sealed.isEmpty()) {
+      return sealed;
+    }
+    Optional<byte[]> plain = encryption.decrypt(name, sealed.get());
+    if (plain.isEmpty()) { // perhaps only on its way here
+      plain = bucket.get(name).flatMap(again -> encryption.decrypt(name, again));
+    }
+    return Optional.of(plain.orElseThrow(() -> unusable(name, "damaged")));
+  }
+
+  private BackupException unusable(String name, String problem) {
+    return new BackupException(
+        "the object %s in %s is %s, so what depends on it cannot be restored. Choose another backup with --backup. To replace it, remove the object and run: kv backup create"
+            .formatted(name, bucket, problem));
+  }
+
+  @Override
+  public void close() {
+    bucket.close();
+  }
+}

@@ -1,0 +1,194 @@
+package io.ringhold.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNullElse;
+
+import io.ringhold.api.admin.v1.Keyspace;
+import io.ringhold.api.admin.v1.KeyspaceSize;
+import io.ringhold.client.KvClient;
+import io.ringhold.client.KvException;
+import io.ringhold.client.Operation;
+import io.ringhold.client.ReadLevel;
+import io.ringhold.client.Scan;
+import io.ringhold.client.ScanRange;
+import java.io.IOException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Writes a [Replay] to a cluster of any size, as a client does. The keys get new versions.
+///
+/// An empty keyspace `restoring-...` exists while it runs. It shows that the restore is unfinished,
+/// and lets the same restore run again over its own keys.
+public final class Restore {
+  private static final String MARKER = "restoring-";
+
+  private final Replay replay;
+  private final Selection selection;
+  private final KvClient client;
+  private final Catalog catalog;
+  private final Consumer<String> progress;
+
+  /// @param keyspace null for all keyspaces, with roles and users
+  /// @param into null to keep the name of the keyspace
+  /// @param replaces whether to delete the keys that the cluster has there. Otherwise it must have
+  ///   none
+  public record Selection(
+      @Nullable String keyspace, @Nullable String into, String prefix, boolean replaces) {
+    public static final Selection ALL = new Selection(null, null, "", false);
+  }
+
+  private Restore(
+      Replay replay,
+      Selection selection,
+      KvClient client,
+      Catalog catalog,
+      Consumer<String> progress) {
+    this.replay = replay;
+    this.selection = selection;
+    this.client = client;
+    this.catalog = catalog;
+    this.progress = progress;
+  }
+
+  /// Returns how many keys it has written.
+  public static long run(
+      Replay replay, Selection selection, KvClient client, Consumer<String> progress)
+      throws IOException, InterruptedException {
+    try (var nodes = new Nodes(client.options())) {
+      return new Restore(replay, selection, client, new Catalog(nodes), progress).run();
+    }
+  }
+
+  private long run() throws IOException, InterruptedException {
+    List<Keyspace> keyspaces = selected();
+    String marker =
+        MARKER
+            + replay.backupId()
+            + "-"
+            + HexFormat.of().toHexDigits((replay.atMs + " " + selection).hashCode());
+    Map<String, Keyspace> existing = catalog.keyspaces();
+    for (Keyspace keyspace : keyspaces) {
+      if (existing.get(keyspace.getName()) instanceof Keyspace target) {
+        if (selection.replaces()) {
+          requireRoom(keyspace, target);
+        } else if (!existing.containsKey(marker)) {
+          requireEmpty(target.getName());
+        }
+      }
+    }
+
+    catalog.create(marker);
+    try {
+      long written = 0;
+      for (Keyspace keyspace : keyspaces) {
+        catalog.create(keyspace.getName());
+        if (selection.replaces()) {
+          clear(keyspace.getName());
+        }
+        written += copy(keyspace);
+      }
+      if (selection.keyspace() == null && selection.prefix().isEmpty()) {
+        // Last, because the data may be older than its limits.
+        for (Keyspace keyspace : keyspaces) {
+          catalog.limit(keyspace);
+        }
+        catalog.addMissing(replay.backup.getAccess());
+      }
+      catalog.drop(marker);
+      return written;
+    } catch (KvException | IOException e) {
+      throw new KvException(
+          KvException.Kind.INDETERMINATE,
+          "PARTIALLY_APPLIED",
+          "the restore stopped halfway. To finish it, repeat the command and add --backup %s --to %s. The cause: %s"
+              .formatted(replay.backupId(), replay.at(), e.getMessage()),
+          Map.of(),
+          e);
+    }
+  }
+
+  /// With the ids that they have in the backup, and the names that they get.
+  private List<Keyspace> selected() {
+    if (selection.keyspace() == null) {
+      return replay.keyspaces.values().stream()
+          .filter(keyspace -> !keyspace.getName().matches(MARKER + "\\d{8}-.*"))
+          .toList();
+    }
+    Keyspace one = replay.keyspaces.get(selection.keyspace());
+    if (one == null) {
+      throw new BackupException(
+          "at %s there was no keyspace '%s', only %s"
+              .formatted(replay.at(), selection.keyspace(), replay.keyspaces.keySet()));
+    }
+    return List.of(
+        one.toBuilder().setName(requireNonNullElse(selection.into(), one.getName())).build());
+  }
+
+  private Scan current(String keyspace) {
+    return client.scan(
+        keyspace, ScanRange.prefix(selection.prefix().getBytes(UTF_8)), ReadLevel.LINEARIZABLE);
+  }
+
+  private void requireEmpty(String keyspace) {
+    try (Scan scan = current(keyspace)) {
+      if (scan.hasNext()) {
+        throw new BackupException(
+            "keyspace %s already has keys where the restore would write, so nothing was changed. Use --keyspace with --into for a new keyspace, or --replace to delete them"
+                .formatted(keyspace));
+      }
+    }
+  }
+
+  /// Nothing is deleted for keys that would then be refused.
+  private void requireRoom(Keyspace keyspace, Keyspace target) throws InterruptedException {
+    var size = new LongSummaryStatistics();
+    KeyspaceSize quota = target.getQuota();
+    replay.forEach(
+        keyspace,
+        selection.prefix(),
+        put -> {
+          size.accept(put.key().length + put.value().length);
+          if (target.getFull()
+              || put.key().length > target.getKeyBytesMax()
+              || put.value().length > target.getValueBytesMax()
+              || size.getCount() == quota.getKeys()
+              || (quota.getBytes() > 0 && size.getSum() >= quota.getBytes())) {
+            throw new BackupException(
+                "the data does not fit the limits or the quota of keyspace %s, so nothing was changed. Raise them first"
+                    .formatted(target.getName()));
+          }
+        });
+  }
+
+  private void clear(String keyspace) throws InterruptedException {
+    try (var writer =
+            new BatchWriter(
+                client,
+                keyspace,
+                count ->
+                    progress.accept("keyspace %s: %,d keys deleted".formatted(keyspace, count)));
+        Scan scan = current(keyspace)) {
+      while (scan.hasNext()) {
+        writer.add(Operation.delete(scan.next().key()));
+      }
+      var _ = writer.finish();
+    }
+  }
+
+  private long copy(Keyspace keyspace) throws InterruptedException {
+    try (var writer =
+        new BatchWriter(
+            client,
+            keyspace.getName(),
+            count ->
+                progress.accept(
+                    "keyspace %s: %,d keys written".formatted(keyspace.getName(), count)))) {
+      replay.forEach(keyspace, selection.prefix(), writer::add);
+      return writer.finish();
+    }
+  }
+}

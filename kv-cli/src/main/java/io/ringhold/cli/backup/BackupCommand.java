@@ -1,0 +1,40 @@
+package io.ringhold.cli.backup;
+
+import io.ringhold.backup.Replay;
+import io.ringhold.backup.Repository;
+import io.ringhold.cli.console.Console;
+import io.ringhold.cli.console.Json;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+
+@Command(
+    name = "backup",
+    header = "Creates, checks and restores backups.",
+    description = "A repository is a directory or s3://BUCKET/PREFIX. See docs/backup.md.",
+    synopsisSubcommandLabel = "COMMAND")
+public final class BackupCommand {
+  private BackupCommand() {}
+
+  public static CommandLine of(Console console) {
+    return new CommandLine(new BackupCommand())
+        .addSubcommand(new BackupCreateCommand(console))
+        .addSubcommand(new BackupFollowCommand(console))
+        .addSubcommand(new BackupListCommand(console))
+        .addSubcommand(new BackupVerifyCommand(console))
+        .addSubcommand(new BackupRestoreCommand(console))
+        .addSubcommand(new BackupDeleteCommand(console));
+  }
+
+  static Json.Struct json(Repository.Summary backup) {
+    return Json.object()
+        .with("backup", backup.id())
+        .with("taken_at", backup.takenAt().toString())
+        .with("shards", backup.shards())
+        .with("bytes", backup.bytes())
+        .with("uploaded_bytes", backup.uploadedBytes());
+  }
+
+  static Json.Struct json(Replay replay) {
+    return Json.object().with("backup", replay.backupId()).with("at", replay.at().toString());
+  }
+}

@@ -1,0 +1,72 @@
+package io.ringhold.cli.backup;
+
+import io.ringhold.backup.Backup;
+import io.ringhold.backup.Retention;
+import io.ringhold.cli.command.Connection;
+import io.ringhold.cli.console.Console;
+import io.ringhold.cli.console.ExitCode;
+import io.ringhold.cli.console.Failure;
+import io.ringhold.cli.console.Interruption;
+import io.ringhold.cli.console.Sizes;
+import io.ringhold.cli.console.Units;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+    name = "create",
+    header = "Backs up the whole cluster. Copies only the tables that the repository lacks.")
+final class BackupCreateCommand implements Callable<Integer> {
+  private final Console console;
+
+  @Option(
+      names = "--rate",
+      paramLabel = "SIZE",
+      description = "Bytes per second; 0 means no limit (default: ${DEFAULT-VALUE}).")
+  private String rate = "16MiB";
+
+  @Option(
+      names = "--keep",
+      paramLabel = "N",
+      description = "Afterwards delete all but the newest N backups, and the log before them.")
+  private @Nullable Integer keep;
+
+  @Mixin private final RepositoryOption location = new RepositoryOption();
+  @Mixin private final Connection connection;
+
+  BackupCreateCommand(Console console) {
+    this.console = console;
+    connection = new Connection(console);
+  }
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    if (keep != null && keep < 1) {
+      throw Failure.usage("--keep must be 1 or more");
+    }
+    try (var repository = location.open(console);
+        var client = connection.open();
+        var steps = new Steps(console);
+        var _ =
+            Interruption.then(
+                () -> console.say("kv: interrupted; run the command again to continue"))) {
+      var backup = Backup.create(client.options(), repository, Sizes.bytes(rate), steps);
+      console.line(
+          connection.json()
+              ? BackupCommand.json(backup).toString()
+              : "backup %s has the data of %s: %s, %s uploaded"
+                  .formatted(
+                      backup.id(),
+                      backup.takenAt(),
+                      Units.bytes(backup.bytes()),
+                      Units.bytes(backup.uploadedBytes())));
+      if (keep != null) {
+        BackupDeleteCommand.print(console, connection.json(), Retention.keep(repository, keep));
+      }
+    }
+    return ExitCode.OK;
+  }
+}

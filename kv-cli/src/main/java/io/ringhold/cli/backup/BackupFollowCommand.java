@@ -1,0 +1,71 @@
+package io.ringhold.cli.backup;
+
+import io.ringhold.backup.LogShipper;
+import io.ringhold.cli.command.Connection;
+import io.ringhold.cli.console.Console;
+import io.ringhold.cli.console.Json;
+import io.ringhold.cli.console.Units;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+    name = "follow",
+    header = "Copies all changes to the repository, until Ctrl-C.",
+    description = "Start it before a backup. You can then restore any moment after that backup.")
+final class BackupFollowCommand implements Callable<Integer> {
+  private final Console console;
+
+  @Option(
+      names = "--every",
+      paramLabel = "TIME",
+      description = "The pause between two uploads (default: 5s).")
+  private Duration every = Duration.ofSeconds(5);
+
+  @Mixin private final RepositoryOption location = new RepositoryOption();
+  @Mixin private final Connection connection;
+
+  BackupFollowCommand(Console console) {
+    this.console = console;
+    connection = new Connection(console);
+  }
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    try (var repository = location.open(console);
+        var client = connection.open();
+        var shipper =
+            new LogShipper(
+                client.options(), repository, warning -> console.say("kv: " + warning))) {
+      while (true) {
+        Thread.sleep(ship(shipper) ? Duration.ZERO : every);
+      }
+    }
+  }
+
+  /// Returns whether more changes are waiting.
+  private boolean ship(LogShipper shipper) throws InterruptedException {
+    try {
+      LogShipper.Shipped shipped = shipper.ship();
+      long behindMs = Math.max(0, Duration.between(shipped.until(), Instant.now()).toMillis());
+      console.line(
+          connection.json()
+              ? Json.object()
+                  .with("until", shipped.until().toString())
+                  .with("changes", shipped.changes())
+                  .with("behind_ms", behindMs)
+                  .toString()
+              : "stored until %s, %d ms ago; new changes: %s"
+                  .formatted(shipped.until(), behindMs, Units.count(shipped.changes())));
+      console.flush();
+      return shipped.more();
+    } catch (IOException e) {
+      console.say("kv: the newest changes are not stored yet; trying again: " + e.getMessage());
+      return false;
+    }
+  }
+}

@@ -1,0 +1,82 @@
+package io.ringhold.cli.backup;
+
+import io.ringhold.backup.Restore;
+import io.ringhold.cli.command.Connection;
+import io.ringhold.cli.console.Console;
+import io.ringhold.cli.console.ExitCode;
+import io.ringhold.cli.console.Failure;
+import io.ringhold.cli.console.Interruption;
+import io.ringhold.cli.console.Units;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+    name = "restore",
+    header = "Writes the data of a moment to a cluster of any size.",
+    description = "It checks everything first, as kv backup verify does.")
+final class BackupRestoreCommand implements Callable<Integer> {
+  private final Console console;
+
+  @Option(
+      names = "--keyspace",
+      paramLabel = "NAME",
+      description = "Only this keyspace (default: all, with roles and users).")
+  private @Nullable String keyspace;
+
+  @Option(
+      names = "--into",
+      paramLabel = "NAME",
+      description = "With --keyspace: write to this keyspace instead.")
+  private @Nullable String into;
+
+  @Option(names = "--prefix", paramLabel = "P", description = "Only keys that begin with this.")
+  private String prefix = "";
+
+  @Option(
+      names = "--replace",
+      description =
+          "First delete the keys that the cluster has in these keyspaces, with this prefix.")
+  private boolean replaces;
+
+  @Mixin private final MomentOption moment = new MomentOption();
+
+  @Mixin private final RepositoryOption location = new RepositoryOption();
+  @Mixin private final Connection connection;
+
+  BackupRestoreCommand(Console console) {
+    this.console = console;
+    connection = new Connection(console);
+  }
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    if (into != null && keyspace == null) {
+      throw Failure.usage("--into needs --keyspace");
+    }
+    try (var repository = location.open(console);
+        var client = connection.open();
+        var steps = new Steps(console)) {
+      var _ = client.clusterMap(); // fails before the long download
+      try (var replay = moment.replay(repository, steps);
+          var _ =
+              Interruption.then(() ->
+                  console.say(
+                      "kv: the restore is unfinished; repeat the command and add --backup %s --to %s"
+                          .formatted(replay.backupId(), replay.at())))) {
+        long keys =
+            Restore.run(
+                replay, new Restore.Selection(keyspace, into, prefix, replaces), client, steps);
+        console.line(
+            connection.json()
+                ? BackupCommand.json(replay).with("keys", keys).toString()
+                : "restored the data of %s from backup %s; keys: %s"
+                    .formatted(replay.at(), replay.backupId(), Units.count(keys)));
+      }
+    }
+    return ExitCode.OK;
+  }
+}

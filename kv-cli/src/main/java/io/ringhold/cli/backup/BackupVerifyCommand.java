@@ -1,0 +1,39 @@
+package io.ringhold.cli.backup;
+
+import io.ringhold.cli.console.Console;
+import io.ringhold.cli.console.ExitCode;
+import io.ringhold.cli.console.JsonOption;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+@Command(
+    name = "verify",
+    header = "Restores into a scratch directory, and compares digests. Needs no cluster.")
+final class BackupVerifyCommand implements Callable<Integer> {
+  private final Console console;
+
+  @Mixin private final MomentOption moment = new MomentOption();
+
+  @Mixin private final RepositoryOption location = new RepositoryOption();
+  @Mixin private final JsonOption output = new JsonOption();
+
+  BackupVerifyCommand(Console console) {
+    this.console = console;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    try (var repository = location.open(console);
+        var steps = new Steps(console);
+        var replay = moment.replay(repository, steps)) {
+      console.line(
+          output.json()
+              ? BackupCommand.json(replay).toString()
+              : "OK: the data of %s can be restored from backup %s"
+                  .formatted(replay.at(), replay.backupId()));
+    }
+    return ExitCode.OK;
+  }
+}

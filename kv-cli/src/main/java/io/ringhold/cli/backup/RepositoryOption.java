@@ -1,0 +1,41 @@
+package io.ringhold.cli.backup;
+
+import io.ringhold.backup.Bucket;
+import io.ringhold.backup.Repository;
+import io.ringhold.cli.console.Console;
+import io.ringhold.cli.console.Failure;
+import io.ringhold.cli.console.Utf8;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// Where the backups are, and their key.
+final class RepositoryOption {
+  @Parameters(
+      index = "0",
+      paramLabel = "REPOSITORY",
+      description = "A directory, or s3://BUCKET/PREFIX.")
+  private String location = "";
+
+  @Option(
+      names = "--key-file",
+      paramLabel = "FILE",
+      description =
+          "Has the key that encrypts the repository (default: the text in $RINGHOLD_BACKUP_KEY).")
+  private @Nullable Path keyFile;
+
+  Repository open(Console console) throws IOException {
+    String key =
+        keyFile == null
+            ? console.environment().get("RINGHOLD_BACKUP_KEY")
+            : Utf8.text(Files.readAllBytes(keyFile));
+    if (key == null) {
+      throw Failure.usage(
+          "backups are encrypted: give the key as text, with --key-file or RINGHOLD_BACKUP_KEY. To make one: openssl rand -base64 32");
+    }
+    return new Repository(Bucket.at(location, console.environment()), key);
+  }
+}

@@ -1,0 +1,34 @@
+package io.ringhold.cli.backup;
+
+import io.ringhold.cli.console.Console;
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/// Shows the current step of long work: in one line on a terminal, and every few seconds in a pipe.
+final class Steps implements Consumer<String>, AutoCloseable {
+  private static final Duration BETWEEN_LINES = Duration.ofSeconds(5);
+
+  private final Console console;
+  private long saidAtNanos = System.nanoTime();
+
+  Steps(Console console) {
+    this.console = console;
+  }
+
+  @Override
+  public void accept(String step) {
+    if (console.errIsTerminal()) {
+      console.err().print("\r\033[K" + step);
+    } else if (System.nanoTime() - saidAtNanos > BETWEEN_LINES.toNanos()) {
+      saidAtNanos = System.nanoTime();
+      console.say(step);
+    }
+  }
+
+  @Override
+  public void close() {
+    if (console.errIsTerminal()) {
+      accept("");
+    }
+  }
+}

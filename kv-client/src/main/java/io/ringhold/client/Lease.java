@@ -1,0 +1,155 @@
+package io.ringhold.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.ringhold.api.v1.AcquireLeaseRequest;
+import io.ringhold.api.v1.KvGrpc;
+import io.ringhold.api.v1.PutResponse;
+import io.ringhold.api.v1.RenewLeaseRequest;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/// A lock, or the leadership in an election. A thread renews it until you close it. If that fails
+/// for its time to live, the cluster ends it.
+///
+/// ```
+/// try (Lease lease = client.acquire("default", "jobs", myName, Duration.ofSeconds(10))) {
+///   lease.fenced().put("default", "{jobs}/next".getBytes(UTF_8), value, Condition.NONE);
+/// }
+/// ```
+///
+/// A paused process can lose its lease without noticing. So only writes through [#fenced] are safe.
+public final class Lease implements AutoCloseable {
+  private static final Duration AFTER_FAILURE = Duration.ofMillis(100);
+
+  private final KvClient client;
+  private final Calls calls;
+  private final String keyspace;
+  private final Fence fence;
+  private final Duration ttl;
+  private final CountDownLatch ended = new CountDownLatch(1);
+
+  /// Counted from when the request was sent, so it comes before the end on the server.
+  private volatile Deadline validUntil;
+
+  private Lease(KvClient client, Calls calls, AcquireLeaseRequest request) {
+    this.client = client;
+    this.calls = calls;
+    keyspace = request.getKeyspace();
+    ttl = Duration.ofMillis(request.getTtlMs());
+    validUntil = Deadline.in(ttl);
+    PutResponse acquired =
+        calls.write(
+            KvGrpc.getAcquireLeaseMethod(),
+            map -> map.shardOf(request.getKey().toByteArray()),
+            identity -> request.toBuilder().setIdentity(identity).build());
+    fence = new Fence(request.getKey().toStringUtf8(), acquired.getVersion());
+  }
+
+  static Optional<Lease> acquire(
+      KvClient client, Calls calls, AcquireLeaseRequest.Builder request, Deadline giveUp) {
+    do {
+      try {
+        var lease =
+            new Lease(client, calls, request.setWaitMs(giveUp.remaining().toMillis()).build());
+        if (lease.untilRenewal().isNegative()) {
+          lease.renew();
+        }
+        var renewer = new Thread(lease::keepAlive, "ringhold-lease");
+        renewer.setDaemon(true);
+        renewer.start();
+        return Optional.of(lease);
+      } catch (KvException e) {
+        if (!isNotOurs(e)) {
+          throw e;
+        }
+      }
+    } while (!giveUp.remaining().isZero());
+    return Optional.empty();
+  }
+
+  private static boolean isNotOurs(KvException e) {
+    return e.reason().equals(Failure.CONDITION_FAILED) || e.reason().equals("FENCED");
+  }
+
+  public Fence fence() {
+    return fence;
+  }
+
+  /// A client whose writes fail with `FENCED` once the lease has ended. Their keys need the lease's
+  /// name as their `{tag}`.
+  public KvClient fenced() {
+    return client.fenced(fence, false);
+  }
+
+  /// Like [#fenced]. In addition, the keys that it puts are deleted when the lease ends.
+  public KvClient attached() {
+    return client.fenced(fence, true);
+  }
+
+  /// Whether this process still holds it, as far as it knows. Once false, it stays false.
+  public boolean isHeld() {
+    if (validUntil.remaining().isZero()) {
+      ended.countDown();
+    }
+    return ended.getCount() > 0;
+  }
+
+  /// Returns when the lease is closed, or may be lost.
+  public void awaitEnd() throws InterruptedException {
+    while (isHeld()) {
+      ended.await(validUntil.remaining().toNanos(), TimeUnit.NANOSECONDS);
+    }
+  }
+
+  private Duration untilRenewal() {
+    return validUntil.remaining().minus(ttl.multipliedBy(3).dividedBy(4));
+  }
+
+  private void keepAlive() {
+    try {
+      while (!ended.await(untilRenewal().toNanos(), TimeUnit.NANOSECONDS) && isHeld()) {
+        try {
+          renew();
+        } catch (KvException e) {
+          if (e.kind() == KvException.Kind.REFUSED) {
+            return;
+          }
+          Thread.sleep(AFTER_FAILURE.toMillis());
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      ended.countDown();
+    }
+  }
+
+  private void renew() {
+    Deadline next = Deadline.in(ttl);
+    var request =
+        RenewLeaseRequest.newBuilder()
+            .setKeyspace(keyspace)
+            .setKey(Wire.bytes(key()))
+            .setToken(fence.token());
+    calls.read(KvGrpc.getRenewLeaseMethod(), map -> map.shardOf(key()), request.build());
+    validUntil = next;
+  }
+
+  private byte[] key() {
+    return fence.lease().getBytes(UTF_8);
+  }
+
+  /// Releases the lease. If the cluster does not answer, the lease ends after its time to live.
+  @Override
+  public void close() {
+    ended.countDown();
+    try {
+      client.delete(keyspace, key(), Condition.ifVersion(fence.token()));
+    } catch (KvException e) {
+      // It has ended already, or will end by itself.
+    }
+  }
+}

@@ -1,0 +1,137 @@
+package io.ringhold.client;
+
+import io.ringhold.api.v1.KvGrpc;
+import io.ringhold.api.v1.WatchRequest;
+import io.ringhold.api.v1.WatchResponse;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.NoSuchElementException;
+import org.jspecify.annotations.Nullable;
+
+/// The changes of a key range: each once, and those of one key in their order. It reconnects by
+/// itself.
+///
+/// ```
+/// try (Watch watch = client.watch("default", ScanRange.prefix(prefix), Watch.FROM_NOW, false)) {
+///   watch.forEachRemaining(change -> ...);
+/// }
+/// ```
+///
+/// Reading throws [KvException] when no node answers within the client's deadline; read again to
+/// continue. After the reason `HISTORY_GONE` you need a new watch. One thread reads, and any thread
+/// may close.
+public final class Watch implements Iterator<Change>, AutoCloseable {
+  public static final String FROM_NOW = "";
+
+  /// A node sends something every second.
+  private static final Duration SILENCE_MAX = Duration.ofSeconds(5);
+
+  private final Channels channels;
+  private final MapCache mapCache;
+  private final Duration timeout;
+  private final WatchRequest.Builder request;
+  private Iterator<Change> changes = Collections.emptyIterator();
+  private String beforeChanges = FROM_NOW;
+  private @Nullable String address;
+  private volatile Channels.@Nullable Answers<WatchResponse> stream;
+  private volatile boolean closed;
+
+  Watch(Channels channels, MapCache mapCache, Duration timeout, WatchRequest.Builder request) {
+    this.channels = channels;
+    this.mapCache = mapCache;
+    this.timeout = timeout;
+    this.request = request;
+    if (request.getPosition().isEmpty()) {
+      nextPage();
+    }
+  }
+
+  /// Where a new watch can continue. After [#nextPage] it is exact. After [#next] the new watch can
+  /// repeat changes of the current page.
+  public String position() {
+    return changes.hasNext() ? beforeChanges : request.getPosition();
+  }
+
+  /// Waits for a change. False once the watch is closed.
+  @Override
+  public boolean hasNext() {
+    while (!changes.hasNext() && !closed) {
+      beforeChanges = request.getPosition();
+      changes = nextPage().iterator();
+    }
+    return changes.hasNext();
+  }
+
+  @Override
+  public Change next() {
+    if (!hasNext()) {
+      throw new NoSuchElementException("the watch is closed");
+    }
+    return changes.next();
+  }
+
+  /// The changes that arrive next. Empty after about a second without any. Do not mix it with
+  /// [#next].
+  public List<Change> nextPage() {
+    var deadline = Deadline.in(timeout);
+    var backoff = new Backoff();
+    try {
+      while (!closed) {
+        try {
+          WatchResponse response = receive(deadline);
+          if (response != null) {
+            request.setPosition(response.getPosition());
+            return response.getChangesList().stream().map(Wire::change).toList();
+          }
+          drop();
+        } catch (FailedException e) {
+          drop();
+          if (!closed) {
+            Scan.recover(e.failure(), mapCache, address, deadline, backoff);
+          }
+        }
+      }
+      return List.of();
+    } catch (InterruptedException e) {
+      drop();
+      throw Calls.interrupted(e);
+    } finally {
+      if (closed) {
+        drop();
+      }
+    }
+  }
+
+  /// Null when the node has ended the stream.
+  private @Nullable WatchResponse receive(Deadline deadline)
+      throws FailedException, InterruptedException {
+    var open = stream;
+    if (open == null) {
+      mapCache.clusterMap(deadline);
+      Target target = mapCache.anyone(address);
+      address = target.address();
+      open = channels.stream(target, KvGrpc.getWatchMethod(), request.build());
+      stream = open;
+      if (!request.getPosition().isEmpty()) {
+        open.next(SILENCE_MAX); // repeats our position, so it does not show that the shards answer
+      }
+    }
+    return open.next(SILENCE_MAX);
+  }
+
+  private void drop() {
+    var open = stream;
+    stream = null;
+    if (open != null) {
+      open.cancel();
+    }
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    drop();
+  }
+}

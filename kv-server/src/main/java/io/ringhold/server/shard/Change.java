@@ -1,0 +1,71 @@
+package io.ringhold.server.shard;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.ringhold.storage.Bytes;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// One put or delete in the history of a shard.
+///
+/// @param value null for a delete
+/// @param leased the key is a lease, or is attached to one
+/// @param knowsOld whether the shard has looked up the old value
+/// @param old null if the key did not exist, or the shard has not looked
+public record Change(
+    Bytes key,
+    @Nullable Bytes value,
+    long version,
+    long writtenAtMs,
+    long expiresAtMs,
+    boolean leased,
+    boolean knowsOld,
+    @Nullable Bytes old) {
+  private static final int HAS_VALUE = 1;
+  private static final int LEASED = 2;
+  private static final int KNOWS_OLD = 4;
+  private static final int HAS_OLD = 8;
+
+  Bytes encode() {
+    List<Bytes> parts =
+        List.of(key, requireNonNullElse(value, Bytes.EMPTY), requireNonNullElse(old, Bytes.EMPTY));
+    int flags =
+        (value != null ? HAS_VALUE : 0)
+            | (leased ? LEASED : 0)
+            | (knowsOld ? KNOWS_OLD : 0)
+            | (old != null ? HAS_OLD : 0);
+    int bytes = 1 + 3 * Long.BYTES;
+    for (Bytes part : parts) {
+      bytes += Integer.BYTES + part.length();
+    }
+    ByteBuffer out =
+        ByteBuffer.allocate(bytes)
+            .put((byte) flags)
+            .putLong(version)
+            .putLong(writtenAtMs)
+            .putLong(expiresAtMs);
+    parts.forEach(part -> LogEntryCodec.putBytes(part, out));
+    return Bytes.wrap(out.array());
+  }
+
+  static Change decode(Bytes encoded) {
+    ByteBuffer in = ByteBuffer.wrap(encoded.array());
+    int flags = in.get();
+    long version = in.getLong();
+    long writtenAtMs = in.getLong();
+    long expiresAtMs = in.getLong();
+    Bytes key = LogEntryCodec.getBytes(in);
+    Bytes value = LogEntryCodec.getBytes(in);
+    Bytes old = LogEntryCodec.getBytes(in);
+    return new Change(
+        key,
+        (flags & HAS_VALUE) == 0 ? null : value,
+        version,
+        writtenAtMs,
+        expiresAtMs,
+        (flags & LEASED) != 0,
+        (flags & KNOWS_OLD) != 0,
+        (flags & HAS_OLD) == 0 ? null : old);
+  }
+}

@@ -1,0 +1,196 @@
+package io.ringhold.server.shard;
+
+import io.ringhold.ring.Arc;
+import io.ringhold.storage.Bytes;
+import io.ringhold.storage.Cursor;
+import io.ringhold.storage.Direction;
+import io.ringhold.storage.KeyRange;
+import io.ringhold.storage.Shard;
+import io.ringhold.storage.Snapshot;
+import io.ringhold.storage.Versioned;
+import io.ringhold.storage.WriteBatch;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/// The recent changes of a shard, which it records only while somebody asks for them (ADR 19).
+///
+/// Each change is a row in the shard's own store, under its version. So the history survives
+/// restarts, moves and splits with the data. Versions have no gaps, so a missing row always shows.
+public final class History {
+  private static final int PAGE_CHANGES_MAX = 4_000;
+  private static final int PAGE_BYTES_MAX = 256 * 1024;
+
+  /// A small log entry can delete gigabytes, which would not fit into the memory.
+  private static final int OLD_BYTES_PER_ENTRY = 8 << 20;
+
+  /// The history is dropped in so many steps, because each step costs a compaction.
+  private static final int SPANS = 8;
+
+  private static final int SPAN_BYTES = 4 * Long.BYTES;
+  private static final Command.KeepHistory NEVER_ASKED = new Command.KeepHistory(0, 0, 0, 0);
+
+  /// @param version of the last change that was looked at
+  /// @param completeAtMs no later change is written before this time
+  public record Page(List<Change> changes, long version, long completeAtMs, boolean more) {}
+
+  /// Changes that are dropped together.
+  private record Span(long firstAtMs, long lastAtMs, long lastVersion, long bytes) {}
+
+  private final Deque<Span> spans = new ArrayDeque<>();
+  private volatile Command.KeepHistory asked = NEVER_ASKED;
+  private volatile long droppedVersion;
+  private long bytes;
+  private long oldBytesInEntry;
+
+  /// What all readers together have asked for.
+  public Command.KeepHistory asked() {
+    return asked;
+  }
+
+  void keep(Command.KeepHistory more) {
+    Command.KeepHistory before = asked;
+    asked =
+        new Command.KeepHistory(
+            Math.max(before.untilMs(), more.untilMs()),
+            Math.max(before.oldValuesUntilMs(), more.oldValuesUntilMs()),
+            more.ageMsMax(),
+            more.bytesMax());
+  }
+
+  /// Writes a batch, together with its history if that is recorded.
+  ///
+  /// @return the version of its first operation
+  long write(Shard store, WriteBatch batch, Predicate<Bytes> isLeased, long nowMs) {
+    if (nowMs >= asked.untilMs() || batch.size() == 0) {
+      return store.write(batch);
+    }
+    WriteBatch rows = new WriteBatch();
+    Map<Bytes, Optional<Bytes>> inBatch = new HashMap<>();
+    batch.forEach((key, value, expiresAtMs) -> {
+      long version = store.lastSequence() + 1 + rows.size();
+      boolean knowsOld = nowMs < asked.oldValuesUntilMs() && oldBytesInEntry < OLD_BYTES_PER_ENTRY;
+      Optional<Bytes> old =
+          knowsOld ? inBatch.put(key, Optional.ofNullable(value)) : Optional.empty();
+      if (old == null) {
+        old = Optional.ofNullable(Versioned.living(store.get(key), nowMs)).map(Versioned::value);
+      }
+      oldBytesInEntry += old.map(Bytes::length).orElse(0);
+      rows.put(
+          key(version),
+          new Change(
+                  key,
+                  value,
+                  version,
+                  nowMs,
+                  expiresAtMs,
+                  isLeased.test(key),
+                  knowsOld,
+                  old.orElse(null))
+              .encode());
+    });
+    count(new Span(nowMs, nowMs, store.lastSequence() + batch.size(), rows.bytes()));
+    return store.write(batch, rows);
+  }
+
+  private void count(Span added) {
+    bytes += added.bytes();
+    Span last = spans.peekLast();
+    if (last == null
+        || last.bytes() >= asked.bytesMax() / SPANS
+        || added.lastAtMs() - last.firstAtMs() >= asked.ageMsMax() / SPANS) {
+      spans.add(added);
+    } else {
+      spans.removeLast();
+      spans.add(
+          new Span(
+              last.firstAtMs(),
+              added.lastAtMs(),
+              added.lastVersion(),
+              last.bytes() + added.bytes()));
+    }
+  }
+
+  /// Drops what is too old or too much. Compactions remove the rows later.
+  void endEntry(long nowMs) {
+    oldBytesInEntry = 0;
+    while (spans.peek() instanceof Span oldest
+        && (bytes - oldest.bytes() > asked.bytesMax()
+            || nowMs - oldest.lastAtMs() > asked.ageMsMax())) {
+      spans.remove();
+      bytes -= oldest.bytes();
+      droppedVersion = oldest.lastVersion();
+    }
+  }
+
+  /// The next changes of the keys in an arc. Empty if one of them was dropped, or never recorded.
+  public Optional<Page> read(Snapshot snapshot, Arc arc, long afterVersion) {
+    List<Change> changes = new ArrayList<>();
+    long version = afterVersion;
+    try (Cursor rows =
+        snapshot.scan(
+            new KeyRange(key(Math.max(afterVersion, droppedVersion) + 1), null),
+            Direction.FORWARD)) {
+      for (long read = 0; version < snapshot.sequence(); version++) {
+        if (!rows.next() || !rows.key().equals(key(version + 1))) {
+          return Optional.empty();
+        }
+        Bytes row = rows.value();
+        Change change = Change.decode(row);
+        if (read >= PAGE_BYTES_MAX || version - afterVersion >= PAGE_CHANGES_MAX) {
+          return Optional.of(new Page(changes, version, change.writtenAtMs(), true));
+        }
+        read += row.length();
+        if (StorageKeys.isIn(arc, change.key())) {
+          changes.add(change);
+        }
+      }
+    }
+    return Optional.of(new Page(changes, version, snapshot.position().timestampMs(), false));
+  }
+
+  private static Bytes key(long version) {
+    return StorageKeys.HISTORY.concat(
+        Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(version).array()));
+  }
+
+  /// Rows before this key are not needed any more.
+  Bytes firstKey() {
+    return key(droppedVersion + 1);
+  }
+
+  boolean wasAskedFor() {
+    return !asked.equals(NEVER_ASKED);
+  }
+
+  int encodedBytes() {
+    return 5 * Long.BYTES + Integer.BYTES + spans.size() * SPAN_BYTES;
+  }
+
+  void encode(ByteBuffer out) {
+    LogEntryCodec.putLimits(asked, out);
+    out.putLong(droppedVersion).putInt(spans.size());
+    spans.forEach(span ->
+        out.putLong(span.firstAtMs())
+            .putLong(span.lastAtMs())
+            .putLong(span.lastVersion())
+            .putLong(span.bytes()));
+  }
+
+  static History decode(ByteBuffer in) {
+    History history = new History();
+    history.asked = LogEntryCodec.getLimits(in);
+    history.droppedVersion = in.getLong();
+    for (int left = in.getInt(); left > 0; left--) {
+      history.spans.add(new Span(in.getLong(), in.getLong(), in.getLong(), in.getLong()));
+      history.bytes += history.spans.getLast().bytes();
+    }
+    return history;
+  }
+}

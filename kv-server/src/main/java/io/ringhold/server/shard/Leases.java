@@ -1,0 +1,203 @@
+package io.ringhold.server.shard;
+
+import static java.util.Objects.requireNonNull;
+
+import io.ringhold.ring.Arc;
+import io.ringhold.storage.Bytes;
+import io.ringhold.storage.WriteBatch;
+import java.nio.ByteBuffer;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The leases of a shard, and the keys that are attached to them (ADR 20).
+///
+/// A lease is an ordinary key, and its token is the version of that key. It ends when the key is
+/// written or deleted. The shard deletes it when its time is over.
+public final class Leases {
+  /// Each flush writes all of them.
+  public static final int BYTES_MAX = 1 << 20;
+
+  private static final int BYTES_PER_KEY = 3 * Long.BYTES + 2 * Integer.BYTES;
+
+  private record Lease(
+      Bytes key, long token, long ttlMs, long endsAtMs, NavigableSet<Bytes> attached) {}
+
+  private final Map<Bytes, Lease> byKey = new ConcurrentHashMap<>();
+  private final NavigableSet<Lease> byEnd =
+      new TreeSet<>(Comparator.comparingLong(Lease::endsAtMs).thenComparing(Lease::key));
+
+  /// From an attached key to the key of its lease.
+  private final Map<Bytes, Bytes> owners = new HashMap<>();
+
+  private int bytes;
+  private volatile long nextEndMs = Long.MAX_VALUE;
+
+  /// Any thread may ask this.
+  long nextEndMs() {
+    return nextEndMs;
+  }
+
+  /// Any thread may ask this.
+  int count() {
+    return byKey.size();
+  }
+
+  boolean isHeld(Bytes key, long token) {
+    return byKey.get(key) instanceof Lease lease && lease.token() == token;
+  }
+
+  boolean contains(Bytes key) {
+    return byKey.containsKey(key) || owners.containsKey(key);
+  }
+
+  List<Bytes> keys() {
+    return Stream.concat(byKey.keySet().stream(), owners.keySet().stream()).toList();
+  }
+
+  boolean haveRoomFor(List<Operation> operations) {
+    long needed = bytes;
+    for (Operation operation : operations) {
+      if ((operation.condition() instanceof Condition.Acquire || attachesTo(operation) != null)
+          && !contains(operation.key())) {
+        needed += size(operation.key());
+      }
+    }
+    return needed <= BYTES_MAX;
+  }
+
+  private static @Nullable Bytes attachesTo(Operation operation) {
+    return operation instanceof Operation.Put
+            && operation.condition() instanceof Condition.IfHeld fence
+            && fence.attach()
+        ? fence.lease()
+        : null;
+  }
+
+  /// Notes operations whose conditions hold. If they end leases, it adds the deletes of the
+  /// attached keys to their batch.
+  void apply(List<Operation> operations, WriteBatch batch, long firstVersion, long nowMs) {
+    if (!byKey.isEmpty()) {
+      for (Operation operation : operations) {
+        detach(operation.key());
+        if (attachesTo(operation) instanceof Bytes lease) {
+          attach(operation.key(), lease);
+        }
+      }
+      operations.forEach(operation -> end(operation.key()).forEach(batch::delete));
+    }
+    if (operations.size() == 1
+        && operations.getFirst().condition() instanceof Condition.Acquire(var ttlMs)) {
+      add(
+          new Lease(
+              operations.getFirst().key(), firstVersion, ttlMs, nowMs + ttlMs, new TreeSet<>()));
+    }
+  }
+
+  void renew(Bytes key, long nowMs) {
+    Lease lease = requireNonNull(byKey.get(key));
+    remove(lease);
+    add(new Lease(key, lease.token(), lease.ttlMs(), nowMs + lease.ttlMs(), lease.attached()));
+  }
+
+  /// Ends the leases whose time is over, and returns the deletes of their keys.
+  WriteBatch expire(long nowMs) {
+    WriteBatch deletes = new WriteBatch();
+    while (nextEndMs <= nowMs) {
+      Bytes key = byEnd.first().key();
+      deletes.delete(key);
+      end(key).forEach(deletes::delete);
+    }
+    return deletes;
+  }
+
+  /// After a split, the other shard has the rest.
+  void retain(Arc arc) {
+    for (Bytes key : List.copyOf(byKey.keySet())) {
+      if (!StorageKeys.isIn(arc, key)) {
+        var _ = end(key);
+      }
+    }
+  }
+
+  /// Returns the keys that were attached.
+  private List<Bytes> end(Bytes key) {
+    Lease lease = byKey.get(key);
+    if (lease == null) {
+      return List.of();
+    }
+    List<Bytes> attached = List.copyOf(lease.attached());
+    attached.forEach(this::detach);
+    remove(lease);
+    return attached;
+  }
+
+  private void add(Lease lease) {
+    byKey.put(lease.key(), lease);
+    byEnd.add(lease);
+    bytes += size(lease.key());
+    nextEndMs = byEnd.first().endsAtMs();
+  }
+
+  private void remove(Lease lease) {
+    byKey.remove(lease.key());
+    byEnd.remove(lease);
+    bytes -= size(lease.key());
+    nextEndMs = byEnd.isEmpty() ? Long.MAX_VALUE : byEnd.first().endsAtMs();
+  }
+
+  private void attach(Bytes key, Bytes lease) {
+    owners.put(key, lease);
+    requireNonNull(byKey.get(lease)).attached().add(key);
+    bytes += size(key);
+  }
+
+  private void detach(Bytes key) {
+    if (owners.remove(key) instanceof Bytes lease) {
+      requireNonNull(byKey.get(lease)).attached().remove(key);
+      bytes -= size(key);
+    }
+  }
+
+  private static int size(Bytes key) {
+    return BYTES_PER_KEY + key.length();
+  }
+
+  boolean isEmpty() {
+    return byKey.isEmpty();
+  }
+
+  int encodedBytesMax() {
+    return Integer.BYTES + bytes;
+  }
+
+  void encode(ByteBuffer out) {
+    out.putInt(byEnd.size());
+    for (Lease lease : byEnd) {
+      LogEntryCodec.putBytes(lease.key(), out);
+      out.putLong(lease.token())
+          .putLong(lease.ttlMs())
+          .putLong(lease.endsAtMs())
+          .putInt(lease.attached().size());
+      lease.attached().forEach(key -> LogEntryCodec.putBytes(key, out));
+    }
+  }
+
+  static Leases decode(ByteBuffer in) {
+    Leases leases = new Leases();
+    for (int left = in.getInt(); left > 0; left--) {
+      Bytes key = LogEntryCodec.getBytes(in);
+      leases.add(new Lease(key, in.getLong(), in.getLong(), in.getLong(), new TreeSet<>()));
+      for (int attached = in.getInt(); attached > 0; attached--) {
+        leases.attach(LogEntryCodec.getBytes(in), key);
+      }
+    }
+    return leases;
+  }
+}

@@ -1,0 +1,221 @@
+package io.ringhold.server.shard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.ringhold.storage.Bytes;
+import io.ringhold.storage.Cursor;
+import io.ringhold.storage.Direction;
+import io.ringhold.storage.Engine;
+import io.ringhold.storage.EngineListener;
+import io.ringhold.storage.EngineOptions;
+import io.ringhold.storage.KeyRange;
+import io.ringhold.storage.Shard;
+import io.ringhold.storage.Snapshot;
+import io.ringhold.storage.io.DiskFileSystem;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Each command goes through the codec of the log.
+class HistoryAndLeasesTest {
+  private static final Bytes LEASE = key("jobs");
+
+  private Path directory;
+  private Engine engine;
+  private Shard store;
+  private ShardMachine machine;
+  private long nowMs = 1_000;
+
+  @BeforeEach
+  void open(@TempDir Path directory) {
+    this.directory = directory;
+    engine =
+        Engine.open(new DiskFileSystem(), directory, EngineOptions.defaults(), EngineListener.NONE);
+    openShard(0);
+  }
+
+  private void openShard(int shard) {
+    store = engine.openShard("s" + shard, attachment -> ShardMachine.kept(shard, attachment));
+    machine = new ShardMachine(shard, store);
+  }
+
+  @AfterEach
+  void close() {
+    engine.close();
+  }
+
+  private void restart() {
+    Bytes before = machine.attachment();
+    store.flush(before);
+    store.close();
+    openShard(machine.shard());
+    assertThat(machine.attachment()).isEqualTo(before);
+  }
+
+  private static Bytes key(String name) {
+    return StorageKeys.prefix(1).concat(Bytes.utf8(name));
+  }
+
+  private Outcome apply(Command command) {
+    var entry = new LogEntry(nowMs, List.of(command), true);
+    assertThat(LogEntryCodec.decode(ByteBuffer.wrap(LogEntryCodec.encode(entry)))).isEqualTo(entry);
+    return machine.apply(entry, 1, store.applied().index() + 1).getFirst();
+  }
+
+  /// The version, or that of the failure.
+  private long write(Operation... operations) {
+    Outcome outcome = apply(new Command.Write(null, List.of(operations)));
+    return outcome instanceof Outcome.ConditionFailed failed
+        ? failed.currentVersion()
+        : ((Outcome.Written) outcome).firstVersion();
+  }
+
+  private static Operation put(String key, String value) {
+    return new Operation.Put(key(key), Bytes.utf8(value), new Condition.None());
+  }
+
+  private static Operation attach(String key, long token) {
+    return new Operation.Put(
+        key(key),
+        Bytes.utf8("x"),
+        new Condition.IfHeld(LEASE, token, true, new Condition.IfAbsent()),
+        60_000);
+  }
+
+  private long acquire(Bytes lease) {
+    return write(new Operation.Put(lease, Bytes.utf8("me"), new Condition.Acquire(1_000)));
+  }
+
+  private void record() {
+    apply(new Command.KeepHistory(nowMs + 10_000, nowMs + 10_000, 20_000, 50_000));
+  }
+
+  private String history(long after) {
+    try (Snapshot snapshot = store.snapshot()) {
+      return machine
+          .history()
+          .read(snapshot, machine.arc(), after)
+          .map(page ->
+              page.changes().stream()
+                  .map(change ->
+                      StorageKeys.userKey(change.key()) + " " + change.old() + ">" + change.value())
+                  .collect(Collectors.joining(", ")))
+          .orElse("gone");
+    }
+  }
+
+  @Test
+  void theHistoryTakesNoVersionsAndNeverHidesAGap() {
+    write(put("a", "1"));
+    record();
+    write(put("a", "2"), put("a", "3"));
+    restart();
+    assertThat(write(new Operation.Delete(key("a"), new Condition.None()))).isEqualTo(4);
+    assertThat(history(1)).isEqualTo("a 1>2, a 2>3, a 3>null");
+    assertThat(history(0)).isEqualTo("gone");
+
+    nowMs += 10_000;
+    write(put("unrecorded", ""));
+    assertThat(history(4)).isEqualTo("gone");
+    record();
+    write(put("b", "1"));
+    assertThat(history(4)).isEqualTo("gone");
+    assertThat(history(5)).isEqualTo("b null>1");
+  }
+
+  @Test
+  void aHistoryThatIsTooLargeOrTooOldLeavesTheDisk() {
+    record();
+    for (int i = 0; i < 100; i++) {
+      write(put("a", "x".repeat(500)));
+    }
+    assertThat(history(30)).isEqualTo("gone");
+    assertThat(history(60)).isNotEqualTo("gone");
+    restart();
+    nowMs += 20_001;
+    write();
+    assertThat(history(99)).isEqualTo("gone");
+    restart();
+    await()
+        .until(() -> {
+          try (Snapshot snapshot = store.snapshot();
+              Cursor rows =
+                  snapshot.scan(KeyRange.prefix(StorageKeys.HISTORY), Direction.FORWARD)) {
+            return !rows.next();
+          }
+        });
+  }
+
+  @Test
+  void aLeaseEndsByTheTimeOfTheLogAndTakesItsKeysWithIt() {
+    long token = acquire(LEASE);
+    write(attach("{jobs}/a", token), attach("{jobs}/b", token));
+    long before = write(put("{jobs}/b", "detached"));
+    record();
+    nowMs += 999;
+    assertThat(apply(new Command.Renew(LEASE, token))).isInstanceOf(Outcome.Written.class);
+    restart();
+    nowMs += 999;
+    acquire(LEASE);
+    assertThat(history(before)).isEmpty();
+
+    nowMs++;
+    assertThat(apply(new Command.Renew(LEASE, token))).isInstanceOf(Outcome.ConditionFailed.class);
+    assertThat(history(before)).isEqualTo("jobs me>null, {jobs}/a x>null");
+    assertThat(acquire(LEASE)).isGreaterThan(token);
+    assertThat(write(attach("{jobs}/c", token))).isEqualTo(Outcome.ConditionFailed.LEASE_ENDED);
+  }
+
+  @Test
+  void aWriteOfItsKeyEndsALease() {
+    long token = acquire(LEASE);
+    write(put("jobs", "broken"), attach("{jobs}/a", token));
+    assertThat(store.get(key("{jobs}/a"))).isNull();
+    assertThat(write(attach("{jobs}/a", token))).isEqualTo(Outcome.ConditionFailed.LEASE_ENDED);
+  }
+
+  @Test
+  void afterASplitOnlyOneShardEndsTheLease() {
+    record();
+    acquire(LEASE);
+    nowMs += 5_000;
+    var split = new Command.Split(1, 1, UUID.randomUUID(), StorageKeys.hash(LEASE), List.of());
+    store.flush(machine.attachment(split));
+    store.checkpoint(directory.resolve("s1"));
+    apply(split);
+    write();
+    assertThat(store.lastSequence()).isEqualTo(1);
+    assertThat(history(0)).isEmpty();
+
+    openShard(1);
+    write();
+    assertThat(history(0)).isEqualTo("jobs null>me, jobs me>null");
+  }
+
+  @Test
+  void leasesCannotFillTheMemory() {
+    assertThat(IntStream.range(0, 300).mapToObj(i -> acquire(key("x".repeat(4_000) + i))))
+        .startsWith(1L)
+        .endsWith(Outcome.ConditionFailed.TOO_MANY_LEASES);
+    restart();
+    nowMs += 1_000;
+    assertThat(acquire(key("x".repeat(4_000)))).isPositive();
+  }
+
+  @Test
+  void oldValuesCannotFillTheMemory() {
+    IntStream.range(0, 20).forEach(i -> write(put("k" + i, "x".repeat(1 << 20))));
+    record();
+    write(IntStream.range(0, 20).mapToObj(i -> put("k" + i, "1")).toArray(Operation[]::new));
+    write(put("k19", "2"));
+    assertThat(history(39)).isEqualTo("k19 null>1, k19 1>2");
+  }
+}

@@ -1,0 +1,44 @@
+package io.ringhold.storage;
+
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.zip.CRC32C;
+
+/// A hash of the keys, values and expiry times of entries, in their order. It leaves out versions,
+/// so a restored copy has the digest of its source.
+///
+/// Values go in by their CRC-32C. That is fast, and finds accidents, but not forgeries.
+public final class StateDigest {
+  private final MessageDigest sha256;
+  private final CRC32C checksum = new CRC32C();
+  private final ByteBuffer numbers = ByteBuffer.allocate(3 * Integer.BYTES + Long.BYTES);
+
+  public StateDigest() {
+    try {
+      sha256 = MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JDK has SHA-256", e);
+    }
+  }
+
+  /// Adds the entry that the cursor is at.
+  public void add(Cursor cursor) {
+    byte[] key = cursor.key().array();
+    byte[] value = cursor.value().array();
+    checksum.reset();
+    checksum.update(value);
+    numbers
+        .clear()
+        .putInt(key.length)
+        .putInt(value.length)
+        .putInt((int) checksum.getValue())
+        .putLong(cursor.expiresAtMs());
+    sha256.update(numbers.array());
+    sha256.update(key);
+  }
+
+  public Bytes result() {
+    return Bytes.wrap(sha256.digest());
+  }
+}

@@ -1,0 +1,50 @@
+import json
+from urllib.request import Request, urlopen
+
+import pexpect
+from conftest import TIMEOUT_SECONDS
+
+
+def start(cluster, command):
+    return pexpect.spawn("bash", ["-c", f"exec {command}"], env=cluster.env, timeout=TIMEOUT_SECONDS, encoding="utf-8")
+
+
+def test_a_watch_continues_after_ctrl_c_and_over_http(cluster):
+    watch = start(cluster, "kv watch --prefix config/ --old")
+    watch.expect("watching")
+    cluster.run("kv put config/a 1 && kv put config/a 2 && kv put other 1")
+    watch.expect("put\tconfig/a\t2\twas 1")
+    watch.sendintr()
+    watch.expect(r"--position (\S+)\r")
+    cluster.run("kv del config/a")
+    request = Request(cluster.url + "/api/v1/watch?prefix=config/", headers={"Last-Event-ID": watch.match[1]})
+    with urlopen(request) as events:
+        [change] = next(json.loads(line[5:]) for line in events if line.startswith(b"data: [{"))
+    assert (change["key"], change["deleted"]) == ("config/a", True)
+
+
+def test_a_command_runs_only_while_it_has_the_lock(cluster):
+    script = """kv put {jobs}/me here --fence $RINGHOLD_FENCE --attach && echo "fence=$RINGHOLD_FENCE" && cat"""
+    holder = start(cluster, f"kv lock jobs -- sh -c '{script}'")
+    holder.expect(r"fence=(\S+)\r")
+    fenced_put = f"curl -g -X PUT '{cluster.url}/api/v1/kv/?key=%7Bjobs%7D&fence={holder.match[1]}'"
+    assert "receipt" in cluster.run(fenced_put)
+    assert "lock is taken" in cluster.attempt("kv lock jobs --wait 1s -- true").stderr
+    cluster.run("kv del jobs")
+    assert "FENCED" in cluster.run(fenced_put)
+    holder.expect("was lost")
+    assert holder.wait() == 4
+    assert "not found" in cluster.attempt("kv get {jobs}/me").stderr
+    assert cluster.attempt("kv lock jobs -- sh -c 'exit 7'").returncode == 7
+
+
+def test_a_mistake_is_undone_from_a_backup(cluster, tmp_path):
+    cluster.run(f"openssl rand -base64 32 >{tmp_path}/key && kv put user/1 right")
+    repository = f"{tmp_path}/backups --key-file {tmp_path}/key"
+    backup = json.loads(cluster.run(f"kv backup create {repository} --keep 1 --json"))["backup"]
+    assert backup in cluster.run(f"kv backup list {repository}")
+    cluster.run("kv put user/1 wrong && kv put user/2 wrong")
+    cluster.run(f"kv backup restore {repository} --keyspace default --prefix user/ --replace")
+    assert cluster.run("kv scan --prefix user/") == "user/1\tright\n"
+    cluster.run(f"kv backup delete {repository} {backup}")
+    assert "found no backup" in cluster.attempt(f"kv backup verify {repository}").stderr

@@ -1,0 +1,290 @@
+package io.ringhold.verify;
+
+import static io.ringhold.verify.WatchIT.bytes;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.ringhold.backup.Backup;
+import io.ringhold.backup.Bucket;
+import io.ringhold.backup.LogShipper;
+import io.ringhold.backup.Replay;
+import io.ringhold.backup.Repository;
+import io.ringhold.backup.Restore;
+import io.ringhold.backup.Retention;
+import io.ringhold.cli.moves.EpochRetry;
+import io.ringhold.client.Condition;
+import io.ringhold.client.Keyspace;
+import io.ringhold.client.KvAdmin;
+import io.ringhold.client.KvClient;
+import io.ringhold.client.Operation;
+import io.ringhold.client.ReadLevel;
+import io.ringhold.client.Scan;
+import io.ringhold.client.ScanRange;
+import io.ringhold.client.Scope;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/// One writer makes numbered changes, one after the other. So the state of any moment is known from
+/// the number alone.
+class BackupIT extends WithUsers {
+  private static final String KEY = "0123456789abcdef".repeat(2);
+
+  private final AtomicLong steps = new AtomicLong();
+  private volatile boolean runs = true;
+
+  /// The moment has at least `stepsMin` steps, and at most `stepsMax`.
+  private record Mark(long stepsMin, Replay.Moment moment, long stepsMax) {}
+
+  private static Operation step(long number) {
+    return number % 5 == 4
+        ? Operation.delete(bytes("k" + number * 7 % 301))
+        : Operation.put(bytes("k" + number * 7 % 301), bytes(number));
+  }
+
+  private static Map<String, String> stateAfter(long steps) {
+    Map<String, String> state = new TreeMap<>();
+    for (long number = 0; number < steps; number++) {
+      Operation step = step(number);
+      state.compute(
+          new String(step.key(), UTF_8),
+          (_, _) -> step instanceof Operation.Put put ? new String(put.value(), UTF_8) : null);
+    }
+    return state;
+  }
+
+  private static Map<String, String> state(KvClient client, String keyspace) {
+    Map<String, String> state = new TreeMap<>();
+    try (Scan scan = client.scan(keyspace, ScanRange.all(), ReadLevel.LINEARIZABLE)) {
+      scan.forEachRemaining(
+          entry -> state.put(new String(entry.key(), UTF_8), new String(entry.value(), UTF_8)));
+    }
+    return state;
+  }
+
+  private Mark mark() {
+    long begun = steps.get();
+    await().atMost(Faults.TIMEOUT).until(() -> steps.get() > begun + 50);
+    long before = steps.get();
+    Instant now = Instant.now();
+    await()
+        .pollInterval(Duration.ofMillis(2))
+        .until(() -> System.currentTimeMillis() > now.toEpochMilli());
+    return new Mark(before, new Replay.Moment(null, now), steps.get() + 1);
+  }
+
+  private Mark backUp(KvClient client, Repository repository) throws Exception {
+    long before = steps.get();
+    return new Mark(
+        before,
+        new Replay.Moment(Backup.create(client.options(), repository, 0, _ -> {}).id(), null),
+        steps.get() + 1);
+  }
+
+  private void restore(
+      Repository repository, Replay.Moment moment, Restore.Selection selection, KvClient client)
+      throws Exception {
+    try (var replay = Replay.of(repository, moment, clusters.directory(), _ -> {})) {
+      Restore.run(replay, selection, client, _ -> {});
+    }
+  }
+
+  @Test
+  void eachMomentComesBackInAnotherCluster() throws Exception {
+    Bucket bucket = Bucket.at(clusters.directory().toString(), Map.of());
+    var repository = new Repository(bucket, KEY);
+    List<Mark> marks = liveAndDie(repository);
+
+    start(1);
+    try (var client = admin()) {
+client.delete("", new byte[1], Condition.NONE); // start has written it
+restore(repository, Replay.Moment.LATEST, Restore.Selection.ALL, client);
+      assertThat(state(client, "")).isEqualTo(stateAfter(steps.get()));
+      assertThat(client.admin().cluster().known().keyspaces())
+          .map(Keyspace::name)
+          .containsExactly("default");
+      assertThat(client.admin().access().list().users()).hasSize(1);
+      assertThatThrownBy(
+              () -> restore(repository, Replay.Moment.LATEST, Restore.Selection.ALL, client))
+          .hasMessageContaining("already has keys");
+      for (Mark mark : marks) {
+        restore(
+            repository, mark.moment(), new Restore.Selection("default", "then", "", true), client);
+        assertThat(
+                LongStream.rangeClosed(mark.stepsMin(), mark.stepsMax())
+                    .mapToObj(BackupIT::stateAfter)
+                    .anyMatch(state(client, "then")::equals))
+            .as("%s", mark)
+            .isTrue();
+      }
+      restore(
+          repository,
+          marks.get(1).moment(),
+          new Restore.Selection("dropped", null, "a", false),
+          client);
+      assertThat(state(client, "dropped")).containsOnlyKeys("a");
+      assertThat(
+              client
+                  .get("dropped", bytes("a"), ReadLevel.LINEARIZABLE)
+                  .entry()
+                  .orElseThrow()
+                  .expiresAt())
+          .isNotNull();
+
+      anInterruptedRestoreGoesOnAndOverwritesNothing(repository, client);
+      assertThat(Retention.keep(repository, 1)).hasSize(1);
+      Replay.of(repository, Replay.Moment.LATEST, clusters.directory(), _ -> {}).close();
+      bucket.delete(bucket.list("log/").reversed().get(1));
+      assertThatThrownBy(
+              () -> restore(repository, Replay.Moment.LATEST, Restore.Selection.ALL, client))
+          .hasMessageContaining("has a gap");
+    }
+  }
+
+  private void anInterruptedRestoreGoesOnAndOverwritesNothing(
+      Repository repository, KvClient client) throws Exception {
+    var selection = new Restore.Selection("default", "resumed", "", false);
+    try (var replay = Replay.of(repository, Replay.Moment.LATEST, clusters.directory(), _ -> {})) {
+      assertThatThrownBy(() ->
+              Restore.run(
+                  replay,
+                  selection,
+                  client,
+                  _ -> {
+                    throw new IllegalStateException("killed");
+                  }))
+          .hasMessage("killed");
+    }
+    var expected = new TreeMap<>(stateAfter(steps.get()));
+    client.delete("resumed", bytes(expected.lastKey()), Condition.NONE);
+    client.put("resumed", bytes(expected.firstKey()), bytes("newer"), Condition.NONE);
+    expected.put(expected.firstKey(), "newer");
+    restore(repository, Replay.Moment.LATEST, selection, client);
+    assertThat(state(client, "resumed")).isEqualTo(expected);
+  }
+
+  private List<Mark> liveAndDie(Repository repository) throws Exception {
+    List<Mark> marks = new ArrayList<>();
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor();
+        var source = clusters.three(2);
+        var client = source.client(Faults.TIMEOUT)) {
+      KvAdmin admin = client.admin();
+      client.acquire("", "in the checkpoint", bytes(""), Duration.ofHours(1));
+      change(admin.access(), epoch -> admin.access().setUser("ada", List.of(), epoch));
+      Future<?> writer =
+          threads.submit(() -> {
+            for (; runs; steps.incrementAndGet()) {
+              client.batch("", List.of(step(steps.get())), Scope.ATOMIC);
+            }
+          });
+      ship(client, repository);
+      marks.add(backUp(client, repository));
+
+      client.acquire("", "in the log", bytes(""), Duration.ofHours(1));
+      EpochRetry.change(
+          admin, epoch -> admin.createKeyspace("dropped", Keyspace.Limits.UNCHANGED, epoch));
+      Stream.of("a", "b")
+          .forEach(key ->
+              client.put("dropped", bytes(key), bytes(1), Condition.NONE, Duration.ofDays(1)));
+      marks.add(mark());
+      ship(client, repository);
+      EpochRetry.change(admin, epoch -> admin.dropKeyspace("dropped", epoch));
+
+      SplitsIT.split(admin, 1, 2);
+      marks.add(mark());
+      source.busiestLeader(client).kill();
+      marks.add(mark());
+      marks.add(backUp(client, repository));
+      marks.add(mark());
+      ship(client, repository);
+      runs = false;
+      writer.get();
+      ship(client, repository);
+    }
+    return marks;
+  }
+
+  /// Each time with a new shipper, which has to find out where the log ends.
+  private static void ship(KvClient client, Repository repository) throws Exception {
+    try (var shipper =
+        new LogShipper(
+            client.options(),
+            repository,
+            gap -> {
+              throw new AssertionError(gap);
+            })) {
+      while (shipper.ship().more()) {}
+    }
+  }
+
+  @Test
+  void aBackupThatDiffersFromItsReplicaIsCaught() throws Exception {
+    start(new Defect("edge/history/BackupCalls.java", "digest.add(cursor);", ""));
+    try (var client = admin();
+        var repository =
+            new Repository(Bucket.at(clusters.directory().toString(), Map.of()), KEY)) {
+      Mark mark = backUp(client, repository);
+      assertThatThrownBy(() -> restore(repository, mark.moment(), Restore.Selection.ALL, client))
+          .hasMessageContaining("differs from the replica");
+    }
+  }
+
+  @Test
+  void aFailingS3NeverLeadsToAWrongRestore() throws Exception {
+    try (var s3 = new FaultyS3(clusters.directory());
+        var repository = new Repository(s3.bucket(), KEY)) {
+      start(1);
+      try (var client = admin()) {
+        client.batch(
+            "", LongStream.range(0, 300).mapToObj(BackupIT::step).toList(), Scope.PER_SHARD);
+        for (var fault : List.of(FaultyS3.Fault.FULL, FaultyS3.Fault.EXPIRED)) {
+          s3.plan("PUT /bucket/orders/backups/", Collections.nCopies(100, fault));
+          assertThatThrownBy(() -> backUp(client, repository))
+              .hasMessageContainingAll(
+                  "not finished", "cannot write s3://bucket/orders/", fault.name());
+          assertThat(repository.list()).isEmpty();
+        }
+        s3.plan("PUT /bucket/orders/tables/", List.of(FaultyS3.Fault.ERROR));
+        backUp(client, repository);
+        assertThat(s3.planned).as("the tables of the failed attempts were reused").hasSize(1);
+
+        client.put("", bytes("more"), bytes(1), Condition.NONE);
+        s3.plan(
+            "PUT /bucket/orders/tables/",
+            List.of(FaultyS3.Fault.ERROR, FaultyS3.Fault.HANG, FaultyS3.Fault.BREAK));
+        backUp(client, repository);
+        assertThat(s3.planned).isEmpty();
+        s3.plan("GET /bucket/orders/tables/", List.of(FaultyS3.Fault.ERROR, FaultyS3.Fault.BREAK));
+        var copy = new Restore.Selection("default", "copy", "", true);
+        restore(repository, Replay.Moment.LATEST, copy, client);
+        assertThat(s3.planned).isEmpty();
+
+        Path table = s3.anyTable();
+        byte[] content = Files.readAllBytes(table);
+        content[content.length / 2] ^= 1;
+        Files.write(table, content);
+        assertThatThrownBy(() -> restore(repository, Replay.Moment.LATEST, copy, client))
+            .hasMessageContaining("is damaged");
+        Files.delete(table);
+        assertThatThrownBy(() -> restore(repository, Replay.Moment.LATEST, copy, client))
+            .hasMessageContaining("is missing");
+        assertThat(state(client, "copy")).isEqualTo(state(client, ""));
+        restore(repository, backUp(client, repository).moment(), copy, client);
+      }
+    }
+  }
+}

@@ -1,0 +1,146 @@
+package io.ringhold.verify;
+
+import static io.ringhold.verify.WatchIT.bytes;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ringhold.client.Condition;
+import io.ringhold.client.Fence;
+import io.ringhold.client.KvClient;
+import io.ringhold.client.KvException;
+import io.ringhold.client.Lease;
+import io.ringhold.client.ReadLevel;
+import io.ringhold.client.ScanRange;
+import io.ringhold.client.Watch;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/// Holders of a lock increment a counter. Each writes once more after its turn, as a paused process
+/// would. `-Dringhold.handovers=20000` makes a long run.
+class LeaseIT {
+  private static final int LOCKS = 8;
+  private static final Duration TTL = Duration.ofSeconds(2);
+
+  @RegisterExtension final Clusters clusters = new Clusters();
+
+  private final AtomicLong increments = new AtomicLong();
+  private final AtomicLong refused = new AtomicLong();
+  private final AtomicLong expired = new AtomicLong();
+  private volatile boolean runs = true;
+
+  @Test
+  void everyLateWriteIsRefused() throws Exception {
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor();
+        var faults = new Faults(clusters);
+        var client = faults.cluster.client(Faults.TIMEOUT)) {
+      assertThat(afterALateWrite(client, "fenced", fence -> client.fenced(fence, false)))
+          .isEqualTo("new holder");
+      assertThat(afterALateWrite(client, "control", _ -> client)).isEqualTo("old holder");
+      aRenewedLeaseStays(client);
+
+      List<Future<?>> workers = new ArrayList<>();
+      IntStream.range(0, 3 * LOCKS)
+          .forEach(i ->
+              workers.add(
+                  threads.submit(() -> {
+                    while (runs) {
+                      takeTurn(client, "lock" + i % LOCKS);
+                    }
+                  })));
+      workers.add(
+          threads.submit(() -> {
+            while (runs) {
+              assertThat(afterALateWrite(client, "fenced", fence -> client.fenced(fence, false)))
+                  .isEqualTo("new holder");
+            }
+          }));
+      faults.during(increments, Long.getLong("ringhold.handovers", 500), workers);
+      runs = false;
+      for (Future<?> worker : workers) {
+        worker.get();
+      }
+      assertThat(increments)
+          .hasValue(
+              IntStream.range(0, LOCKS)
+                  .mapToLong(i -> Long.parseLong(read(client, "lock" + i)))
+                  .sum());
+      assertThat(ReplicaComparison.of(faults.cluster).differences()).isEmpty();
+      System.out.printf(
+          "LeaseIT: %s handovers, %s holders were cut off, %s late writes refused%n",
+          increments, expired, refused);
+    }
+  }
+
+  private void takeTurn(KvClient client, String lock) {
+    Lease lease = client.acquire("", lock, bytes("me"), TTL);
+    try (lease) {
+      if (write(lease.fenced(), lock, Long.parseLong(read(client, lock)) + 1)) {
+        increments.incrementAndGet();
+      }
+    }
+    assertThat(write(lease.fenced(), lock, 0)).as("a write after the release").isFalse();
+  }
+
+  /// The first holder loses its connection, and writes when the second one has.
+  private String afterALateWrite(
+      KvClient client, String lock, Function<Fence, KvClient> lateWriter) {
+    Fence old;
+    try (var cutOff = KvClient.connect(client.options())) {
+      old = cutOff.acquire("", lock, bytes("old"), TTL).fence();
+    }
+    try (Lease next = client.acquire("", lock, bytes("new"), TTL)) {
+      expired.incrementAndGet();
+      assertThat(next.fence().token()).isGreaterThan(old.token());
+      write(client, lock, "new holder");
+      write(lateWriter.apply(old), lock, "old holder");
+      return read(client, lock);
+    }
+  }
+
+  private void aRenewedLeaseStays(KvClient client) throws InterruptedException {
+    try (Watch watch = client.watch("", ScanRange.key(bytes("{leader}")), Watch.FROM_NOW, false)) {
+      Lease lease;
+      try (var holder = KvClient.connect(client.options())) {
+        lease = holder.acquire("", "leader", bytes("me"), Duration.ofSeconds(6));
+        write(lease.attached(), "leader", "address");
+        assertThatThrownBy(() -> write(lease.fenced(), "other", 1))
+            .hasMessageContaining("cannot protect");
+        assertThat(client.tryAcquire("", "leader", bytes("you"), TTL, Duration.ofSeconds(7)))
+            .isEmpty();
+      }
+      lease.awaitEnd();
+      assertThat(watch.next().value()).isEqualTo(bytes("address"));
+      assertThat(watch.next().value()).as("deleted, though nobody writes").isNull();
+    }
+  }
+
+  private boolean write(KvClient client, String lock, Object value) {
+    try {
+      client.put("", bytes("{" + lock + "}"), bytes(value), Condition.NONE);
+      return true;
+    } catch (KvException e) {
+      if (!e.reason().equals("FENCED")) {
+        throw e;
+      }
+      refused.incrementAndGet();
+      return false;
+    }
+  }
+
+  private static String read(KvClient client, String lock) {
+    return client
+        .get("", bytes("{" + lock + "}"), ReadLevel.LINEARIZABLE)
+        .entry()
+        .map(entry -> new String(entry.value(), UTF_8))
+        .orElse("0");
+  }
+}

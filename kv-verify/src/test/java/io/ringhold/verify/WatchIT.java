@@ -1,0 +1,149 @@
+package io.ringhold.verify;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ringhold.client.Condition;
+import io.ringhold.client.KvClient;
+import io.ringhold.client.Operation;
+import io.ringhold.client.ScanRange;
+import io.ringhold.client.Scope;
+import io.ringhold.client.Watch;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// Writers count upwards, so a watcher sees at once when a change is missing, repeated or out of
+/// order. `-Dringhold.events=10000000` makes a long run.
+class WatchIT extends WithUsers {
+  private static final int WRITERS = 4;
+  private static final int BATCH = 250;
+  private static final int KEYS = 5_000;
+
+  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+  private final List<Future<?>> writers = new ArrayList<>();
+  private final AtomicLong written = new AtomicLong();
+  private final AtomicLong seen = new AtomicLong();
+  private volatile boolean writes = true;
+
+  @AfterEach
+  void end() {
+    writes = false;
+    threads.shutdownNow();
+  }
+
+  @Test
+  void everyChangeComesOnceAndInOrderThroughFaults() throws Exception {
+    try (var faults = new Faults(clusters);
+        var client = faults.cluster.client(Faults.TIMEOUT)) {
+      List<Future<?>> watcher = List.of(count(client));
+      faults.during(seen, Long.getLong("ringhold.events", 100_000), watcher);
+      writes = false;
+      for (Future<?> writer : writers) {
+        writer.get();
+      }
+      Faults.awaitProgress(seen, written.get(), watcher);
+      assertThat(seen).hasValue(written.get());
+      assertThat(ReplicaComparison.of(faults.cluster).differences()).isEmpty();
+      System.out.printf("WatchIT: %,d changes%n", seen.get());
+    }
+  }
+
+  @Test
+  void aServerThatDropsOneChangeInTenThousandIsCaught() throws Exception {
+    start(
+        new Defect(
+            "shard/History.java",
+            "changes.add(change);",
+            "if (version % 10_000 != 9_999) changes.add(change);"));
+    try (var client = patient()) {
+      assertThatThrownBy(() -> Faults.awaitProgress(seen, 100_000, List.of(count(client))))
+          .hasMessageContaining("a gap or a repeat");
+    }
+  }
+
+  private KvClient patient() {
+    try (var admin = admin()) {
+      return KvClient.connect(admin.options().withDeadline(Faults.TIMEOUT));
+    }
+  }
+
+  private Future<?> count(KvClient client) {
+    Watch watch = client.watch("", ScanRange.prefix(bytes("n{")), Watch.FROM_NOW, true);
+    IntStream.range(0, WRITERS)
+        .forEach(writer -> writers.add(threads.submit(() -> write(client, writer))));
+    long[] next = new long[WRITERS];
+    return threads.submit(() ->
+        watch.forEachRemaining(change -> {
+          long expected = next[change.key()[2] - '0']++;
+          if (!Arrays.equals(change.value(), bytes(expected))
+              || !Arrays.equals(
+                  change.oldValue(), expected < KEYS ? null : bytes(expected - KEYS))) {
+            throw new AssertionError("a gap or a repeat at version " + change.version());
+          }
+          seen.incrementAndGet();
+        }));
+  }
+
+  private void write(KvClient client, int writer) {
+    for (long number = 0; writes; written.addAndGet(BATCH)) {
+      List<Operation> batch = new ArrayList<>();
+      for (; batch.size() < BATCH; number++) {
+        batch.add(Operation.put(bytes("n{" + writer + "}" + number % KEYS), bytes(number)));
+      }
+      batch.add(Operation.delete(bytes("unwatched{" + writer + "}")));
+      client.batch("", batch, Scope.ATOMIC);
+    }
+  }
+
+  @Test
+  void aThousandWatchersAndOneThatDoesNotRead() throws Exception {
+    start(1);
+    try (var client = patient();
+        Watch stalled = client.watch("", ScanRange.prefix(bytes("large")), Watch.FROM_NOW, false)) {
+      List<Future<?>> watchers = new ArrayList<>();
+      for (int i = 0; i < 1_000; i++) {
+        Watch watch = client.watch("", ScanRange.key(bytes("shared")), stalled.position(), false);
+        watchers.add(threads.submit(() -> watch.forEachRemaining(_ -> seen.incrementAndGet())));
+      }
+      long[] heap = new long[4];
+      for (int round = 0; round < heap.length; round++) {
+        for (int i = 0; i < 500; i++) {
+          client.put("", bytes("large" + i), new byte[50_000], Condition.NONE);
+        }
+        client.put("", bytes("shared"), bytes(round), Condition.NONE);
+        Faults.awaitProgress(seen, 1_000L * (round + 1), watchers);
+        client.admin().flush("node-0");
+        jcmd("GC.run");
+        heap[round] = (long) metric("jvm_memory_used_bytes{area=\"heap\"") >> 20;
+      }
+      System.out.println(
+          "WatchIT: MiB of heap after each 25 MB that one watcher does not read: "
+              + Arrays.toString(heap));
+      // The block cache alone can grow by 32 MiB.
+      assertThat(heap[3]).isLessThan(heap[0] + 60);
+      assertThat(
+              Stream.generate(stalled::next)
+                  .limit(2_000)
+                  .map(change -> new String(change.key(), UTF_8) + " " + change.version()))
+          .doesNotHaveDuplicates();
+      assertThat(stalled.nextPage()).isEmpty();
+      assertThat(seen).hasValue(4_000);
+      assertThatThrownBy(client.watch("", ScanRange.all(), "B" + stalled.position(), false)::next)
+          .hasMessageContaining("position is damaged");
+    }
+  }
+
+  static byte[] bytes(Object text) {
+    return text.toString().getBytes(UTF_8);
+  }
+}
