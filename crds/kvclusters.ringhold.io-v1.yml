@@ -322,6 +322,42 @@ spec:
                 maxLength: 64
                 type: "string"
                 format: "date-time"
+              restoreFrom:
+                description: "Fills a new cluster from a backup. The cluster is not Ready until that is done."
+                properties:
+                  backup:
+                    description: "The id of a backup, from kv backup list."
+                    maxLength: 64
+                    type: "string"
+                  repository:
+                    description: "Where the backups of one cluster are stored."
+                    properties:
+                      secretName:
+                        description: "A Secret with RINGHOLD_BACKUP_KEY, which encrypts the backups. It can also have AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION and AWS_ENDPOINT_URL. Keep a copy of the key outside of Kubernetes."
+                        maxLength: 253
+                        minLength: 1
+                        type: "string"
+                      serviceAccountName:
+                        description: "The pods run as this service account. Set it if your cloud gives them access to the bucket by their identity."
+                        maxLength: 253
+                        type: "string"
+                      url:
+                        description: "For example s3://backups/orders."
+                        maxLength: 1024
+                        pattern: "^s3://[^/]+.*$"
+                        type: "string"
+                    required:
+                    - "secretName"
+                    - "url"
+                    type: "object"
+                  time:
+                    description: "For example 2026-12-17T07:00:00Z."
+                    maxLength: 64
+                    type: "string"
+                    format: "date-time"
+                required:
+                - "repository"
+                type: "object"
               rollout:
                 description: "How members are restarted after a change: one by one, each only while every shard has all its replicas."
                 default:
@@ -442,6 +478,8 @@ spec:
               rule: "!has(oldSelf.tls) || (has(self.tls) && has(self.tls.secretName) == has(oldSelf.tls.secretName) && (!has(self.tls.secretName) || self.tls.secretName == oldSelf.tls.secretName))"
             - message: "tls would lock out the applications that use this cluster now. Add it with allowPlaintext: true, and set that to false when they all use TLS"
               rule: "has(oldSelf.tls) || !has(self.tls) || self.tls.allowPlaintext"
+            - message: "restoreFrom is only for a new cluster; for a running one use kv backup restore"
+              rule: "has(oldSelf.restoreFrom) || !has(self.restoreFrom)"
           status:
             description: "The state of the cluster when the operator last checked it, and what the operator is doing."
             properties:
@@ -573,6 +611,9 @@ spec:
               replicas:
                 description: "Number of pods that should exist now. It reaches spec.replicas step by step."
                 type: "integer"
+              restoreTime:
+                description: "When the restore of spec.restoreFrom was finished."
+                type: "string"
               shards:
                 description: "How many shards have all their replicas. The meta group, which stores the configuration of the cluster, counts as one shard."
                 properties:

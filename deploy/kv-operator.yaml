@@ -330,6 +330,42 @@ spec:
                 maxLength: 64
                 type: "string"
                 format: "date-time"
+              restoreFrom:
+                description: "Fills a new cluster from a backup. The cluster is not Ready until that is done."
+                properties:
+                  backup:
+                    description: "The id of a backup, from kv backup list."
+                    maxLength: 64
+                    type: "string"
+                  repository:
+                    description: "Where the backups of one cluster are stored."
+                    properties:
+                      secretName:
+                        description: "A Secret with RINGHOLD_BACKUP_KEY, which encrypts the backups. It can also have AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION and AWS_ENDPOINT_URL. Keep a copy of the key outside of Kubernetes."
+                        maxLength: 253
+                        minLength: 1
+                        type: "string"
+                      serviceAccountName:
+                        description: "The pods run as this service account. Set it if your cloud gives them access to the bucket by their identity."
+                        maxLength: 253
+                        type: "string"
+                      url:
+                        description: "For example s3://backups/orders."
+                        maxLength: 1024
+                        pattern: "^s3://[^/]+.*$"
+                        type: "string"
+                    required:
+                    - "secretName"
+                    - "url"
+                    type: "object"
+                  time:
+                    description: "For example 2026-12-17T07:00:00Z."
+                    maxLength: 64
+                    type: "string"
+                    format: "date-time"
+                required:
+                - "repository"
+                type: "object"
               rollout:
                 description: "How members are restarted after a change: one by one, each only while every shard has all its replicas."
                 default:
@@ -450,6 +486,8 @@ spec:
               rule: "!has(oldSelf.tls) || (has(self.tls) && has(self.tls.secretName) == has(oldSelf.tls.secretName) && (!has(self.tls.secretName) || self.tls.secretName == oldSelf.tls.secretName))"
             - message: "tls would lock out the applications that use this cluster now. Add it with allowPlaintext: true, and set that to false when they all use TLS"
               rule: "has(oldSelf.tls) || !has(self.tls) || self.tls.allowPlaintext"
+            - message: "restoreFrom is only for a new cluster; for a running one use kv backup restore"
+              rule: "has(oldSelf.restoreFrom) || !has(self.restoreFrom)"
           status:
             description: "The state of the cluster when the operator last checked it, and what the operator is doing."
             properties:
@@ -581,6 +619,9 @@ spec:
               replicas:
                 description: "Number of pods that should exist now. It reaches spec.replicas step by step."
                 type: "integer"
+              restoreTime:
+                description: "When the restore of spec.restoreFrom was finished."
+                type: "string"
               shards:
                 description: "How many shards have all their replicas. The meta group, which stores the configuration of the cluster, counts as one shard."
                 properties:
@@ -860,6 +901,259 @@ spec:
     subresources:
       status: {}
 ---
+apiVersion: "apiextensions.k8s.io/v1"
+kind: "CustomResourceDefinition"
+metadata:
+  name: "kvbackups.ringhold.io"
+spec:
+  group: "ringhold.io"
+  names:
+    kind: "KvBackup"
+    plural: "kvbackups"
+    singular: "kvbackup"
+  scope: "Namespaced"
+  versions:
+  - additionalPrinterColumns:
+    - jsonPath: ".spec.cluster"
+      name: "Cluster"
+      priority: 0
+      type: "string"
+      description: "Name of a KvCluster in this namespace."
+    - jsonPath: ".status.lastBackup"
+      name: "Backed up"
+      priority: 0
+      type: "date"
+      description: "When the last backup was finished."
+    - jsonPath: ".status.conditions[0].message"
+      name: "Status"
+      priority: 0
+      type: "string"
+    name: "v1alpha1"
+    schema:
+      openAPIV3Schema:
+        description: "One backup of a KvCluster. Deleting this resource does not delete the backup."
+        properties:
+          spec:
+            description: "What to back up, and where to."
+            properties:
+              cluster:
+                description: "Name of a KvCluster in this namespace."
+                maxLength: 40
+                minLength: 1
+                type: "string"
+              mibPerSecond:
+                description: "Limits the upload. 0 means no limit.\nDefault: 16"
+                default: 16
+                minimum: 0.0
+                type: "integer"
+              repository:
+                description: "Where the backups of one cluster are stored."
+                properties:
+                  secretName:
+                    description: "A Secret with RINGHOLD_BACKUP_KEY, which encrypts the backups. It can also have AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION and AWS_ENDPOINT_URL. Keep a copy of the key outside of Kubernetes."
+                    maxLength: 253
+                    minLength: 1
+                    type: "string"
+                  serviceAccountName:
+                    description: "The pods run as this service account. Set it if your cloud gives them access to the bucket by their identity."
+                    maxLength: 253
+                    type: "string"
+                  url:
+                    description: "For example s3://backups/orders."
+                    maxLength: 1024
+                    pattern: "^s3://[^/]+.*$"
+                    type: "string"
+                required:
+                - "secretName"
+                - "url"
+                type: "object"
+            required:
+            - "cluster"
+            - "repository"
+            type: "object"
+            x-kubernetes-validations:
+            - message: "you cannot change a KvBackup; make a new one"
+              rule: "self == oldSelf"
+          status:
+            description: "What the jobs of this resource have done."
+            properties:
+              conditions:
+                description: "One condition, Ready. If it is false, its message says why."
+                items:
+                  properties:
+                    lastTransitionTime:
+                      type: "string"
+                    message:
+                      type: "string"
+                    observedGeneration:
+                      type: "integer"
+                    reason:
+                      type: "string"
+                    status:
+                      type: "string"
+                    type:
+                      type: "string"
+                  type: "object"
+                  required:
+                  - "type"
+                type: "array"
+                x-kubernetes-list-type: "map"
+                x-kubernetes-list-map-keys:
+                - "type"
+              lastBackup:
+                description: "When the last backup was finished."
+                type: "string"
+              lastVerifiedRestore:
+                description: "When the last test restore succeeded. Only a KvBackupSchedule has it."
+                type: "string"
+            type: "object"
+        type: "object"
+        x-kubernetes-validations:
+        - message: "the name can have 40 characters at most"
+          rule: "size(self.metadata.name) <= 40"
+        required:
+        - "spec"
+    served: true
+    storage: true
+    subresources:
+      status: {}
+---
+apiVersion: "apiextensions.k8s.io/v1"
+kind: "CustomResourceDefinition"
+metadata:
+  name: "kvbackupschedules.ringhold.io"
+spec:
+  group: "ringhold.io"
+  names:
+    kind: "KvBackupSchedule"
+    plural: "kvbackupschedules"
+    singular: "kvbackupschedule"
+  scope: "Namespaced"
+  versions:
+  - additionalPrinterColumns:
+    - jsonPath: ".spec.cluster"
+      name: "Cluster"
+      priority: 0
+      type: "string"
+      description: "Name of a KvCluster in this namespace."
+    - jsonPath: ".status.lastBackup"
+      name: "Backed up"
+      priority: 0
+      type: "date"
+      description: "When the last backup was finished."
+    - jsonPath: ".status.lastVerifiedRestore"
+      name: "Verified"
+      priority: 0
+      type: "date"
+      description: "When the last test restore succeeded. Only a KvBackupSchedule has it."
+    - jsonPath: ".status.conditions[0].message"
+      name: "Status"
+      priority: 0
+      type: "string"
+    name: "v1alpha1"
+    schema:
+      openAPIV3Schema:
+        description: "Regular backups of a KvCluster, the log of its changes, and regular test restores."
+        properties:
+          spec:
+            description: "What to back up, where to, and when."
+            properties:
+              cluster:
+                description: "Name of a KvCluster in this namespace."
+                maxLength: 40
+                minLength: 1
+                type: "string"
+              continuous:
+                description: "If true, a pod uploads all changes every 5 seconds, so you can restore any moment.\nDefault: true"
+                default: true
+                type: "boolean"
+              keep:
+                description: "How many backups stay in the repository. Those of a KvBackup count too.\nDefault: 7"
+                default: 7
+                minimum: 1.0
+                type: "integer"
+              mibPerSecond:
+                description: "Limits the upload. 0 means no limit.\nDefault: 16"
+                default: 16
+                minimum: 0.0
+                type: "integer"
+              repository:
+                description: "Where the backups of one cluster are stored."
+                properties:
+                  secretName:
+                    description: "A Secret with RINGHOLD_BACKUP_KEY, which encrypts the backups. It can also have AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION and AWS_ENDPOINT_URL. Keep a copy of the key outside of Kubernetes."
+                    maxLength: 253
+                    minLength: 1
+                    type: "string"
+                  serviceAccountName:
+                    description: "The pods run as this service account. Set it if your cloud gives them access to the bucket by their identity."
+                    maxLength: 253
+                    type: "string"
+                  url:
+                    description: "For example s3://backups/orders."
+                    maxLength: 1024
+                    pattern: "^s3://[^/]+.*$"
+                    type: "string"
+                required:
+                - "secretName"
+                - "url"
+                type: "object"
+              schedule:
+                description: "When to back up, in the format of a CronJob, in UTC.\nDefault: 0 2 * * *"
+                default: "0 2 * * *"
+                type: "string"
+              verifySchedule:
+                description: "When to restore into a scratch directory and compare digests. The pod needs local disk space for one copy of the data.\nDefault: 0 5 * * *"
+                default: "0 5 * * *"
+                type: "string"
+            required:
+            - "cluster"
+            - "repository"
+            type: "object"
+          status:
+            description: "What the jobs of this resource have done."
+            properties:
+              conditions:
+                description: "One condition, Ready. If it is false, its message says why."
+                items:
+                  properties:
+                    lastTransitionTime:
+                      type: "string"
+                    message:
+                      type: "string"
+                    observedGeneration:
+                      type: "integer"
+                    reason:
+                      type: "string"
+                    status:
+                      type: "string"
+                    type:
+                      type: "string"
+                  type: "object"
+                  required:
+                  - "type"
+                type: "array"
+                x-kubernetes-list-type: "map"
+                x-kubernetes-list-map-keys:
+                - "type"
+              lastBackup:
+                description: "When the last backup was finished."
+                type: "string"
+              lastVerifiedRestore:
+                description: "When the last test restore succeeded. Only a KvBackupSchedule has it."
+                type: "string"
+            type: "object"
+        type: "object"
+        x-kubernetes-validations:
+        - message: "the name can have 40 characters at most"
+          rule: "size(self.metadata.name) <= 40"
+        required:
+        - "spec"
+    served: true
+    storage: true
+    subresources:
+      status: {}
+---
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -873,16 +1167,16 @@ metadata:
   labels: {app.kubernetes.io/name: kv-operator, app.kubernetes.io/part-of: ringhold}
 rules:
 - apiGroups: [ringhold.io]
-  resources: [kvclusters]
+  resources: [kvclusters, kvbackups, kvbackupschedules]
   verbs: [get, list, watch]
 - apiGroups: [ringhold.io]
   resources: [kvroles, kvusers]
   verbs: [get, list, watch, patch, update]
 - apiGroups: [ringhold.io]
-  resources: [kvclusters/status, kvroles/status, kvusers/status]
+  resources: [kvclusters/status, kvroles/status, kvusers/status, kvbackups/status, kvbackupschedules/status]
   verbs: [get, patch, update]
 - apiGroups: [ringhold.io]
-  resources: [kvclusters/finalizers]
+  resources: [kvclusters/finalizers, kvbackups/finalizers, kvbackupschedules/finalizers]
   verbs: [update]
 - apiGroups: [apps]
   resources: [statefulsets]
@@ -908,6 +1202,12 @@ rules:
 - apiGroups: [events.k8s.io]
   resources: [events]
   verbs: [create, patch]
+- apiGroups: [batch]
+  resources: [jobs, cronjobs]
+  verbs: [get, create, patch]
+- apiGroups: [apps]
+  resources: [deployments]
+  verbs: [get, create, patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -942,7 +1242,7 @@ metadata:
   labels: {rbac.authorization.k8s.io/aggregate-to-view: "true", rbac.authorization.k8s.io/aggregate-to-edit: "true", rbac.authorization.k8s.io/aggregate-to-admin: "true"}
 rules:
 - apiGroups: [ringhold.io]
-  resources: [kvclusters, kvclusters/status, kvclusters/scale, kvroles, kvusers]
+  resources: [kvclusters, kvclusters/status, kvclusters/scale, kvroles, kvusers, kvbackups, kvbackupschedules]
   verbs: [get, list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -952,7 +1252,7 @@ metadata:
   labels: {rbac.authorization.k8s.io/aggregate-to-edit: "true", rbac.authorization.k8s.io/aggregate-to-admin: "true"}
 rules:
 - apiGroups: [ringhold.io]
-  resources: [kvclusters, kvroles, kvusers]
+  resources: [kvclusters, kvroles, kvusers, kvbackups, kvbackupschedules]
   verbs: [get, list, watch, create, update, patch, delete, deletecollection]
 - apiGroups: [ringhold.io]
   resources: [kvclusters/scale]

@@ -41,6 +41,7 @@ spec:
   # replaceDisks: ["5d0c81f2a6b94e37"]   replace these disks by new ones; the ids are in status.members[].storeId
   # maintenance: [orders-2]              takes these members out of service while you work on them
   # restartTime: "2026-11-21T10:00:00Z"  a new value restarts the members one by one
+  # restoreFrom: {repository: {url: "s3://backups/orders", secretName: orders-backup}}   fills a new cluster: docs/backup.md
   # paused: false                        if true, the operator changes nothing
   # hibernated: false                    if true, all pods stop and the volumes stay
 

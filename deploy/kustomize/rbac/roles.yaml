@@ -6,16 +6,16 @@ metadata:
   labels: {app.kubernetes.io/name: kv-operator, app.kubernetes.io/part-of: ringhold}
 rules:
 - apiGroups: [ringhold.io]
-  resources: [kvclusters]
+  resources: [kvclusters, kvbackups, kvbackupschedules]
   verbs: [get, list, watch]
 - apiGroups: [ringhold.io]
   resources: [kvroles, kvusers]
   verbs: [get, list, watch, patch, update]
 - apiGroups: [ringhold.io]
-  resources: [kvclusters/status, kvroles/status, kvusers/status]
+  resources: [kvclusters/status, kvroles/status, kvusers/status, kvbackups/status, kvbackupschedules/status]
   verbs: [get, patch, update]
 - apiGroups: [ringhold.io]
-  resources: [kvclusters/finalizers]
+  resources: [kvclusters/finalizers, kvbackups/finalizers, kvbackupschedules/finalizers]
   verbs: [update]
 - apiGroups: [apps]
   resources: [statefulsets]
@@ -41,6 +41,12 @@ rules:
 - apiGroups: [events.k8s.io]
   resources: [events]
   verbs: [create, patch]
+- apiGroups: [batch]
+  resources: [jobs, cronjobs]
+  verbs: [get, create, patch]
+- apiGroups: [apps]
+  resources: [deployments]
+  verbs: [get, create, patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -75,7 +81,7 @@ metadata:
   labels: {rbac.authorization.k8s.io/aggregate-to-view: "true", rbac.authorization.k8s.io/aggregate-to-edit: "true", rbac.authorization.k8s.io/aggregate-to-admin: "true"}
 rules:
 - apiGroups: [ringhold.io]
-  resources: [kvclusters, kvclusters/status, kvclusters/scale, kvroles, kvusers]
+  resources: [kvclusters, kvclusters/status, kvclusters/scale, kvroles, kvusers, kvbackups, kvbackupschedules]
   verbs: [get, list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -85,7 +91,7 @@ metadata:
   labels: {rbac.authorization.k8s.io/aggregate-to-edit: "true", rbac.authorization.k8s.io/aggregate-to-admin: "true"}
 rules:
 - apiGroups: [ringhold.io]
-  resources: [kvclusters, kvroles, kvusers]
+  resources: [kvclusters, kvroles, kvusers, kvbackups, kvbackupschedules]
   verbs: [get, list, watch, create, update, patch, delete, deletecollection]
 - apiGroups: [ringhold.io]
   resources: [kvclusters/scale]

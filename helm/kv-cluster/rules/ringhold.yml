@@ -196,3 +196,23 @@ groups:
         disks delay all writes. Nothing is lost. Either another program uses the same disk, or the volume is throttled,
         or the disk is failing. Replace a failing disk with spec.replaceDisks.
       runbook: docs/operations.md#ringholdsyncslow
+  - alert: RingholdBackupLogBehind
+    expr: time() - max by (namespace, cluster) (ringhold_backup_archived_timestamp_seconds{cluster!=""} > 0) > 120
+    for: 3m
+    labels: {severity: warning}
+    annotations:
+      summary: "{{ $labels.namespace }}/{{ $labels.cluster }}: the changes of the last {{ $value | humanizeDuration }} are in no backup"
+      description: >-
+        If the cluster is lost now, these changes are lost too. The log of `kv backup follow` says why it is behind. If
+        it falls further behind than the shards keep their history, you need a new backup.
+      runbook: docs/operations.md#ringholdbackuplogbehind
+  - alert: RingholdHistoryGone
+    expr: sum by (namespace, cluster) (increase(ringhold_history_gone_total{cluster!=""}[30m])) > 0
+    for: 1m
+    labels: {severity: warning}
+    annotations:
+      summary: "{{ $labels.namespace }}/{{ $labels.cluster }}: a watcher or the backup log has missed changes"
+      description: >-
+        A reader was further behind than the shards keep their history. The data is intact. A watcher has to read its
+        keys again, and the backup log has a gap until the next backup.
+      runbook: docs/operations.md#ringholdhistorygone

@@ -175,3 +175,22 @@ tests:
   promql_expr_test:
   - {expr: 'count by (pod) (ALERTS{alertname="RingholdSyncSlow", alertstate="firing"})', eval_time: 14m, exp_samples: []}
   - {expr: 'count by (pod) (ALERTS{alertname="RingholdSyncSlow", alertstate="firing"})', eval_time: 17m, exp_samples: [{labels: '{pod="slow"}', value: 1}]}
+
+- name: the backup log stands still, goes on, or was never shipped
+  interval: 1m
+  input_series:
+  - {series: 'ringhold_backup_archived_timestamp_seconds{namespace="n", cluster="bad"}', values: '60x20'}
+  - {series: 'ringhold_backup_archived_timestamp_seconds{namespace="n", cluster="good"}', values: '1+60x20'}
+  - {series: 'ringhold_backup_archived_timestamp_seconds{namespace="n", cluster="never"}', values: '0x20'}
+  promql_expr_test:
+  - {expr: 'count by (cluster) (ALERTS{alertname="RingholdBackupLogBehind", alertstate="firing"})', eval_time: 4m, exp_samples: []}
+  - {expr: 'count by (cluster) (ALERTS{alertname="RingholdBackupLogBehind", alertstate="firing"})', eval_time: 10m, exp_samples: [{labels: '{cluster="bad"}', value: 1}]}
+
+- name: a reader misses changes now, or did long ago
+  interval: 1m
+  input_series:
+  - {series: 'ringhold_history_gone_total{namespace="n", cluster="bad"}', values: '0x5 1x20'}
+  - {series: 'ringhold_history_gone_total{namespace="n", cluster="good"}', values: '3x25'}
+  promql_expr_test:
+  - {expr: 'count by (cluster) (ALERTS{alertname="RingholdHistoryGone", alertstate="firing"})', eval_time: 4m, exp_samples: []}
+  - {expr: 'count by (cluster) (ALERTS{alertname="RingholdHistoryGone", alertstate="firing"})', eval_time: 10m, exp_samples: [{labels: '{cluster="bad"}', value: 1}]}

@@ -15,8 +15,12 @@ spec:
     - podSelector:
         matchLabels: {{- include "kv-cluster.podLabels" . | nindent 10 }}
     ports: [{port: 7400, protocol: TCP}, {port: 7500, protocol: TCP}]
-  # clients, and helm test
+  # clients, backups, and helm test
   - from:
+    - podSelector:
+        matchLabels:
+          app.kubernetes.io/name: ringhold-backup
+          app.kubernetes.io/instance: {{ include "kv-cluster.name" . }}
     - podSelector:
         matchLabels:
           app.kubernetes.io/name: kv-cluster-test

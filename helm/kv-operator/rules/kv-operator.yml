@@ -87,3 +87,23 @@ groups:
         safe. Nothing is at risk. The message in `kubectl get kvc` and the events of the KvCluster say what has to
         change first.
       runbook: docs/operations.md#kvoperatorrefused
+  - alert: RingholdBackupOld
+    expr: time() - max by (namespace, schedule) (ringhold_operator_last_backup_timestamp_seconds) > 26 * 3600
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: "{{ $labels.namespace }}/{{ $labels.schedule }}: no backup has succeeded for 26 hours"
+      description: >-
+        The cluster is not affected. But if it is lost now, a restore starts from an old backup, or there is none.
+        `kubectl get kvbackupschedules` says where the log of the job is.
+      runbook: docs/operations.md#ringholdbackupold
+  - alert: RingholdRestoreUnverified
+    expr: time() - max by (namespace, schedule) (ringhold_operator_last_verified_restore_timestamp_seconds) > 26 * 3600
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: "{{ $labels.namespace }}/{{ $labels.schedule }}: no test restore has succeeded for 26 hours"
+      description: >-
+        The cluster is not affected, but its backups may be useless. An object may be missing or damaged, the log may
+        have a gap, or the pod may lack disk space.
+      runbook: docs/operations.md#ringholdrestoreunverified

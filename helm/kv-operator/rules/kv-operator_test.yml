@@ -71,3 +71,21 @@ tests:
   promql_expr_test:
   - {expr: 'count by (reason) (ALERTS{alertname="KvOperatorRefused", alertstate="firing"})', eval_time: 60m, exp_samples: []}
   - {expr: 'count by (reason) (ALERTS{alertname="KvOperatorRefused", alertstate="firing"})', eval_time: 80m, exp_samples: [{labels: '{reason="TooFewNodes"}', value: 1}]}
+
+- name: no backup has succeeded for 26 hours
+  interval: 1m
+  input_series:
+  - {series: 'ringhold_operator_last_backup_timestamp_seconds{namespace="n", schedule="bad"}', values: '-93000x30'}
+  - {series: 'ringhold_operator_last_backup_timestamp_seconds{namespace="n", schedule="good"}', values: '-93000x9 600x20'}
+  promql_expr_test:
+  - {expr: 'count by (schedule) (ALERTS{alertname="RingholdBackupOld", alertstate="firing"})', eval_time: 9m, exp_samples: []}
+  - {expr: 'count by (schedule) (ALERTS{alertname="RingholdBackupOld", alertstate="firing"})', eval_time: 20m, exp_samples: [{labels: '{schedule="bad"}', value: 1}]}
+
+- name: no test restore has succeeded for 26 hours
+  interval: 1m
+  input_series:
+  - {series: 'ringhold_operator_last_verified_restore_timestamp_seconds{namespace="n", schedule="bad"}', values: '-93000x30'}
+  - {series: 'ringhold_operator_last_verified_restore_timestamp_seconds{namespace="n", schedule="good"}', values: '-93000x9 600x20'}
+  promql_expr_test:
+  - {expr: 'count by (schedule) (ALERTS{alertname="RingholdRestoreUnverified", alertstate="firing"})', eval_time: 9m, exp_samples: []}
+  - {expr: 'count by (schedule) (ALERTS{alertname="RingholdRestoreUnverified", alertstate="firing"})', eval_time: 20m, exp_samples: [{labels: '{schedule="bad"}', value: 1}]}

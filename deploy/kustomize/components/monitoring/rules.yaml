@@ -92,6 +92,26 @@ spec:
           safe. Nothing is at risk. The message in `kubectl get kvc` and the events of the KvCluster say what has to
           change first.
         runbook: docs/operations.md#kvoperatorrefused
+    - alert: RingholdBackupOld
+      expr: time() - max by (namespace, schedule) (ringhold_operator_last_backup_timestamp_seconds) > 26 * 3600
+      for: 5m
+      labels: {severity: warning}
+      annotations:
+        summary: "{{ $labels.namespace }}/{{ $labels.schedule }}: no backup has succeeded for 26 hours"
+        description: >-
+          The cluster is not affected. But if it is lost now, a restore starts from an old backup, or there is none.
+          `kubectl get kvbackupschedules` says where the log of the job is.
+        runbook: docs/operations.md#ringholdbackupold
+    - alert: RingholdRestoreUnverified
+      expr: time() - max by (namespace, schedule) (ringhold_operator_last_verified_restore_timestamp_seconds) > 26 * 3600
+      for: 5m
+      labels: {severity: warning}
+      annotations:
+        summary: "{{ $labels.namespace }}/{{ $labels.schedule }}: no test restore has succeeded for 26 hours"
+        description: >-
+          The cluster is not affected, but its backups may be useless. An object may be missing or damaged, the log may
+          have a gap, or the pod may lack disk space.
+        runbook: docs/operations.md#ringholdrestoreunverified
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
@@ -294,3 +314,23 @@ spec:
           disks delay all writes. Nothing is lost. Either another program uses the same disk, or the volume is throttled,
           or the disk is failing. Replace a failing disk with spec.replaceDisks.
         runbook: docs/operations.md#ringholdsyncslow
+    - alert: RingholdBackupLogBehind
+      expr: time() - max by (namespace, cluster) (ringhold_backup_archived_timestamp_seconds{cluster!=""} > 0) > 120
+      for: 3m
+      labels: {severity: warning}
+      annotations:
+        summary: "{{ $labels.namespace }}/{{ $labels.cluster }}: the changes of the last {{ $value | humanizeDuration }} are in no backup"
+        description: >-
+          If the cluster is lost now, these changes are lost too. The log of `kv backup follow` says why it is behind. If
+          it falls further behind than the shards keep their history, you need a new backup.
+        runbook: docs/operations.md#ringholdbackuplogbehind
+    - alert: RingholdHistoryGone
+      expr: sum by (namespace, cluster) (increase(ringhold_history_gone_total{cluster!=""}[30m])) > 0
+      for: 1m
+      labels: {severity: warning}
+      annotations:
+        summary: "{{ $labels.namespace }}/{{ $labels.cluster }}: a watcher or the backup log has missed changes"
+        description: >-
+          A reader was further behind than the shards keep their history. The data is intact. A watcher has to read its
+          keys again, and the backup log has a gap until the next backup.
+        runbook: docs/operations.md#ringholdhistorygone

@@ -1,17 +1,17 @@
 # What the operator does in a namespace that it looks after: a ClusterRole for all of them, or a Role in each.
 - apiGroups: [ringhold.io]
-  resources: [kvclusters]
+  resources: [kvclusters, kvbackups, kvbackupschedules]
   verbs: [get, list, watch]
 # They get a finalizer.
 - apiGroups: [ringhold.io]
   resources: [kvroles, kvusers]
   verbs: [get, list, watch, patch, update]
 - apiGroups: [ringhold.io]
-  resources: [kvclusters/status, kvroles/status, kvusers/status]
+  resources: [kvclusters/status, kvroles/status, kvusers/status, kvbackups/status, kvbackupschedules/status]
   verbs: [get, patch, update]
 # OpenShift lets only him name an owner whose deletion waits for what is owned.
 - apiGroups: [ringhold.io]
-  resources: [kvclusters/finalizers]
+  resources: [kvclusters/finalizers, kvbackups/finalizers, kvbackupschedules/finalizers]
   verbs: [update]
 - apiGroups: [apps]
   resources: [statefulsets]
@@ -38,3 +38,10 @@
 - apiGroups: [events.k8s.io]
   resources: [events]
   verbs: [create, patch]
+# For backups and restores.
+- apiGroups: [batch]
+  resources: [jobs, cronjobs]
+  verbs: [get, create, patch]
+- apiGroups: [apps]
+  resources: [deployments]
+  verbs: [get, create, patch]

@@ -1,3 +1,3 @@
 - apiGroups: [ringhold.io]
-  resources: [kvclusters, kvclusters/status, kvclusters/scale, kvroles, kvusers]
+  resources: [kvclusters, kvclusters/status, kvclusters/scale, kvroles, kvusers, kvbackups, kvbackupschedules]
   verbs: [get, list, watch]

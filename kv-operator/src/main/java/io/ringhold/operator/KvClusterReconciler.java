@@ -23,6 +23,7 @@ import io.ringhold.operator.act.Actuator;
 import io.ringhold.operator.admin.AdminRefusal;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.api.KvClusterStatus;
+import io.ringhold.operator.backup.Restores;
 import io.ringhold.operator.objects.Names;
 import io.ringhold.operator.observe.Observed;
 import io.ringhold.operator.observe.Observer;
@@ -61,6 +62,7 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
   private final Observer observer;
   private final Actuator actuator;
   private final Events events;
+  private final Restores restores;
   private final OperatorMeters meters;
 
   /// What takes something away is done when two looks in a row lead to it. Forgetting this, in a
@@ -71,6 +73,7 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
     UnchangedObjects unchanged = new UnchangedObjects();
     observer = new Observer(client, clock, unchanged);
     actuator = new Actuator(client, unchanged);
+    restores = new Restores(client);
     events =
         new Events(client, Optional.ofNullable(System.getenv("HOSTNAME")).orElse(Names.OPERATOR));
     meters = new OperatorMeters(registry, clock);
@@ -88,6 +91,7 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
     Plan plan = Planner.next(seen);
     String error = act(id, seen, plan.action());
     KvClusterStatus status = StatusReport.of(seen, plan.operation(), error);
+    restores.advance(seen, status);
     meters.cluster(seen, status);
     Duration lookAgain = error == null ? plan.lookAgain() : AFTER_FAILURE;
     if (same(seen.status(), status) || seen.cluster().isMarkedForDeletion()) {

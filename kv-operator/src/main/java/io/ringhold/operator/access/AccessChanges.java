@@ -1,7 +1,8 @@
 package io.ringhold.operator.access;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.fabric8.kubernetes.api.model.Condition;
-import io.fabric8.kubernetes.api.model.ConditionBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.CustomResource;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -15,11 +16,10 @@ import io.ringhold.operator.api.AccessStatus;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.objects.Names;
 import io.ringhold.operator.observe.TlsReader;
+import io.ringhold.operator.report.ReadyCondition;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +47,14 @@ record AccessChanges(KubernetesClient client) {
     List<Condition> before =
         resource.getStatus() == null ? List.of() : resource.getStatus().conditions;
     AccessStatus status = new AccessStatus();
-    status.conditions = List.of(ready(resource, before, problem));
+    status.conditions =
+        List.of(
+            ReadyCondition.of(
+                resource,
+                before,
+                problem == null,
+                problem == null ? "Applied" : "NotApplied",
+                requireNonNullElse(problem, "applied")));
     patch.getMetadata().setNamespace(resource.getMetadata().getNamespace());
     patch.getMetadata().setName(resource.getMetadata().getName());
     patch.setStatus(status);
@@ -101,24 +108,5 @@ record AccessChanges(KubernetesClient client) {
     } catch (KubernetesClientException e) {
       return String.valueOf(e.getStatus() == null ? e.getMessage() : e.getStatus().getMessage());
     }
-  }
-
-  private static Condition ready(
-      HasMetadata resource, List<Condition> before, @Nullable String problem) {
-    String status = problem == null ? "True" : "False";
-    String since =
-        before.stream()
-            .filter(old -> status.equals(old.getStatus()))
-            .findAny()
-            .map(Condition::getLastTransitionTime)
-            .orElse(Instant.now().truncatedTo(ChronoUnit.SECONDS).toString());
-    return new ConditionBuilder()
-        .withType("Ready")
-        .withStatus(status)
-        .withReason(problem == null ? "Applied" : "NotApplied")
-        .withMessage(problem == null ? "applied" : problem)
-        .withObservedGeneration(resource.getMetadata().getGeneration())
-        .withLastTransitionTime(since)
-        .build();
   }
 }

@@ -47,6 +47,9 @@ import org.jspecify.annotations.Nullable;
     value = "has(oldSelf.tls) || !has(self.tls) || self.tls.allowPlaintext",
     message =
         "tls would lock out the applications that use this cluster now. Add it with allowPlaintext: true, and set that to false when they all use TLS")
+@ValidationRule(
+    value = "has(oldSelf.restoreFrom) || !has(self.restoreFrom)",
+    message = "restoreFrom is only for a new cluster; for a running one use kv backup restore")
 public final class KvClusterSpec {
   /// Of members.
   public static final int REPLICAS_MAX = 200;
@@ -148,6 +151,22 @@ public final class KvClusterSpec {
   /// stay. Set it to false to start the pods again.
   @Default("false")
   public boolean hibernated;
+
+  /// Fills a new cluster from a backup. The cluster is not Ready until that is done.
+  public @Nullable RestoreFrom restoreFrom;
+
+  /// Which moment to restore. Without time and backup, it is the last one that the repository has.
+  public static final class RestoreFrom {
+    @Required public BackupRepository repository = new BackupRepository();
+
+    /// For example 2026-12-17T07:00:00Z.
+    @Size(max = 64)
+    public @Nullable String time;
+
+    /// The id of a backup, from `kv backup list`.
+    @Size(max = 64)
+    public @Nullable String backup;
+  }
 
   /// Where the server's image comes from.
   public static final class Image {

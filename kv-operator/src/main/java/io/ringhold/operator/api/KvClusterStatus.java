@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The state of the cluster when the operator last checked it, and what the operator is doing.
 public final class KvClusterStatus {
-  // The operator itself reads back only clusterId, operation, lostMembers, founders and draining.
+  // The operator itself reads back only clusterId, restoreTime, operation, lostMembers, founders
+  // and draining.
 
   /// The metadata.generation that this status is about. If it is lower than that of the KvCluster,
   /// the operator has not read the newest spec yet.
@@ -21,6 +22,9 @@ public final class KvClusterStatus {
   /// Id of the cluster, set when it was created. If the pods belong to a cluster with another id,
   /// the operator changes nothing.
   public @Nullable String clusterId;
+
+  /// When the restore of `spec.restoreFrom` was finished.
+  public @Nullable String restoreTime;
 
   /// Number of pods that should exist now. It reaches `spec.replicas` step by step.
   @StatusReplicas public @Nullable Integer replicas;

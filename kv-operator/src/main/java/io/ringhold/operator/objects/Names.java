@@ -1,5 +1,6 @@
 package io.ringhold.operator.objects;
 
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.OwnerReference;
@@ -116,12 +117,12 @@ public final class Names {
         .build();
   }
 
-  private static OwnerReference owner(KvCluster cluster) {
+  static OwnerReference owner(HasMetadata resource) {
     return new OwnerReferenceBuilder()
-        .withApiVersion(cluster.getApiVersion())
-        .withKind(cluster.getKind())
-        .withName(cluster.getMetadata().getName())
-        .withUid(cluster.getMetadata().getUid())
+        .withApiVersion(resource.getApiVersion())
+        .withKind(resource.getKind())
+        .withName(resource.getMetadata().getName())
+        .withUid(resource.getMetadata().getUid())
         .withController(true)
         .withBlockOwnerDeletion(true)
         .build();

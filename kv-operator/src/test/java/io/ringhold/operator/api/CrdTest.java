@@ -33,11 +33,20 @@ final class CrdTest {
           "Shards",
           "Operation",
           "Available",
+          "Backed up",
+          "Verified",
           "Status",
           "Age");
 
   @ParameterizedTest
-  @ValueSource(classes = {KvCluster.class, KvRole.class, KvUser.class})
+  @ValueSource(
+      classes = {
+        KvCluster.class,
+        KvRole.class,
+        KvUser.class,
+        KvBackup.class,
+        KvBackupSchedule.class
+      })
   void theDefinitionThatIsCheckedInIsTheOneOfTheClasses(
       Class<? extends HasMetadata> kind, @TempDir Path out) throws Exception {
     String file = HasMetadata.getFullResourceName(kind) + "-v1.yml";
@@ -55,6 +64,7 @@ final class CrdTest {
     byKey(status, "conditions", "type");
     if (kind == KvCluster.class) {
       isTime(schema.at("/properties/spec"), "restartTime");
+      isTime(schema.at("/properties/spec/properties/restoreFrom"), "time");
       isTime(schema.at("/properties/spec/properties/tls"), "rotateTime");
       isTime(status.at("/properties/operation"), "startTime");
       isTime(status.at("/properties/lostMembers/items"), "lostTime");

@@ -1,0 +1,27 @@
+package io.ringhold.operator.api;
+
+import io.fabric8.generator.annotation.Pattern;
+import io.fabric8.generator.annotation.Required;
+import io.fabric8.generator.annotation.Size;
+import org.jspecify.annotations.Nullable;
+
+/// Where the backups of one cluster are stored.
+public final class BackupRepository {
+  /// For example s3://backups/orders.
+  @Required
+  @Pattern("^s3://[^/]+.*$")
+  @Size(max = 1024)
+  public String url = "";
+
+  /// A Secret with RINGHOLD_BACKUP_KEY, which encrypts the backups. It can also have
+  /// AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION and AWS_ENDPOINT_URL. Keep a copy of the
+  /// key outside of Kubernetes.
+  @Required
+  @Size(min = 1, max = 253)
+  public String secretName = "";
+
+  /// The pods run as this service account. Set it if your cloud gives them access to the bucket by
+  /// their identity.
+  @Size(max = 253)
+  public @Nullable String serviceAccountName;
+}

@@ -1,0 +1,17 @@
+package io.ringhold.operator.api;
+
+import io.fabric8.kubernetes.api.model.Condition;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// What the jobs of this resource have done.
+public final class BackupStatus {
+  /// When the last backup was finished.
+  public @Nullable String lastBackup;
+
+  /// When the last test restore succeeded. Only a KvBackupSchedule has it.
+  public @Nullable String lastVerifiedRestore;
+
+  /// One condition, Ready. If it is false, its message says why.
+  public List<Condition> conditions = List.of();
+}

@@ -1,0 +1,39 @@
+package io.ringhold.operator.api;
+
+import io.fabric8.generator.annotation.Default;
+import io.fabric8.generator.annotation.Min;
+import io.fabric8.generator.annotation.Required;
+import io.fabric8.generator.annotation.Size;
+
+/// What to back up, where to, and when.
+public final class KvBackupScheduleSpec {
+  /// Name of a KvCluster in this namespace.
+  @Required
+  @Size(min = 1, max = 40)
+  public String cluster = "";
+
+  @Required public BackupRepository repository = new BackupRepository();
+
+  /// Limits the upload. 0 means no limit.
+  @Default("16")
+  @Min(0)
+  public int mibPerSecond = 16;
+
+  /// When to back up, in the format of a CronJob, in UTC.
+  @Default("0 2 * * *")
+  public String schedule = "0 2 * * *";
+
+  /// When to restore into a scratch directory and compare digests. The pod needs local disk space
+  /// for one copy of the data.
+  @Default("0 5 * * *")
+  public String verifySchedule = "0 5 * * *";
+
+  /// How many backups stay in the repository. Those of a KvBackup count too.
+  @Default("7")
+  @Min(1)
+  public int keep = 7;
+
+  /// If true, a pod uploads all changes every 5 seconds, so you can restore any moment.
+  @Default("true")
+  public boolean continuous = true;
+}

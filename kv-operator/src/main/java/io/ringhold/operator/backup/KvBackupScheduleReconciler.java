@@ -1,0 +1,121 @@
+package io.ringhold.operator.backup;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJobStatus;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.javaoperatorsdk.operator.api.reconciler.Context;
+import io.javaoperatorsdk.operator.api.reconciler.ControllerConfiguration;
+import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
+import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
+import io.javaoperatorsdk.operator.processing.event.ResourceID;
+import io.javaoperatorsdk.operator.processing.retry.GradualRetry;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.ringhold.operator.api.BackupStatus;
+import io.ringhold.operator.api.KvBackupSchedule;
+import io.ringhold.operator.api.KvBackupScheduleSpec;
+import io.ringhold.operator.api.KvCluster;
+import io.ringhold.operator.objects.BackupObjects;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps two CronJobs and the log shipper of a KvBackupSchedule, and publishes when they last
+/// succeeded.
+@ControllerConfiguration(name = "kvbackupschedule")
+@GradualRetry(maxAttempts = -1, initialInterval = 2_000, maxInterval = 60_000)
+public final class KvBackupScheduleReconciler implements Reconciler<KvBackupSchedule> {
+  private static final Duration PERIOD = Duration.ofSeconds(20);
+
+  private final Workloads workloads;
+  private final MeterRegistry registry;
+
+  KvBackupScheduleReconciler(KubernetesClient client, MeterRegistry registry) {
+    workloads = new Workloads(client);
+    this.registry = registry;
+  }
+
+  @Override
+  public UpdateControl<KvBackupSchedule> reconcile(
+      KvBackupSchedule schedule, Context<KvBackupSchedule> context) {
+    publish(
+        "ringhold_operator_last_backup_timestamp_seconds",
+        schedule,
+        context,
+        status -> status.lastBackup);
+    publish(
+        "ringhold_operator_last_verified_restore_timestamp_seconds",
+        schedule,
+        context,
+        status -> status.lastVerifiedRestore);
+    return Workloads.report(schedule, new KvBackupSchedule(), status -> apply(schedule, status))
+        .rescheduleAfter(PERIOD);
+  }
+
+  private String apply(KvBackupSchedule schedule, BackupStatus status) throws Workloads.Unfinished {
+    KvBackupScheduleSpec spec = schedule.getSpec();
+    KvCluster cluster = workloads.cluster(schedule, spec.cluster);
+    boolean hibernated = cluster.getSpec().hibernated;
+    var objects = new BackupObjects(schedule, cluster, spec.repository);
+    var _ = workloads.apply(objects.logShipper(spec.continuous && !hibernated));
+    CronJob create =
+        workloads.apply(
+            objects.cronJob(
+                "create",
+                List.of("--rate=" + spec.mibPerSecond + "MiB", "--keep=" + spec.keep),
+                spec.schedule,
+                hibernated));
+    lastSuccess(create).ifPresent(time -> status.lastBackup = time);
+    CronJob verify =
+        workloads.apply(
+            objects.cronJob("verify", List.of(), spec.verifySchedule, status.lastBackup == null));
+    lastSuccess(verify).ifPresent(time -> status.lastVerifiedRestore = time);
+    requireNoFailure(create);
+    requireNoFailure(verify);
+    return status.lastBackup == null ? "scheduled, but there is no backup yet" : "scheduled";
+  }
+
+  private static Optional<String> lastSuccess(CronJob job) {
+    return Optional.ofNullable(job.getStatus()).map(CronJobStatus::getLastSuccessfulTime);
+  }
+
+  private static void requireNoFailure(CronJob job) throws Workloads.Unfinished {
+    if (job.getStatus() instanceof CronJobStatus status
+        && status.getActive().isEmpty()
+        && status.getLastScheduleTime() instanceof String began
+        && lastSuccess(job).orElse("").compareTo(began) < 0) {
+      throw new Workloads.Unfinished(
+          "the last job has failed. See: kubectl logs -l app.kubernetes.io/component="
+              + job.getMetadata().getName());
+    }
+  }
+
+  /// Before the first success it shows when the schedule was created, so an alert also finds a
+  /// schedule that has never worked. After its deletion it shows NaN.
+  private void publish(
+      String name,
+      KvBackupSchedule schedule,
+      Context<KvBackupSchedule> context,
+      Function<BackupStatus, @Nullable String> time) {
+    var schedules = context.getPrimaryCache();
+    ResourceID id = ResourceID.fromResource(schedule);
+    Gauge.builder(
+            name,
+            () ->
+                schedules
+                    .get(id)
+                    .map(now ->
+                        requireNonNullElse(
+                            time.apply(requireNonNullElse(now.getStatus(), new BackupStatus())),
+                            now.getMetadata().getCreationTimestamp()))
+                    .map(text -> (double) Instant.parse(text).getEpochSecond())
+                    .orElse(Double.NaN))
+        .tags("namespace", schedule.getMetadata().getNamespace(), "schedule", id.getName())
+        .register(registry);
+  }
+}

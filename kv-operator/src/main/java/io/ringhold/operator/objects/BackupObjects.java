@@ -1,0 +1,192 @@
+package io.ringhold.operator.objects;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.fabric8.kubernetes.api.model.ContainerBuilder;
+import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fabric8.kubernetes.api.model.EnvVarBuilder;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.LocalObjectReference;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.fabric8.kubernetes.api.model.PodSpecBuilder;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import io.fabric8.kubernetes.api.model.PodTemplateSpecBuilder;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
+import io.fabric8.kubernetes.api.model.apps.DeploymentBuilder;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJobBuilder;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
+import io.fabric8.kubernetes.api.model.batch.v1.JobSpec;
+import io.fabric8.kubernetes.api.model.batch.v1.JobSpecBuilder;
+import io.ringhold.operator.api.BackupRepository;
+import io.ringhold.operator.api.KvCluster;
+import io.ringhold.operator.api.KvClusterSpec;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/// The workloads that run `kv backup` for a cluster, with the image of its servers.
+///
+/// @param owner they are named after it, and deleted with it
+public record BackupObjects(HasMetadata owner, KvCluster cluster, BackupRepository repository) {
+  private static final String TLS_DIR = "/etc/ringhold-tls";
+  private static final int RETRIES = 3;
+  private static final List<String> OPTIONAL_SECRETS =
+      List.of(
+          "AWS_ACCESS_KEY_ID",
+          "AWS_SECRET_ACCESS_KEY",
+          "AWS_SESSION_TOKEN",
+          "AWS_REGION",
+          "AWS_ENDPOINT_URL");
+
+  /// @param verb of `kv backup`
+  public Job job(String verb, List<String> options) {
+    return new JobBuilder().withMetadata(metadata(verb)).withSpec(jobSpec(verb, options)).build();
+  }
+
+  public CronJob cronJob(String verb, List<String> options, String schedule, boolean suspended) {
+    return new CronJobBuilder()
+        .withMetadata(metadata(verb))
+        .withNewSpec()
+        .withSchedule(schedule)
+        .withTimeZone("Etc/UTC")
+        .withSuspend(suspended)
+        .withConcurrencyPolicy("Forbid")
+        .withSuccessfulJobsHistoryLimit(1)
+        .withNewJobTemplate()
+        // A job that hangs would keep all later ones from starting.
+        .withSpec(
+            jobSpec(verb, options)
+                .edit()
+                .withActiveDeadlineSeconds(Duration.ofDays(1).toSeconds())
+                .build())
+        .endJobTemplate()
+        .endSpec()
+        .build();
+  }
+
+  public Deployment logShipper(boolean runs) {
+    return new DeploymentBuilder()
+        .withMetadata(metadata("follow"))
+        .withNewSpec()
+        .withReplicas(runs ? 1 : 0)
+        .withNewSelector()
+        .withMatchLabels(selector("follow"))
+        .endSelector()
+        .withTemplate(pod("follow", List.of(), "Always"))
+        .endSpec()
+        .build();
+  }
+
+  private JobSpec jobSpec(String verb, List<String> options) {
+    return new JobSpecBuilder()
+        .withBackoffLimit(RETRIES)
+        .withTemplate(pod(verb, options, "Never"))
+        .build();
+  }
+
+  private ObjectMeta metadata(String verb) {
+    return new ObjectMetaBuilder()
+        .withNamespace(owner.getMetadata().getNamespace())
+        .withName(owner.getMetadata().getName() + "-" + verb)
+        .withLabels(selector(verb))
+        .withOwnerReferences(Names.owner(owner))
+        .build();
+  }
+
+  private Map<String, String> selector(String verb) {
+    return Map.of(
+        "app.kubernetes.io/name",
+        "ringhold-backup",
+        "app.kubernetes.io/component",
+        owner.getMetadata().getName() + "-" + verb);
+  }
+
+  private PodTemplateSpec pod(String verb, List<String> options, String restartPolicy) {
+    KvClusterSpec spec = cluster.getSpec();
+    var container = container(verb, options);
+    var pod =
+        new PodSpecBuilder()
+            .withRestartPolicy(restartPolicy)
+            .withServiceAccountName(repository.serviceAccountName)
+            .withAutomountServiceAccountToken(false)
+            .withEnableServiceLinks(false)
+            .withSecurityContext(StatefulSets.podSecurity())
+            .withTolerations(spec.pod.tolerations)
+            .withNodeSelector(spec.pod.nodeSelector)
+            .withImagePullSecrets(
+                spec.image.pullSecrets.stream().distinct().map(LocalObjectReference::new).toList())
+            .addNewVolume()
+            .withName("tmp")
+            .withNewEmptyDir()
+            .endEmptyDir()
+            .endVolume();
+    if (!verb.equals("verify")) {
+      connect(pod, container);
+    }
+    return new PodTemplateSpecBuilder()
+        .withNewMetadata()
+        .withLabels(selector(verb))
+        .addToLabels(Names.INSTANCE, cluster.getMetadata().getName())
+        .endMetadata()
+        .withSpec(pod.withContainers(container.build()).build())
+        .build();
+  }
+
+  private ContainerBuilder container(String verb, List<String> options) {
+    KvClusterSpec spec = cluster.getSpec();
+    return new ContainerBuilder()
+        .withName("kv")
+        .withImage(spec.image.repository + ":" + spec.version)
+        .withImagePullPolicy(spec.image.pullPolicy.name())
+        .withCommand("kv", "backup", verb, repository.url)
+        .withArgs(options)
+        .withEnv(OPTIONAL_SECRETS.stream().map(name -> secret(name, true)).toList())
+        .addToEnv(secret("RINGHOLD_BACKUP_KEY", false))
+        .withSecurityContext(StatefulSets.containerSecurity())
+        .withTerminationMessagePolicy("FallbackToLogsOnError")
+        .withNewResources()
+        .withRequests(Map.of("cpu", new Quantity("50m"), "memory", new Quantity("256Mi")))
+        .withLimits(Map.of("memory", new Quantity("1Gi")))
+        .endResources()
+        .addNewVolumeMount()
+        .withName("tmp")
+        .withMountPath("/tmp")
+        .endVolumeMount();
+  }
+
+  /// Not the whole Secret: a variable such as JAVA_TOOL_OPTIONS would run code as an administrator.
+  private EnvVar secret(String name, boolean optional) {
+    return new EnvVarBuilder()
+        .withName(name)
+        .withNewValueFrom()
+        .withNewSecretKeyRef(name, repository.secretName, optional)
+        .endValueFrom()
+        .build();
+  }
+
+  private void connect(PodSpecBuilder pod, ContainerBuilder container) {
+    container.addToArgs("--endpoints=" + Names.host(cluster) + ":" + Names.GRPC, "--timeout=60s");
+    if (cluster.getSpec().tls instanceof KvClusterSpec.Tls tls) {
+      pod.addNewVolume()
+          .withName("tls")
+          .withNewSecret()
+          .withSecretName(requireNonNullElse(tls.secretName, Names.admin(cluster)))
+          .endSecret()
+          .endVolume();
+      container
+          .addNewVolumeMount()
+          .withName("tls")
+          .withMountPath(TLS_DIR)
+          .withReadOnly(true)
+          .endVolumeMount();
+      container.addToArgs(
+          "--cacert=" + TLS_DIR + "/" + TlsObjects.AUTHORITIES,
+          "--cert=" + TLS_DIR + "/" + TlsObjects.CERTIFICATE,
+          "--cert-key=" + TLS_DIR + "/" + TlsObjects.KEY);
+    }
+  }
+}

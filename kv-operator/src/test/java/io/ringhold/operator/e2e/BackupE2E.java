@@ -1,0 +1,112 @@
+package io.ringhold.operator.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.fabric8.kubernetes.api.model.SecretBuilder;
+import io.fabric8.kubernetes.client.CustomResource;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.ringhold.operator.api.BackupRepository;
+import io.ringhold.operator.api.BackupStatus;
+import io.ringhold.operator.api.KvBackup;
+import io.ringhold.operator.api.KvBackupSchedule;
+import io.ringhold.operator.api.KvBackupScheduleSpec;
+import io.ringhold.operator.api.KvBackupSpec;
+import io.ringhold.operator.api.KvClusterSpec;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+
+/// What docs/backup.md promises on Kubernetes.
+final class BackupE2E {
+  private final KubernetesClient client = new KubernetesClientBuilder().build();
+  private final BackupRepository repository = new BackupRepository();
+
+  @Test
+  void aDeletedNamespaceComesBackFromItsBackup() throws Exception {
+    assumeTrue(System.getenv("E2E_S3") != null, "E2E_S3 is not set");
+    repository.url = System.getenv("E2E_S3") + "/" + UUID.randomUUID();
+    repository.secretName = "backup";
+    try (client) {
+      String before;
+      try (var cluster = namespaceWithSecret()) {
+        cluster.create(3, spec -> spec.tls = new KvClusterSpec.Tls());
+        cluster.awaitReady("created");
+        cluster.load();
+        backUp(cluster);
+        cluster.kv("put only-in-the-log yes");
+        await()
+            .atMost(Duration.ofMinutes(2))
+            .pollInterval(Duration.ofSeconds(2))
+            .until(() ->
+                client
+                    .apps()
+                    .deployments()
+                    .inNamespace(cluster.namespace)
+                    .withName("nightly-follow")
+                    .getLog()
+                    .contains("new changes: 1\n"));
+        before = cluster.kv("export 2>/dev/null | sha256sum");
+      }
+      try (var cluster = namespaceWithSecret()) {
+        cluster.create(
+            1,
+            spec -> {
+              spec.replicationFactor = 1;
+              spec.tls = new KvClusterSpec.Tls();
+              spec.restoreFrom = new KvClusterSpec.RestoreFrom();
+              spec.restoreFrom.repository = repository;
+            });
+        cluster.awaitReady("restored");
+        assertThat(cluster.kv("export 2>/dev/null | sha256sum")).isEqualTo(before);
+        assertThat(cluster.kv("get only-in-the-log")).contains("yes");
+      }
+    }
+  }
+
+  private TestCluster namespaceWithSecret() {
+    var cluster = new TestCluster(client, "ringhold-backup");
+    var secret =
+        new SecretBuilder()
+            .withNewMetadata()
+            .withName("backup")
+            .endMetadata()
+            .addToStringData("RINGHOLD_BACKUP_KEY", "k".repeat(32));
+    List.of("AWS_ENDPOINT_URL", "AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY")
+        .forEach(name -> secret.addToStringData(name, System.getenv(name)));
+    client.resource(secret.build()).inNamespace(cluster.namespace).create();
+    return cluster;
+  }
+
+  private void backUp(TestCluster cluster) {
+    var once = new KvBackup();
+    once.setSpec(new KvBackupSpec());
+    once.getSpec().cluster = "orders";
+    once.getSpec().repository = repository;
+    run(cluster, "once", once, status -> status.lastBackup != null);
+
+    var schedule = new KvBackupSchedule();
+    schedule.setSpec(new KvBackupScheduleSpec());
+    schedule.getSpec().cluster = "orders";
+    schedule.getSpec().repository = repository;
+    schedule.getSpec().schedule = "* * * * *";
+    schedule.getSpec().verifySchedule = "* * * * *";
+    run(cluster, "nightly", schedule, status -> status.lastVerifiedRestore != null);
+  }
+
+  private <R extends CustomResource<?, BackupStatus>> void run(
+      TestCluster cluster, String name, R resource, Predicate<BackupStatus> done) {
+    resource.getMetadata().setName(name);
+    resource.getMetadata().setNamespace(cluster.namespace);
+    client.resource(resource).create();
+    client
+        .resource(resource)
+        .waitUntilCondition(
+            now -> now.getStatus() != null && done.test(now.getStatus()), 6, TimeUnit.MINUTES);
+  }
+}
