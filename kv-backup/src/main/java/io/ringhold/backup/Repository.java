@@ -75,7 +75,7 @@ public final class Repository implements AutoCloseable {
     }
     if (!new String(read(CLUSTER), UTF_8).equals(clusterId)) {
       throw new BackupException(
-          "%s belongs to another cluster, and nothing was written to it. Each cluster needs its own directory or prefix, also one that was restored"
+          "%s belongs to another cluster, and nothing was written to it. Choose a new directory or prefix. A new cluster needs its own, even if it was restored from this one"
               .formatted(bucket));
     }
   }
@@ -165,7 +165,7 @@ public final class Repository implements AutoCloseable {
 
   private BackupException unusable(String name, String problem) {
     return new BackupException(
-        "the object %s in %s is %s, so what depends on it cannot be restored. Choose another backup with --backup. To replace it, remove the object and run: kv backup create"
+        "the object %s in %s is %s, so what depends on it cannot be restored. Choose another backup with --backup. To get a sound new backup, delete the object and run: kv backup create"
             .formatted(name, bucket, problem));
   }
 

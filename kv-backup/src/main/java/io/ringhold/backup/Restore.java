@@ -137,7 +137,7 @@ public final class Restore {
     try (Scan scan = current(keyspace)) {
       if (scan.hasNext()) {
         throw new BackupException(
-            "keyspace %s already has keys where the restore would write, so nothing was changed. Use --keyspace with --into for a new keyspace, or --replace to delete them"
+            "keyspace %s already has keys where the restore would write, so nothing was changed. Restore elsewhere with --keyspace OLD --into NEW, or add --replace to delete the existing keys first"
                 .formatted(keyspace));
       }
     }

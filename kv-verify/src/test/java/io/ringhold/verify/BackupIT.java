@@ -111,8 +111,8 @@ class BackupIT extends WithUsers {
 
     start(1);
     try (var client = admin()) {
-client.delete("", new byte[1], Condition.NONE); // start has written it
-restore(repository, Replay.Moment.LATEST, Restore.Selection.ALL, client);
+      client.delete("", new byte[1], Condition.NONE); // start has written it
+      restore(repository, Replay.Moment.LATEST, Restore.Selection.ALL, client);
       assertThat(state(client, "")).isEqualTo(stateAfter(steps.get()));
       assertThat(client.admin().cluster().known().keyspaces())
           .map(Keyspace::name)

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// Holders of a lock increment a counter. Each writes once more after its turn, as a paused process
 /// would. `-Dringhold.handovers=20000` makes a long run.
 class LeaseIT {
-  private static final int LOCKS = 8;
+  private static final int LOCKS = 48;
   private static final Duration TTL = Duration.ofSeconds(2);
 
   @RegisterExtension final Clusters clusters = new Clusters();
@@ -48,7 +48,7 @@ class LeaseIT {
       aRenewedLeaseStays(client);
 
       List<Future<?>> workers = new ArrayList<>();
-      IntStream.range(0, 3 * LOCKS)
+      IntStream.range(0, 2 * LOCKS)
           .forEach(i ->
               workers.add(
                   threads.submit(() -> {

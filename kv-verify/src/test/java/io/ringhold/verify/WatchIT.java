@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /// order. `-Dringhold.events=10000000` makes a long run.
 class WatchIT extends WithUsers {
   private static final int WRITERS = 4;
-  private static final int BATCH = 250;
+  private static final int BATCH = 999;
   private static final int KEYS = 5_000;
 
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
