@@ -3,6 +3,7 @@ package io.ringhold.server.edge.history;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
+import io.grpc.StatusRuntimeException;
 import io.ringhold.api.admin.v1.HistoryPage;
 import io.ringhold.api.admin.v1.ShardArc;
 import io.ringhold.api.v1.Change;
@@ -17,6 +18,7 @@ import io.ringhold.server.edge.calls.CallMemory;
 import io.ringhold.server.edge.calls.Calls;
 import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.raft.Deadline;
+import io.ringhold.server.wire.ErrorReader;
 import io.ringhold.server.wire.Errors;
 import io.ringhold.server.wire.Limits;
 import io.ringhold.server.wire.Requests;
@@ -25,14 +27,18 @@ import io.ringhold.storage.KeyRange;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /// One client's watch. It holds only a position and no queue, so a slow client costs no memory.
 public final class Watcher {
   private static final Duration PROGRESS = Duration.ofMillis(750);
+  private static final Duration AFTER_FAILURE = Duration.ofSeconds(3);
   private static final Duration STALL_MAX = Duration.ofSeconds(30);
 
   /// After this time the client has to log in again.
@@ -52,7 +58,12 @@ public final class Watcher {
   private final CallMemory memory = CallMemory.current();
   private final Semaphore news = new Semaphore(0);
   private final Deadline end = Deadline.in(LIFETIME);
-  private int lastShard;
+  private final Map<Integer, Failure> failures = new HashMap<>();
+
+  /// Random, so that streams which break early do not always serve the same shards.
+  private int lastShard = ThreadLocalRandom.current().nextInt(Short.MAX_VALUE);
+
+  private record Failure(StatusRuntimeException error, Deadline retryAt) {}
 
   public Watcher(ServingNode node, Histories histories, Keyspace keyspace, WatchRequest request)
       throws InterruptedException {
@@ -145,19 +156,37 @@ public final class Watcher {
   private List<Change> poll() throws InterruptedException {
     Sharding sharding = node.calls().sharding();
     position.divide(sharding);
+    failures.values().removeIf(failure -> failure.retryAt().isOver());
     for (int i = 0; i < sharding.shards(); i++) {
       lastShard = (lastShard + 1) % sharding.shards();
-      Feed.Source source = source(sharding, lastShard);
+      List<Change> changes =
+          failures.containsKey(lastShard) ? List.of() : poll(source(sharding, lastShard));
+      if (!changes.isEmpty()) {
+        return changes;
+      }
+    }
+    // The other shards have nothing more to send, so the client may as well try another node.
+    if (!failures.isEmpty()) {
+      throw failures.values().iterator().next().error();
+    }
+    return List.of();
+  }
+
+  private List<Change> poll(Feed.Source source) throws InterruptedException {
+    try {
       HistoryPage page = read(source, position.of(source.arc()));
       position.advance(source.arc(), page.getVersion());
       if (page.getMore()) {
         wake();
       }
-      if (page.getChangesCount() > 0) {
-        return page.getChangesList();
+      return page.getChangesList();
+    } catch (StatusRuntimeException e) {
+      if (ErrorReader.isFinal(e)) {
+        throw e;
       }
+      failures.put(source.arc().getShard(), new Failure(e, Deadline.in(AFTER_FAILURE)));
+      return List.of();
     }
-    return List.of();
   }
 
   private HistoryPage read(Feed.Source source, long after) throws InterruptedException {
