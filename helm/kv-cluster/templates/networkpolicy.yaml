@@ -19,8 +19,7 @@ spec:
   - from:
     - podSelector:
         matchLabels:
-          app.kubernetes.io/name: ringhold-backup
-          app.kubernetes.io/instance: {{ include "kv-cluster.name" . }}
+          ringhold.io/backup-of: {{ include "kv-cluster.name" . }}
     - podSelector:
         matchLabels:
           app.kubernetes.io/name: kv-cluster-test

@@ -130,7 +130,7 @@ public record BackupObjects(HasMetadata owner, KvCluster cluster, BackupReposito
     return new PodTemplateSpecBuilder()
         .withNewMetadata()
         .withLabels(selector(verb))
-        .addToLabels(Names.INSTANCE, cluster.getMetadata().getName())
+        .addToLabels("ringhold.io/backup-of", cluster.getMetadata().getName())
         .endMetadata()
         .withSpec(pod.withContainers(container.build()).build())
         .build();
