@@ -311,6 +311,16 @@ class AbuseIT extends WithUsers {
         metric("jvm_threads_live"));
   }
 
+  /// The sum of the series that begin like this.
+  private double metric(String prefix) throws Exception {
+    return management("/q/metrics")
+        .lines()
+        .filter(line -> line.startsWith(prefix))
+        .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+        .reduce(Double::sum)
+        .orElseThrow();
+  }
+
   private int port(String name) {
     return TlsIT.port(cluster.node(0), name);
   }

@@ -10,6 +10,7 @@ import io.ringhold.client.Operation;
 import io.ringhold.client.ScanRange;
 import io.ringhold.client.Scope;
 import io.ringhold.client.Watch;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -123,8 +124,7 @@ class WatchIT extends WithUsers {
         client.put("", bytes("shared"), bytes(round), Condition.NONE);
         Faults.awaitProgress(seen, 1_000L * (round + 1), watchers);
         client.admin().flush("node-0");
-        jcmd("GC.run");
-        heap[round] = (long) metric("jvm_memory_used_bytes{area=\"heap\"") >> 20;
+        heap[round] = liveHeapMib();
       }
       System.out.println(
           "WatchIT: MiB of heap after each 25 MB that one watcher does not read: "
@@ -141,6 +141,12 @@ class WatchIT extends WithUsers {
       assertThatThrownBy(client.watch("", ScanRange.all(), "B" + stalled.position(), false)::next)
           .hasMessageContaining("position is damaged");
     }
+  }
+
+  /// The metric would include the garbage that a compaction has made since the last collection.
+  private long liveHeapMib() throws IOException {
+    String histogram = jcmd("GC.class_histogram").strip();
+    return Long.parseLong(histogram.substring(histogram.lastIndexOf(' ') + 1)) >> 20;
   }
 
   static byte[] bytes(Object text) {

@@ -178,14 +178,4 @@ abstract class WithUsers {
     var process = new ProcessBuilder(jcmd, Long.toString(cluster.node(0).pid()), command).start();
     return new String(process.getInputStream().readAllBytes(), UTF_8);
   }
-
-  /// The sum of the series that begin like this.
-  double metric(String prefix) throws Exception {
-    return management("/q/metrics")
-        .lines()
-        .filter(line -> line.startsWith(prefix))
-        .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
-        .reduce(Double::sum)
-        .orElseThrow();
-  }
 }

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -170,12 +171,22 @@ class SplitTest {
       for (int shard = 0; shard < state.shards(); shard++) {
         var _ = leader(cluster, shard);
         for (String name : cluster.names()) {
+          Replica replica = Objects.requireNonNull(cluster.up(name).raft().replica(shard));
+          // The leader can change at any moment, and a client would then retry.
           Answer answer =
-              Objects.requireNonNull(cluster.up(name).raft().replica(shard))
-                  .read(
-                      new Query.Get(Bytes.utf8(key)),
-                      new ReadLevel.Linearizable(),
-                      Deadline.in(TIMEOUT));
+              await()
+                  .atMost(TIMEOUT)
+                  .pollDelay(Duration.ZERO)
+                  .until(
+                      () ->
+                          replica.read(
+                              new Query.Get(Bytes.utf8(key)),
+                              new ReadLevel.Linearizable(),
+                              Deadline.in(TIMEOUT)),
+                      read ->
+                          !(read instanceof Answer.Refused(var refusal)
+                              && Set.of(Refusal.Reason.NO_LEADER, Refusal.Reason.NOT_LEADER)
+                                  .contains(refusal.reason())));
           if (shard == shardOf(cluster, key)) {
             assertThat(answer).isInstanceOf(Answer.Value.class);
           } else {
