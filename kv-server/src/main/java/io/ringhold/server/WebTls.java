@@ -13,7 +13,7 @@ import org.eclipse.microprofile.config.spi.ConfigSource;
 /// With `ringhold.tls-dir` the HTTP and management ports speak TLS, too; both belong to Quarkus,
 /// which has settings of its own for that.
 public final class WebTls implements ConfigSourceFactory {
-  private static final int LIKE_APPLICATION_PROPERTIES = 250;
+  private static final int ABOVE_APPLICATION_PROPERTIES = 251;
 
   @Override
   public Iterable<ConfigSource> getConfigSources(ConfigSourceContext context) {
@@ -37,9 +37,11 @@ public final class WebTls implements ConfigSourceFactory {
             "quarkus.tls.node.reload-period", "1m",
             "quarkus.management.tls-configuration-name", "node",
             "quarkus.http.tls-configuration-name", "node",
+            // WebPorts limits them instead.
+            "quarkus.http.limits.max-connections", "0",
             "quarkus.http.insecure-requests", "disabled",
             "quarkus.http.ssl-port", "${ringhold.http-port:7600}");
     return List.of(
-        new PropertiesConfigSource(settings, "ringhold.tls-dir", LIKE_APPLICATION_PROPERTIES));
+        new PropertiesConfigSource(settings, "ringhold.tls-dir", ABOVE_APPLICATION_PROPERTIES));
   }
 }

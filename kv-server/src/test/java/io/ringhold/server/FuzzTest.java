@@ -20,6 +20,8 @@ import io.ringhold.server.cluster.Decision;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.cluster.KeyspaceVerbs;
 import io.ringhold.server.cluster.States;
+import io.ringhold.server.edge.history.PositionFuzz;
+import io.ringhold.server.edge.http.HttpFuzz;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.LogEntry;
 import io.ringhold.server.shard.LogEntryCodec;
@@ -72,7 +74,9 @@ public class FuzzTest {
         case 2 -> name(new String(bytes, UTF_8));
         case 3 -> token(new String(bytes, ISO_8859_1));
         case 4 -> json(new String(bytes, ISO_8859_1).split("\n", 2));
-        default -> sql(new String(bytes, UTF_8).split("\n", 2));
+        case 5 -> sql(new String(bytes, UTF_8).split("\n", 2));
+        case 6 -> batch(HttpFuzz.read(new String(bytes, ISO_8859_1)));
+        default -> PositionFuzz.read(new String(bytes, UTF_8));
       }
     } catch (InvalidProtocolBufferException
         | TokenIssuers.Refused

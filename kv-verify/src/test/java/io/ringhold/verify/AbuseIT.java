@@ -24,10 +24,16 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
@@ -38,6 +44,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -104,11 +111,18 @@ class AbuseIT extends WithUsers {
                   : frame(RESET, 0, i, new byte[4]));
       flood(user, "frames of no known type", _ -> frame(99, 0, 0, new byte[1_000]));
       for (String port : List.of("RAFT", "HTTP", "MANAGEMENT")) {
+        double evicted = metric("ringhold_connections_evicted_total{login=\"no\"");
         openIdle(port);
+        if (!port.equals("RAFT")) {
+          assertThat(metric("ringhold_connections_evicted_total{login=\"no\""))
+              .as(port)
+              .isGreaterThan(evicted);
+        }
         write(user, "10,000 idle on " + port);
         closeSockets();
       }
       users();
+      strangersDoNotLockOutHttp();
       slowClients(user);
       badMessages(user);
       aboveTheQuota(user);
@@ -120,7 +134,7 @@ class AbuseIT extends WithUsers {
 
   @Test
   void aNodeThatLetsStrangersSendWithoutLimitIsCaught() throws Exception {
-    start(new Defect("edge/calls/Connection.java", "unpaidBytes > BYTES_AT_ONCE", "false"));
+    start(new Defect("edge/calls/Connection.java", "unpaidBytes > bytesAtOnce", "false"));
     try (KvClient user = admin()) {
       assertThatThrownBy(
               () -> flood(user, "flood without the limit", _ -> frame(99, 0, 0, new byte[1_000])))
@@ -136,6 +150,28 @@ class AbuseIT extends WithUsers {
         idle.getOutputStream().write(22); // the first byte of a handshake
       }
     }
+  }
+
+  private void strangersDoNotLockOutHttp() throws Exception {
+    SSLContext stranger = authority.trusting(null, "TLSv1.3");
+    for (int i = 0; i < 1_100; i++) {
+      SSLSocket socket = TlsIT.connect(port("HTTP"), stranger);
+      sockets.add(socket);
+      socket.startHandshake();
+    }
+    String login = "editor:" + passwords.get("editor");
+    // Far more than a connection may send before its login.
+    var put =
+        HttpRequest.newBuilder(
+                URI.create("https://127.0.0.1:" + port("HTTP") + "/api/v1/kv/" + INSIDE))
+            .header(
+                "Authorization",
+                "Basic " + Base64.getEncoder().encodeToString(login.getBytes(UTF_8)))
+            .PUT(BodyPublishers.ofByteArray(new byte[1 << 20]));
+    try (var http = HttpClient.newBuilder().sslContext(stranger).build()) {
+      assertThat(http.send(put.build(), BodyHandlers.ofString()).body()).contains("receipt");
+    }
+    closeSockets();
   }
 
   private Socket connect(SSLContext context) throws IOException {

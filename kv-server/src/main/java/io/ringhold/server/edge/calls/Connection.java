@@ -6,28 +6,28 @@ import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import java.util.concurrent.TimeUnit;
 
-/// One connection to the gRPC port. It is the first handler of its channel, so it sees the bytes
-/// before TLS and HTTP/2 do.
+/// One connection of a client. It is the first handler of its channel, so it sees the bytes before
+/// TLS and HTTP do.
 ///
 /// Until a call on it has logged in, it may send only a few bytes. That ends every flood of frames
 /// alike, whatever the frames are.
 final class Connection extends ChannelDuplexHandler {
-  /// Enough for a handshake and the headers of the first calls.
-  static final int BYTES_AT_ONCE = 16 * 1024;
-
   static final int BYTES_PER_SECOND = 4 * 1024;
 
   /// Time for the calls that were read to log in, or to get their errors.
   static final int CLOSE_AFTER_SECONDS = 2;
 
   private final Channel channel;
+  private final int bytesAtOnce;
   private volatile boolean isLoggedIn;
   private volatile long usedAtNanos = System.nanoTime();
   private long readAtNanos = System.nanoTime();
   private long unpaidBytes;
   private boolean isPaused;
 
-  Connection(Channel channel) {
+  /// @param bytesAtOnce what it may send in one burst before the login
+  Connection(Channel channel, int bytesAtOnce) {
+    this.bytesAtOnce = bytesAtOnce;
     this.channel = channel;
     channel.pipeline().addFirst(this);
   }
@@ -59,7 +59,7 @@ final class Connection extends ChannelDuplexHandler {
       long paid = TimeUnit.NANOSECONDS.toMillis(now - readAtNanos) * BYTES_PER_SECOND / 1_000;
       readAtNanos = now;
       unpaidBytes = Math.max(0, unpaidBytes - paid) + bytes.readableBytes();
-      if (unpaidBytes > BYTES_AT_ONCE && !isPaused) {
+      if (unpaidBytes > bytesAtOnce && !isPaused) {
         pause();
       }
     }
@@ -90,7 +90,9 @@ final class Connection extends ChannelDuplexHandler {
   }
 
   private void resume() {
-    isPaused = false;
-    channel.config().setAutoRead(true);
+    if (isPaused) { // otherwise it may be Vert.x that has stopped reading
+      isPaused = false;
+      channel.config().setAutoRead(true);
+    }
   }
 }

@@ -17,7 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Limits the connections to the gRPC port of a node with certificates.
+/// Limits the connections to the gRPC, HTTP and management ports of a node with certificates.
 ///
 /// A new connection is never refused: whoever held all connections could then keep everybody out,
 /// also the other nodes. Instead, whoever has the most connections loses the one that was unused
@@ -32,7 +32,11 @@ class Connections {
   private final Pool loggedIn;
 
   /// Both ends: a client can use one port for several addresses of this node.
-  private record Ends(@Nullable SocketAddress local, @Nullable SocketAddress remote) {}
+  private record Ends(@Nullable SocketAddress local, @Nullable SocketAddress remote) {
+    static Ends of(Channel channel) {
+      return new Ends(channel.localAddress(), channel.remoteAddress());
+    }
+  }
 
   /// @param owner a user, or before the login a network address
   private record Owned(Ends ends, String owner, Connection connection) {}
@@ -43,9 +47,9 @@ class Connections {
         new Pool(Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_CONNECTION, "yes", registry);
   }
 
-  synchronized void opened(Channel channel) {
-    Ends ends = new Ends(channel.localAddress(), channel.remoteAddress());
-    Connection connection = new Connection(channel);
+  synchronized void opened(Channel channel, int bytesBeforeLogin) {
+    Ends ends = Ends.of(channel);
+    Connection connection = new Connection(channel, bytesBeforeLogin);
     String address =
         ends.remote() instanceof InetSocketAddress remote ? remote.getHostString() : "";
     withoutLogin.add(new Owned(ends, address, connection));
@@ -61,9 +65,17 @@ class Connections {
 
   /// A known caller makes a call.
   void used(Attributes call, String user) {
-    Ends ends =
+    used(
         new Ends(
-            call.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR), call.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
+            call.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR), call.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)),
+        user);
+  }
+
+  void used(Channel channel, String user) {
+    used(Ends.of(channel), user);
+  }
+
+  private void used(Ends ends, String user) {
     Owned known = loggedIn.open.get(ends);
     if (known == null) {
       logIn(ends, user);
@@ -89,7 +101,7 @@ class Connections {
       this.limit = limit;
       Gauge.builder("ringhold.connections", open::size)
           .tag("login", login)
-          .description("Open TLS connections to the gRPC port.")
+          .description("Open TLS connections to the gRPC, HTTP and management ports.")
           .register(registry);
       evicted =
           Counter.builder("ringhold.connections.evicted")

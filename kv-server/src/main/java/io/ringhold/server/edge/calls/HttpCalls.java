@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.grpc.Context;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
+import io.netty.channel.Channel;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.server.access.AuditLog;
 import io.ringhold.server.access.Identity;
@@ -30,8 +31,12 @@ public class HttpCalls {
 
   /// @param abort closes the connection of a stalled client whose memory others need
   /// @throws StatusRuntimeException when the caller may not call the method, or there is no memory
-  public Call begin(@Nullable String authorization, MethodDescriptor<?, ?> method, Runnable abort) {
-    Context caller = login.overHttp(authorization, method.getFullMethodName());
+  public Call begin(
+      Channel channel,
+      @Nullable String authorization,
+      MethodDescriptor<?, ?> method,
+      Runnable abort) {
+    Context caller = login.overHttp(channel, authorization, method.getFullMethodName());
     CallMemory memory = limits.newMemory();
     Context context = memory.filterContext(caller);
     context.addListener(_ -> abort.run(), Runnable::run);

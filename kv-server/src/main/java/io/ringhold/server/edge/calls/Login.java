@@ -16,6 +16,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.netty.channel.Channel;
 import io.quarkus.grpc.GlobalInterceptor;
 import io.ringhold.api.admin.v1.AddPasswordRequest;
 import io.ringhold.server.access.Access;
@@ -121,20 +122,22 @@ public class Login implements ServerInterceptor, Prioritized {
   }
 
   /// The context of a call that came over HTTP, where callers have no certificates.
-  Context overHttp(@Nullable String authorization, String method) {
-    return Context.ROOT.withValue(
-        CALLER,
-        certificates.isEmpty()
-            ? Identity.EVERYBODY
-            : permitted(
-                method,
-                () -> {
-                  if (authorization == null) {
-                    throw Errors.unauthenticated(
-                        "this request needs a user with its password, or a token");
-                  }
-                  return byHeader(authorization);
-                }));
+  Context overHttp(Channel channel, @Nullable String authorization, String method) {
+    if (certificates.isEmpty()) {
+      return Context.ROOT.withValue(CALLER, Identity.EVERYBODY);
+    }
+    Identity caller =
+        permitted(
+            method,
+            () -> {
+              if (authorization == null) {
+                throw Errors.unauthenticated(
+                    "this request needs a user with its password, or a token");
+              }
+              return byHeader(authorization);
+            });
+    connections.used(channel, caller.name());
+    return Context.ROOT.withValue(CALLER, caller);
   }
 
   private Identity permitted(String method, Supplier<Identity> login) {

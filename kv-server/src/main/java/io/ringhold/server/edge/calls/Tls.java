@@ -18,6 +18,9 @@ import java.util.Optional;
 /// its own: [Login] looks at who it is.
 @ApplicationScoped
 public class Tls implements ServerBuilderCustomizer<VertxServerBuilder> {
+  /// Enough for a handshake and the headers of the first calls.
+  static final int BYTES_BEFORE_LOGIN = 16 * 1024;
+
   private final Optional<Certificates> certificates;
 
   private final Connections connections;
@@ -46,7 +49,7 @@ public class Tls implements ServerBuilderCustomizer<VertxServerBuilder> {
       return new ChannelInboundHandlerAdapter() {
         @Override
         public void handlerAdded(ChannelHandlerContext context) {
-          connections.opened(context.channel());
+          connections.opened(context.channel(), BYTES_BEFORE_LOGIN);
           context.pipeline().replace(this, null, tls.newHandler(grpc));
         }
       };

@@ -17,6 +17,18 @@ record BatchEndpoint(NodeHolder nodes) implements Endpoint.Handler {
   @Override
   public Reply answer(Request request) throws InterruptedException {
     request.refuse("Put if_version or if_absent into the operations", "If-Match", "If-None-Match");
+    BatchRequest.Builder batch = batch(request);
+    request.identity(nodes.serving().nowMs()).ifPresent(batch::setIdentity);
+    BatchResponse written = Batches.write(nodes.serving(), batch.build());
+    return Reply.json(
+        Map.of(
+            "versions",
+            written.getVersionsList(),
+            "receipts",
+            written.getReceiptsList().stream().map(Reply::text).toList()));
+  }
+
+  static BatchRequest.Builder batch(Request request) {
     var body = Fields.of(JsonText.parse(request.body()), "the body", "operations", "scope");
     var batch =
         BatchRequest.newBuilder()
@@ -31,14 +43,7 @@ record BatchEndpoint(NodeHolder nodes) implements Endpoint.Handler {
         .map(JsonText::elements)
         .orElse(List.of())
         .forEach(one -> batch.addOperations(operation(one)));
-    request.identity(nodes.serving().nowMs()).ifPresent(batch::setIdentity);
-    BatchResponse written = Batches.write(nodes.serving(), batch.build());
-    return Reply.json(
-        Map.of(
-            "versions",
-            written.getVersionsList(),
-            "receipts",
-            written.getReceiptsList().stream().map(Reply::text).toList()));
+    return batch;
   }
 
   private static BatchOperation.Builder operation(JsonText json) {

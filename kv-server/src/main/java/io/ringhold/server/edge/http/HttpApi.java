@@ -14,6 +14,7 @@ import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.wire.Errors;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.net.impl.ConnectionBase;
 import io.vertx.ext.web.Router;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Singleton;
@@ -139,7 +140,10 @@ class HttpApi {
       exchange.begin(
           endpoint,
           calls.begin(
-              http.getHeader("Authorization"), endpoint.counterpart(), () -> Exchange.abort(http)));
+              ((ConnectionBase) http.connection()).channel(),
+              http.getHeader("Authorization"),
+              endpoint.counterpart(),
+              () -> Exchange.abort(http)));
     } catch (StatusRuntimeException e) {
       exchange.fail(e);
     }

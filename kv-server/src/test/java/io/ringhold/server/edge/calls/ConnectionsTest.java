@@ -2,8 +2,6 @@ package io.ringhold.server.edge.calls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.Attributes;
-import io.grpc.Grpc;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -29,17 +27,12 @@ class ConnectionsTest {
           }
         };
     channel.freezeTime();
-    connections.opened(channel);
+    connections.opened(channel, Tls.BYTES_BEFORE_LOGIN);
     return channel;
   }
 
   private void logIn(EmbeddedChannel channel) {
-    connections.used(
-        Attributes.newBuilder()
-            .set(Grpc.TRANSPORT_ATTR_LOCAL_ADDR, channel.localAddress())
-            .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, channel.remoteAddress())
-            .build(),
-        "alice");
+    connections.used(channel, "alice");
   }
 
   @Test
@@ -59,7 +52,7 @@ class ConnectionsTest {
   @ValueSource(booleans = {true, false})
   void aConnectionThatSendsMuchGoesOnOnlyAfterALogin(boolean logsIn) {
     EmbeddedChannel channel = open("a");
-    channel.writeInbound(Unpooled.wrappedBuffer(new byte[Connection.BYTES_AT_ONCE + 1]));
+    channel.writeInbound(Unpooled.wrappedBuffer(new byte[Tls.BYTES_BEFORE_LOGIN + 1]));
     assertThat(channel.config().isAutoRead()).isFalse();
 
     if (logsIn) {

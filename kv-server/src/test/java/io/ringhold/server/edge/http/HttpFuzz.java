@@ -1,0 +1,50 @@
+package io.ringhold.server.edge.http;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.ringhold.api.v1.BatchRequest;
+import io.ringhold.storage.Bytes;
+import io.vertx.core.MultiMap;
+import io.vertx.core.http.HttpServerRequest;
+import java.lang.reflect.Proxy;
+import java.util.Arrays;
+import java.util.Set;
+
+/// The part of `FuzzTest` that needs this package.
+public final class HttpFuzz {
+  private static final Set<String> PARAMETERS =
+      Set.of("key", "ttl", "level", "fence", "prefix", "from", "to", "reverse", "cursor");
+
+  private HttpFuzz() {}
+
+  /// Reads everything that an endpoint can ask of a request.
+  ///
+  /// @param text four lines: the key in the path, the query, `If-Match`, and the body of a batch
+  public static BatchRequest read(String text) {
+    String[] lines = text.split("\n", 4);
+    String[] parts = Arrays.copyOf(lines, 4);
+    Arrays.fill(parts, lines.length, 4, "");
+    MultiMap headers = MultiMap.caseInsensitiveMultiMap();
+    if (parts[2].matches("[!-~]+")) { // Netty refuses most others
+      headers.add("If-Match", parts[2]);
+    }
+    var http =
+        (HttpServerRequest)
+            Proxy.newProxyInstance(
+                HttpServerRequest.class.getClassLoader(),
+                new Class<?>[] {HttpServerRequest.class},
+                (_, method, _) ->
+                    switch (method.getName()) {
+                      case "path" -> HttpApi.ROOT + "kv/" + parts[0];
+                      case "query" -> parts[1];
+                      default -> headers;
+                    });
+    var request = new Request(http, PARAMETERS, Bytes.wrap(parts[3].getBytes(ISO_8859_1)));
+    var _ = request.key();
+    var _ = request.ttlMs();
+    var _ = request.level();
+    var _ = request.condition();
+    var _ = RangeEndpoint.range(request);
+    return BatchEndpoint.batch(request).build();
+  }
+}
