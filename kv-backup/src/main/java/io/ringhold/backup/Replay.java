@@ -134,7 +134,7 @@ public final class Replay implements AutoCloseable {
   }
 
   private void applyLog() throws IOException {
-    List<Keyspace> afterwards = List.of();
+    List<Keyspace> afterwards = new ArrayList<>();
     for (SegmentName name : repository.log()) {
       if (name.newestAtMs() >= backup.getTakenAtMs() && completeAtMs() <= atMs) {
         progress.accept("applying the log of " + Instant.ofEpochMilli(name.newestAtMs()));
@@ -142,13 +142,15 @@ public final class Replay implements AutoCloseable {
         if (Math.max(name.newestAtMs(), segment.getKeyspacesAtMs()) <= atMs) {
           keyspaces.clear();
           segment.getKeyspacesList().forEach(this::add);
-        } else if (afterwards.isEmpty()) {
-          afterwards = segment.getKeyspacesList();
+        } else {
+          // Not only the first list: if the shipper's clock is ahead, that one is too old.
+          afterwards.addAll(segment.getKeyspacesList());
         }
       }
     }
     // Those with keys were created before the moment, perhaps in place of a dropped one.
     afterwards.stream()
+        .distinct()
         .filter(keyspace -> !keyspaces.containsKey(keyspace.getName()) || hasKeys(keyspace))
         .forEach(this::add);
     if (completeAtMs() <= atMs) {

@@ -16,6 +16,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -65,18 +66,25 @@ public final class Restore {
 
   private long run() throws IOException, InterruptedException {
     List<Keyspace> keyspaces = selected();
-    String marker =
-        MARKER
-            + replay.backupId()
-            + "-"
-            + HexFormat.of().toHexDigits((replay.atMs + " " + selection).hashCode());
+    // Without `replaces`: a restore may be finished with it, and must then drop this marker.
+    int hash =
+        Objects.hash(replay.atMs, selection.keyspace(), selection.into(), selection.prefix());
+    String marker = MARKER + replay.backupId() + "-" + HexFormat.of().toHexDigits(hash);
+    boolean isWhole = selection.keyspace() == null && selection.prefix().isEmpty();
     Map<String, Keyspace> existing = catalog.keyspaces();
+    if (isWhole && !selection.replaces() && !existing.containsKey(marker)) {
+      // A cluster that is in use would get dropped keyspaces and users back.
+      existing.keySet().forEach(this::requireEmpty);
+    }
     for (Keyspace keyspace : keyspaces) {
       if (existing.get(keyspace.getName()) instanceof Keyspace target) {
         if (selection.replaces()) {
           requireRoom(keyspace, target);
-        } else if (!existing.containsKey(marker)) {
+        } else if (!(existing.get(marker) instanceof Keyspace unlimited)) {
           requireEmpty(target.getName());
+        } else if (isWhole) {
+          // The interrupted attempt may have set limits that the data exceeds.
+          catalog.limit(unlimited.toBuilder().setName(target.getName()).build());
         }
       }
     }
@@ -91,7 +99,7 @@ public final class Restore {
         }
         written += copy(keyspace);
       }
-      if (selection.keyspace() == null && selection.prefix().isEmpty()) {
+      if (isWhole) {
         // Last, because the data may be older than its limits.
         for (Keyspace keyspace : keyspaces) {
           catalog.limit(keyspace);
@@ -137,7 +145,7 @@ public final class Restore {
     try (Scan scan = current(keyspace)) {
       if (scan.hasNext()) {
         throw new BackupException(
-            "keyspace %s already has keys where the restore would write, so nothing was changed. Restore elsewhere with --keyspace OLD --into NEW, or add --replace to delete the existing keys first"
+            "keyspace %s already has keys, so nothing was changed. Restore elsewhere with --keyspace OLD --into NEW, or add --replace to delete the existing keys first"
                 .formatted(keyspace));
       }
     }

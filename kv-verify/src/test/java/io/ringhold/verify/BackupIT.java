@@ -112,6 +112,7 @@ class BackupIT extends WithUsers {
     start(1);
     try (var client = admin()) {
       client.delete("", new byte[1], Condition.NONE); // start has written it
+      aClusterInUseIsRefused(repository, client);
       restore(repository, Replay.Moment.LATEST, Restore.Selection.ALL, client);
       assertThat(state(client, "")).isEqualTo(stateAfter(steps.get()));
       assertThat(client.admin().cluster().known().keyspaces())
@@ -155,9 +156,40 @@ class BackupIT extends WithUsers {
     }
   }
 
+  private void aClusterInUseIsRefused(Repository repository, KvClient client) {
+    KvAdmin admin = client.admin();
+    EpochRetry.change(
+        admin, epoch -> admin.createKeyspace("newer", Keyspace.Limits.UNCHANGED, epoch));
+    client.put("newer", bytes("a"), bytes(1), Condition.NONE);
+    assertThatThrownBy(
+            () -> restore(repository, Replay.Moment.LATEST, Restore.Selection.ALL, client))
+        .hasMessageContaining("newer already has keys");
+    EpochRetry.change(admin, epoch -> admin.dropKeyspace("newer", epoch));
+  }
+
   private void anInterruptedRestoreGoesOnAndOverwritesNothing(
       Repository repository, KvClient client) throws Exception {
+    interrupt(repository, new Restore.Selection("default", "replaced", "", false), client);
+    restore(
+        repository,
+        Replay.Moment.LATEST,
+        new Restore.Selection("default", "replaced", "", true),
+        client);
+    assertThat(client.admin().cluster().known().keyspaces())
+        .noneMatch(keyspace -> keyspace.name().startsWith("restoring-"));
+
     var selection = new Restore.Selection("default", "resumed", "", false);
+    interrupt(repository, selection, client);
+    var expected = new TreeMap<>(stateAfter(steps.get()));
+    client.delete("resumed", bytes(expected.lastKey()), Condition.NONE);
+    client.put("resumed", bytes(expected.firstKey()), bytes("newer"), Condition.NONE);
+    expected.put(expected.firstKey(), "newer");
+    restore(repository, Replay.Moment.LATEST, selection, client);
+    assertThat(state(client, "resumed")).isEqualTo(expected);
+  }
+
+  private void interrupt(Repository repository, Restore.Selection selection, KvClient client)
+      throws Exception {
     try (var replay = Replay.of(repository, Replay.Moment.LATEST, clusters.directory(), _ -> {})) {
       assertThatThrownBy(() ->
               Restore.run(
@@ -169,12 +201,6 @@ class BackupIT extends WithUsers {
                   }))
           .hasMessage("killed");
     }
-    var expected = new TreeMap<>(stateAfter(steps.get()));
-    client.delete("resumed", bytes(expected.lastKey()), Condition.NONE);
-    client.put("resumed", bytes(expected.firstKey()), bytes("newer"), Condition.NONE);
-    expected.put(expected.firstKey(), "newer");
-    restore(repository, Replay.Moment.LATEST, selection, client);
-    assertThat(state(client, "resumed")).isEqualTo(expected);
   }
 
   private List<Mark> liveAndDie(Repository repository) throws Exception {

@@ -1,6 +1,8 @@
 package io.ringhold.operator.backup;
 
 import io.fabric8.kubernetes.api.model.Condition;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.ringhold.operator.api.KvClusterSpec;
@@ -10,6 +12,7 @@ import io.ringhold.operator.observe.Observed;
 import io.ringhold.operator.report.ReadyCondition;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Runs the job of `spec.restoreFrom`. The job refuses a cluster that has keys, so a second one
 /// cannot overwrite data.
@@ -31,11 +34,15 @@ public record Restores(KubernetesClient client) {
       options.add("--backup=" + from.backup);
     }
     try {
-      status.restoreTime =
-          new Workloads(client)
-              .completion(
-                  new BackupObjects(seen.cluster(), seen.cluster(), from.repository)
-                      .job("restore", options));
+      Job wanted =
+          new BackupObjects(seen.cluster(), seen.cluster(), from.repository)
+              .job("restore", options);
+      if (client.resource(wanted).get() instanceof Job job && !source(job).equals(source(wanted))) {
+        throw new Workloads.Unfinished(
+            "restoreFrom has changed since the job %s started. Delete the job. If it has written keys, delete the cluster and its volumes too"
+                .formatted(job.getMetadata().getName()));
+      }
+      status.restoreTime = new Workloads(client).completion(wanted);
     } catch (Workloads.Unfinished | KubernetesClientException e) {
       status.message = "restoring: " + Workloads.why(e);
       Condition restoring =
@@ -46,6 +53,15 @@ public record Restores(KubernetesClient client) {
               .map(condition -> isReady(condition) ? restoring : condition)
               .toList();
     }
+  }
+
+  /// The repository and the moment that a job restores.
+  private static List<String> source(Job job) {
+    Container kv = job.getSpec().getTemplate().getSpec().getContainers().getFirst();
+    return Stream.concat(
+            kv.getCommand().stream(),
+            kv.getArgs().stream().filter(option -> option.matches("--(to|backup)=.*")))
+        .toList();
   }
 
   private static boolean isReady(Condition condition) {

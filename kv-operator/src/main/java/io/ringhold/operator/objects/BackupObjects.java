@@ -142,8 +142,8 @@ public record BackupObjects(HasMetadata owner, KvCluster cluster, BackupReposito
         .withName("kv")
         .withImage(spec.image.repository + ":" + spec.version)
         .withImagePullPolicy(spec.image.pullPolicy.name())
-        .withCommand("kv", "backup", verb, repository.url)
-        .withArgs(options)
+        .withCommand("kv", "backup", verb, literal(repository.url))
+        .withArgs(options.stream().map(BackupObjects::literal).toList())
         .withEnv(OPTIONAL_SECRETS.stream().map(name -> secret(name, true)).toList())
         .addToEnv(secret("RINGHOLD_BACKUP_KEY", false))
         .withSecurityContext(StatefulSets.containerSecurity())
@@ -156,6 +156,11 @@ public record BackupObjects(HasMetadata owner, KvCluster cluster, BackupReposito
         .withName("tmp")
         .withMountPath("/tmp")
         .endVolumeMount();
+  }
+
+  /// Kubernetes would replace `$(NAME)` with a secret, and an error message would show it.
+  private static String literal(String argument) {
+    return argument.replace("$", "$$");
   }
 
   /// Not the whole Secret: a variable such as JAVA_TOOL_OPTIONS would run code as an administrator.
