@@ -3,6 +3,7 @@ package io.ringhold.verify;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
@@ -44,6 +45,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -123,6 +125,7 @@ class AbuseIT extends WithUsers {
       }
       users();
       strangersDoNotLockOutHttp();
+      unreadMetrics();
       slowClients(user);
       badMessages(user);
       aboveTheQuota(user);
@@ -172,6 +175,22 @@ class AbuseIT extends WithUsers {
       assertThat(http.send(put.build(), BodyHandlers.ofString()).body()).contains("receipt");
     }
     closeSockets();
+  }
+
+  private void unreadMetrics() throws Exception {
+    SSLSocket socket = TlsIT.connect(port("MANAGEMENT"), authority.trusting(null, "TLSv1.3"));
+    sockets.add(socket);
+    SSLParameters withoutHttp2 = socket.getSSLParameters();
+    withoutHttp2.setApplicationProtocols(new String[0]);
+    socket.setSSLParameters(withoutHttp2);
+    byte[] request = "GET /q/metrics HTTP/1.1\r\nHost: a\r\n\r\n".getBytes(UTF_8);
+    for (int i = 0; i < 1_000; i++) {
+      socket.getOutputStream().write(request);
+    }
+    // Too slow for the limit on bytes, and too fast for the idle timeout.
+    await("the node closes the connection")
+        .atMost(Duration.ofSeconds(60))
+        .untilAsserted(() -> assertThatThrownBy(() -> socket.getOutputStream().write(request)));
   }
 
   private Socket connect(SSLContext context) throws IOException {

@@ -198,6 +198,16 @@ public final class Errors {
         LATER);
   }
 
+  public static StatusRuntimeException tooManyWatches(String who, long limit) {
+    return error(
+        Code.RESOURCE_EXHAUSTED,
+        "OVERLOADED",
+        "%s may have %d watches on this node. Watch one prefix instead of many keys, or give the node more memory"
+            .formatted(who, limit),
+        Map.of("limit", Long.toString(limit)),
+        LATER);
+  }
+
   /// Nobody could be asked who knows the cluster: says nothing about it, and nothing was changed.
   public static StatusRuntimeException metaUnavailable(String message) {
     return error(Code.UNAVAILABLE, "META_UNAVAILABLE", message, Map.of(), LATER);

@@ -197,6 +197,13 @@ public final class CallMemory extends ServerStreamTracer {
     }
   }
 
+  /// Counts this call as a watch until it ends. Call it between [#begins] and [#ends].
+  ///
+  /// @throws StatusRuntimeException when the node or the caller has too many
+  public void admitWatch() {
+    budget.admitWatch(this, Login.caller());
+  }
+
   private void leave() {
     if (--users == 0) {
       budget.give(taken);

@@ -1,7 +1,11 @@
 package io.ringhold.server.edge.calls;
 
+import io.ringhold.server.access.Identity;
 import io.ringhold.server.raft.Deadline;
+import io.ringhold.server.wire.Errors;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +28,9 @@ final class MemoryBudget {
   private final Duration stallTimeout;
   private final AtomicLong taken = new AtomicLong();
   private final Set<CallMemory> calls = ConcurrentHashMap.newKeySet();
+
+  /// Watches never end by themselves, so they may take only a part of the memory.
+  private final Map<CallMemory, Identity> watches = new ConcurrentHashMap<>();
 
   /// Whoever has to wait does so in the order of arrival, so that much room is found as well as
   /// little.
@@ -61,6 +68,21 @@ final class MemoryBudget {
 
   void leave(CallMemory call) {
     calls.remove(call);
+    watches.remove(call);
+  }
+
+  /// All watches may take a quarter of the budget, and those of one user half of that.
+  ///
+  /// @throws io.grpc.StatusRuntimeException when there are too many
+  synchronized void admitWatch(CallMemory call, Identity caller) {
+    long all = limit / 4 / CallMemory.CALL_BYTES;
+    if (watches.size() >= all) {
+      throw Errors.tooManyWatches("all callers together", all);
+    }
+    if (!caller.isTrusted() && Collections.frequency(watches.values(), caller) >= all / 2) {
+      throw Errors.tooManyWatches("user '%s'".formatted(caller.name()), all / 2);
+    }
+    watches.put(call, caller);
   }
 
   /// Takes what is needed in any case.

@@ -76,6 +76,7 @@ public final class Watcher {
     oldValues = request.getOldValues();
     node.calls().admitWatch(range, Calls.caller());
     node.calls().chargeWatch(range, Calls.caller(), 0);
+    memory.admitWatch();
     position = new Position(node.view().state().clusterId() + "/" + keyspace.id());
     if (request.getPosition().isEmpty()) {
       startNow();

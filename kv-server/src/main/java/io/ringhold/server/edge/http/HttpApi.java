@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.grpc.StatusRuntimeException;
 import io.quarkus.grpc.GrpcService;
+import io.quarkus.vertx.http.ManagementInterface;
 import io.ringhold.api.admin.v1.AdminGrpc;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.server.edge.admin.AdminService;
@@ -16,6 +17,7 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.impl.ConnectionBase;
 import io.vertx.ext.web.Router;
+import io.vertx.ext.web.RoutingContext;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Singleton;
 import java.util.HashMap;
@@ -116,12 +118,8 @@ class HttpApi {
     router
         .route()
         .order(ORDER)
+        .handler(HttpApi::requireReading)
         .handler(context -> {
-          if (context.response().writeQueueFull()) {
-            // The client sends requests and reads no replies.
-            Exchange.abort(context.request());
-            return;
-          }
           Browsers.protect(context.response());
           // The raw path: `a//b` and `a/../b` are keys like any other.
           if (requireNonNullElse(context.request().path(), "").startsWith(ROOT)) {
@@ -130,6 +128,19 @@ class HttpApi {
             context.next();
           }
         });
+  }
+
+  void guard(@Observes ManagementInterface management) {
+    management.router().route().order(ORDER).handler(HttpApi::requireReading);
+  }
+
+  /// A client that sends requests and reads no replies would fill the memory with them.
+  private static void requireReading(RoutingContext context) {
+    if (context.response().writeQueueFull()) {
+      Exchange.abort(context.request());
+    } else {
+      context.next();
+    }
   }
 
   private void serve(HttpServerRequest http) {

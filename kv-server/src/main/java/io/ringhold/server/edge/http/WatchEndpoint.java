@@ -6,10 +6,14 @@ import io.ringhold.api.v1.Entry;
 import io.ringhold.api.v1.ScanRequest;
 import io.ringhold.api.v1.WatchRequest;
 import io.ringhold.api.v1.WatchResponse;
+import io.ringhold.server.access.OverQuota;
+import io.ringhold.server.edge.calls.Calls;
 import io.ringhold.server.edge.history.Histories;
 import io.ringhold.server.edge.history.Watcher;
 import io.ringhold.server.edge.kv.KeyValueService;
 import io.ringhold.server.node.NodeHolder;
+import io.ringhold.server.node.NotServing;
+import io.ringhold.server.routing.BuildTooOld;
 import io.ringhold.server.wire.ErrorReader;
 import io.ringhold.storage.Bytes;
 import java.util.Map;
@@ -21,7 +25,8 @@ record WatchEndpoint(NodeHolder nodes, Histories histories) implements Endpoint.
   public Reply answer(Request request) throws InterruptedException {
     try {
       return stream(request);
-    } catch (StatusRuntimeException e) {
+    } catch (StatusRuntimeException | NotServing | OverQuota | BuildTooOld failure) {
+      StatusRuntimeException e = Calls.error(failure);
       if (ErrorReader.isFinal(e)) {
         throw e;
       }

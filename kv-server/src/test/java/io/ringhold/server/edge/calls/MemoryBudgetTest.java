@@ -1,0 +1,28 @@
+package io.ringhold.server.edge.calls;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ringhold.server.access.Identity;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class MemoryBudgetTest {
+  private final MemoryBudget budget = new MemoryBudget(8 * CallMemory.CALL_BYTES, Duration.ZERO);
+
+  private CallMemory watch(String user) {
+    var call = new CallMemory(budget);
+    budget.admitWatch(call, Identity.user(user));
+    return call;
+  }
+
+  @Test
+  void watchesLeaveRoomForOtherUsersAndOtherCalls() {
+    CallMemory first = watch("ada");
+    assertThatThrownBy(() -> watch("ada")).hasMessageContaining("user 'ada' may have 1 watches");
+    watch("bob");
+    assertThatThrownBy(() -> watch("eve")).hasMessageContaining("together may have 2 watches");
+
+    first.taken();
+    watch("ada");
+  }
+}
