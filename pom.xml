@@ -19,6 +19,7 @@
   <modules>
     <module>kv-storage</module>
     <module>kv-ring</module>
+    <module>kv-available</module>
     <module>kv-sql</module>
     <module>kv-api</module>
     <module>kv-server</module>

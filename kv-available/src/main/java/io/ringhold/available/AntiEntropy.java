@@ -1,0 +1,63 @@
+package io.ringhold.available;
+
+import java.util.ArrayList;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// One replica's pulls from all the others in one epoch, and what follows from them.
+final class AntiEntropy {
+  private final Actor self;
+  private final long epoch;
+  private final Contents contents;
+  private final Map<Actor, Pull> pulls = new TreeMap<>();
+
+  AntiEntropy(Actor self, Group group, Contents contents) {
+    this.self = self;
+    this.epoch = group.set().epoch();
+    this.contents = contents;
+    for (var peer : group.set().members()) {
+      if (!peer.equals(self)) {
+        pulls.put(peer, new Pull(group, peer, contents));
+      }
+    }
+  }
+
+  void step() {
+    pulls.values().forEach(Pull::step);
+    statusOfAll().ifPresent(this::collect);
+  }
+
+  boolean isSettled() {
+    return statusOfAll()
+        .filter(all -> all.values().stream().allMatch(status -> status.seen().epoch() == epoch))
+        .isPresent();
+  }
+
+  void stop() {
+    pulls.values().forEach(Pull::stop);
+  }
+
+  private void collect(Map<Actor, Reply.Status> all) {
+    // Each member has given us its own writes up to its counter. It has also given us what it had
+    // of retired actors, and gets no more of that, because it refuses older epochs.
+    var counters = new ArrayList<Dot>();
+    all.forEach((actor, status) -> counters.add(new Dot(actor, status.counter())));
+    contents.haveSeen(new VersionVector(epoch, counters));
+    // A member that confirms a tombstone has issued whatever that defeats before it said so. Our
+    // `seen` covers all that now, and takes the tombstone's place.
+    contents.sweep(dot -> all.values().stream().allMatch(status -> status.seen().covers(dot)));
+  }
+
+  /// Empty until a round with each other member is complete.
+  private Optional<Map<Actor, Reply.Status>> statusOfAll() {
+    var all = new TreeMap<Actor, Reply.Status>();
+    all.put(self, contents.status());
+    pulls.forEach((peer, pull) -> {
+      if (pull.completed() instanceof Reply.Status status) {
+        all.put(peer, status);
+      }
+    });
+    return all.size() > pulls.size() ? Optional.of(all) : Optional.empty();
+  }
+}

@@ -1,0 +1,149 @@
+package io.ringhold.available;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.zip.CRC32C;
+
+/// [Siblings] as bytes, for disks and for other nodes. Numbers are big-endian.
+///
+/// ```
+/// siblings  format u8 = 1, vector, count u32, sibling..., CRC-32C of the key and all this u32
+/// vector    epoch u64, count u32, dot...
+/// dot       store bytes, incarnation u64, counter u64
+/// sibling   dot, time u64, then one of: 0 u8, value bytes | 1 u8, vector | 2 u8, element bytes, vector
+/// bytes     length u32, so many bytes
+/// ```
+public final class Codec {
+  private static final int FORMAT = 1;
+  private static final int VALUE = 0;
+  private static final int DELETE = 1;
+  private static final int REMOVE = 2;
+
+  /// Joining vectors takes quadratic time.
+  private static final int ACTORS_MAX = 1024;
+
+  private Codec() {}
+
+  public static byte[] encode(Blob key, Siblings siblings) {
+    var out = new ByteArrayOutputStream();
+    out.write(FORMAT);
+    write(out, siblings.vector());
+    write(out, siblings.all().size(), Integer.BYTES);
+    siblings.all().forEach(sibling -> write(out, sibling));
+    write(out, checksum(key, out.toByteArray(), out.size()), Integer.BYTES);
+    return out.toByteArray();
+  }
+
+  /// Allocates no more than a small multiple of what it is given.
+  ///
+  /// @throws IllegalArgumentException when the bytes are damaged, or belong to another key
+  public static Siblings decode(Blob key, byte[] bytes) {
+    int end = bytes.length - Integer.BYTES;
+    require(end > 0 && ByteBuffer.wrap(bytes).getInt(end) == checksum(key, bytes, end), "checksum");
+    var in = ByteBuffer.wrap(bytes, 0, end);
+    require(in.get() == FORMAT, "format");
+    try {
+      var vector = vector(in);
+      var all = new ArrayList<Sibling>();
+      for (int left = count(in, in.remaining()); left > 0; left--) {
+        all.add(sibling(in));
+      }
+      require(!in.hasRemaining(), "length");
+      return new Siblings(vector, all);
+    } catch (BufferUnderflowException e) {
+      throw new IllegalArgumentException("siblings end too early", e);
+    }
+  }
+
+  private static void write(ByteArrayOutputStream out, Sibling sibling) {
+    write(out, sibling.dot());
+    write(out, sibling.timeMs(), Long.BYTES);
+    switch (sibling) {
+      case Sibling.Value value -> {
+        out.write(VALUE);
+        write(out, value.bytes().array());
+      }
+      case Sibling.Tombstone(_, _, var element, var observed) -> {
+        out.write(element == null ? DELETE : REMOVE);
+        if (element != null) {
+          write(out, element.array());
+        }
+        write(out, observed);
+      }
+    }
+  }
+
+  private static void write(ByteArrayOutputStream out, VersionVector vector) {
+    write(out, vector.epoch(), Long.BYTES);
+    write(out, vector.newest().size(), Integer.BYTES);
+    vector.newest().forEach(dot -> write(out, dot));
+  }
+
+  private static void write(ByteArrayOutputStream out, Dot dot) {
+    write(out, dot.actor().store().getBytes(UTF_8));
+    write(out, dot.actor().incarnation(), Long.BYTES);
+    write(out, dot.counter(), Long.BYTES);
+  }
+
+  private static void write(ByteArrayOutputStream out, byte[] bytes) {
+    write(out, bytes.length, Integer.BYTES);
+    out.writeBytes(bytes);
+  }
+
+  private static void write(ByteArrayOutputStream out, long number, int width) {
+    out.write(ByteBuffer.allocate(Long.BYTES).putLong(number).array(), Long.BYTES - width, width);
+  }
+
+  private static Sibling sibling(ByteBuffer in) {
+    var dot = dot(in);
+    long time = in.getLong();
+    return switch (in.get()) {
+      case VALUE -> new Sibling.Value(dot, time, Blob.wrap(bytes(in)));
+      case DELETE -> new Sibling.Tombstone(dot, time, null, vector(in));
+      case REMOVE -> new Sibling.Tombstone(dot, time, Blob.wrap(bytes(in)), vector(in));
+      default -> throw new IllegalArgumentException("a sibling of an unknown kind");
+    };
+  }
+
+  private static VersionVector vector(ByteBuffer in) {
+    long epoch = in.getLong();
+    var dots = new ArrayList<Dot>();
+    for (int left = count(in, ACTORS_MAX); left > 0; left--) {
+      dots.add(dot(in));
+    }
+    return new VersionVector(epoch, dots);
+  }
+
+  private static Dot dot(ByteBuffer in) {
+    return new Dot(new Actor(new String(bytes(in), UTF_8), in.getLong()), in.getLong());
+  }
+
+  private static byte[] bytes(ByteBuffer in) {
+    var bytes = new byte[count(in, in.remaining())];
+    in.get(bytes);
+    return bytes;
+  }
+
+  private static int count(ByteBuffer in, int max) {
+    int count = in.getInt();
+    require(count >= 0 && count <= max, "count");
+    return count;
+  }
+
+  private static int checksum(Blob key, byte[] bytes, int length) {
+    var crc = new CRC32C();
+    crc.update(key.array());
+    crc.update(bytes, 0, length);
+    return (int) crc.getValue();
+  }
+
+  private static void require(boolean holds, String what) {
+    if (!holds) {
+      throw new IllegalArgumentException("siblings with a wrong " + what);
+    }
+  }
+}

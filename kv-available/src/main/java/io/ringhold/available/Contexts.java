@@ -1,0 +1,57 @@
+package io.ringhold.available;
+
+import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/// Vectors as the opaque contexts that clients hold.
+///
+/// A made-up vector, or that of another key, would cover writes that nobody has read, even future
+/// ones, and they would be lost without a trace. So a context is signed.
+public final class Contexts {
+  private static final String HMAC = "HmacSHA256";
+  private static final int SIGNATURE_BYTES = 16;
+
+  private final SecretKeySpec secret;
+
+  /// @param secret random, made with the keyspace, and the same on all nodes
+  public Contexts(byte[] secret) {
+    this.secret = new SecretKeySpec(secret, HMAC);
+  }
+
+  public byte[] seal(Blob key, VersionVector vector) {
+    byte[] body = Codec.encode(key, new Siblings(vector, List.of()));
+    return ByteBuffer.allocate(SIGNATURE_BYTES + body.length)
+        .put(sign(key, body))
+        .put(body)
+        .array();
+  }
+
+  /// Empty unless the context was sealed for this key of this keyspace.
+  public Optional<VersionVector> open(Blob key, byte[] context) {
+    if (context.length < SIGNATURE_BYTES) {
+      return Optional.empty();
+    }
+    byte[] body = Arrays.copyOfRange(context, SIGNATURE_BYTES, context.length);
+    return MessageDigest.isEqual(sign(key, body), Arrays.copyOf(context, SIGNATURE_BYTES))
+        ? Optional.of(Codec.decode(key, body).vector())
+        : Optional.empty();
+  }
+
+  private byte[] sign(Blob key, byte[] body) {
+    try {
+      var mac = Mac.getInstance(HMAC);
+      mac.init(secret);
+      mac.update(ByteBuffer.allocate(Integer.BYTES).putInt(key.length()).array());
+      mac.update(key.array());
+      return Arrays.copyOf(mac.doFinal(body), SIGNATURE_BYTES);
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every JDK has " + HMAC, e);
+    }
+  }
+}

@@ -1,0 +1,34 @@
+package io.ringhold.available;
+
+import java.util.function.Consumer;
+
+/// Carries out the reads and writes of clients for one shard, on any node. It keeps nothing on
+/// disk. Each request is answered once.
+public final class Coordinator {
+  private final Hints hints;
+  private Group group;
+
+  public Coordinator(Policy policy, ReplicaSet set, Peers peers, Hints hints) {
+    this.group = new Group(policy, set, peers);
+    this.hints = hints;
+  }
+
+  public void write(Blob key, Change change, Quorums quorums, long nowMs, Consumer<Outcome> then) {
+    new Write(group, hints, key, change, quorums.w(), nowMs, then).begin();
+  }
+
+  public void read(Blob key, Quorums quorums, Consumer<Outcome> then) {
+    new Read(group, key, quorums.r(), then).begin();
+  }
+
+  /// Drops the hints that are too old, and tries to deliver the others.
+  public void handOff(long nowMs) {
+    hints.handOff(group, nowMs);
+  }
+
+  public void adopt(ReplicaSet set) {
+    if (set.epoch() > group.set().epoch()) {
+      group = new Group(group.policy(), set, group.peers());
+    }
+  }
+}

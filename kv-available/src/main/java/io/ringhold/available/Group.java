@@ -1,0 +1,15 @@
+package io.ringhold.available;
+
+import java.util.List;
+import java.util.function.Consumer;
+
+/// The replicas of a shard in one epoch. Whatever is begun in an epoch stays in it.
+record Group(Policy policy, ReplicaSet set, Peers peers) {
+  void ask(Actor replica, Request request, Consumer<Reply> then) {
+    peers.ask(replica, set.epoch(), request, then);
+  }
+
+  List<Actor> nearestFirst() {
+    return peers.nearestFirst(set.members());
+  }
+}

@@ -1,0 +1,86 @@
+package io.ringhold.available;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/// The writes that replicas have missed, kept by one [Coordinator] until they are back.
+///
+/// A hint only saves time: it never counts for W, and anti-entropy does without it. So hints stay
+/// in memory, and may be dropped.
+public final class Hints {
+  private record Hint(long epoch, Request.Merge write, long writtenMs) {
+    long bytes() {
+      return write.key().length() + write.siblings().bytes();
+    }
+  }
+
+  private final long bytesMax;
+  private final long ageMaxMs;
+  private final Map<Actor, Deque<Hint>> waiting = new TreeMap<>();
+  private final Set<Actor> beingAsked = new HashSet<>();
+  private long bytes;
+  private long dropped;
+
+  public Hints(long bytesMax, long ageMaxMs) {
+    this.bytesMax = bytesMax;
+    this.ageMaxMs = ageMaxMs;
+  }
+
+  public long bytes() {
+    return bytes;
+  }
+
+  /// How many were given up: for lack of room, for their age, or with their epoch.
+  public long dropped() {
+    return dropped;
+  }
+
+  void keep(Actor replica, long epoch, Request.Merge write, long nowMs) {
+    var hint = new Hint(epoch, write, nowMs);
+    if (bytes + hint.bytes() > bytesMax) {
+      dropped++;
+    } else {
+      bytes += hint.bytes();
+      waiting.computeIfAbsent(replica, _ -> new ArrayDeque<>()).add(hint);
+    }
+  }
+
+  void handOff(Group group, long nowMs) {
+    // The distance, so that a clock that was put back does not keep hints for ever.
+    Predicate<Hint> stale =
+        hint -> hint.epoch() < group.set().epoch() || Math.abs(nowMs - hint.writtenMs()) > ageMaxMs;
+    waiting.forEach((replica, queue) -> {
+      for (var hint : queue) {
+        if (stale.test(hint)) {
+          bytes -= hint.bytes();
+          dropped++;
+        }
+      }
+      queue.removeIf(stale);
+      deliver(group.peers(), replica, queue);
+    });
+    waiting.values().removeIf(Deque::isEmpty);
+  }
+
+  /// One at a time, so that a replica is not flooded when it comes back.
+  private void deliver(Peers peers, Actor replica, Deque<Hint> queue) {
+    if (queue.peek() instanceof Hint hint && beingAsked.add(replica)) {
+      peers.ask(
+          replica,
+          hint.epoch(),
+          hint.write(),
+          reply -> {
+            beingAsked.remove(replica);
+            if (reply instanceof Reply.Merged && queue.remove(hint)) {
+              bytes -= hint.bytes();
+              deliver(peers, replica, queue);
+            }
+          });
+    }
+  }
+}

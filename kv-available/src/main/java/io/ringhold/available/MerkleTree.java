@@ -1,0 +1,61 @@
+package io.ringhold.available;
+
+import io.ringhold.ring.Murmur3;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/// Hashes over the keys of a replica. Node 0 is the root; the children of node n begin at 16n + 1.
+///
+/// A node is the XOR of the digests below it, so a write changes one path and reads no other key.
+final class MerkleTree {
+  private static final int FAN_OUT = 16;
+
+  private final int leaves;
+  private final int firstLeaf;
+  private final long[] hashes;
+
+  MerkleTree(int depth) {
+    leaves = Math.powExact(FAN_OUT, depth);
+    firstLeaf = (leaves - 1) / (FAN_OUT - 1);
+    hashes = new long[firstLeaf + leaves];
+  }
+
+  int leaves() {
+    return leaves;
+  }
+
+  /// By the low bits of the hash: the high ones chose the shard, and are alike for all its keys.
+  int leafOf(Blob key) {
+    return (int) Murmur3.hash64(key.array(), 0, key.length()) & (leaves - 1);
+  }
+
+  /// The number of the leaf that a node is; negative for an inner node.
+  int leafAt(int node) {
+    return node - firstLeaf;
+  }
+
+  /// Adds a digest, or takes it out again.
+  void toggle(int leaf, long digest) {
+    for (int node = firstLeaf + leaf; node > 0; node = (node - 1) / FAN_OUT) {
+      hashes[node] ^= digest;
+    }
+    hashes[0] ^= digest;
+  }
+
+  long root() {
+    return hashes[0];
+  }
+
+  List<Long> children(int node) {
+    int first = FAN_OUT * node + 1;
+    return Arrays.stream(hashes, first, first + FAN_OUT).boxed().toList();
+  }
+
+  /// The children of a node whose hashes are not those of another tree.
+  IntStream differing(int node, List<Long> theirs) {
+    int first = FAN_OUT * node + 1;
+    return IntStream.range(first, first + FAN_OUT)
+        .filter(child -> hashes[child] != theirs.get(child - first));
+  }
+}

@@ -1,0 +1,13 @@
+package io.ringhold.available;
+
+/// The answer to a client's read or write.
+public sealed interface Outcome {
+  /// @param siblings after a write, too: its context covers concurrent values, so they are shown
+  record Done(Siblings siblings) implements Outcome {}
+
+  /// Nothing was changed, and nothing will be.
+  record NotApplied(Refusal refusal) implements Outcome {}
+
+  /// The write may have been applied, or may be later.
+  record Indeterminate(String message) implements Outcome {}
+}

@@ -1,0 +1,14 @@
+package io.ringhold.available;
+
+import java.util.List;
+import java.util.function.Consumer;
+
+/// The way to the replicas of one shard, including that on this node.
+public interface Peers {
+  /// Calls back exactly once, and not before it has returned. A deadline that passes, and every
+  /// error, is a [Reply.Unknown].
+  void ask(Actor replica, long epoch, Request request, Consumer<Reply> then);
+
+  /// All of them: this node first, those that seem to be down last. Only speed depends on it.
+  List<Actor> nearestFirst(List<Actor> replicas);
+}

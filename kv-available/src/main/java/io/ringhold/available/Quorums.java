@@ -1,0 +1,18 @@
+package io.ringhold.available;
+
+/// Of N replicas, a read waits for R and a write for W. A request may have other R and W than its
+/// keyspace.
+public record Quorums(int n, int r, int w) {
+  public Quorums {
+    if (r < 1 || r > n || w < 1 || w > n) {
+      throw new IllegalArgumentException(
+          "R = %d and W = %d do not fit N = %d: choose both from 1 to N".formatted(r, w, n));
+    }
+  }
+
+  /// Whether every read meets every acknowledged write. That makes a key a regular register, not a
+  /// linearizable one: a write that is still under way may be seen by one read and not by the next.
+  public boolean overlap() {
+    return r + w > n;
+  }
+}

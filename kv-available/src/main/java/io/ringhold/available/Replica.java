@@ -1,0 +1,121 @@
+package io.ringhold.available;
+
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
+
+/// The copy of one shard on one node.
+///
+/// Whatever [#answer] and [#isSettled] return may leave the node only when all earlier writes to
+/// the [Store] are synced. That holds for reads, too: they could show a dot which a crash would
+/// free for another write.
+public final class Replica {
+  private static final int TICKETS_MAX = 4096;
+  private static final int SIBLINGS_MAX = 1000;
+  private static final long KEY_BYTES_MAX = 3 << 20;
+  private static final Refusal TOO_LARGE =
+      new Refusal(
+          Refusal.Kind.LIMIT_EXCEEDED,
+          "a key holds at most %d siblings or elements, and %d bytes"
+              .formatted(SIBLINGS_MAX, KEY_BYTES_MAX),
+          "read the key and write with its context, or use more keys");
+
+  private final Actor self;
+  private final Contents contents;
+  private final SequencedSet<Long> tickets = new LinkedHashSet<>();
+  private long nextTicket;
+  private Group group;
+  private AntiEntropy antiEntropy;
+
+  /// Reads all keys, to build the Merkle tree.
+  ///
+  /// @param store has never belonged to another actor
+  /// @param treeDepth the tree has 16 to this power leaves; the same for all replicas, for ever
+  /// @param firstTicket random, so that no ticket from before a restart is valid
+  public Replica(
+      Actor self,
+      Policy policy,
+      ReplicaSet set,
+      Peers peers,
+      Store store,
+      int treeDepth,
+      long firstTicket) {
+    this.self = self;
+    contents = new Contents(policy, store, treeDepth);
+    nextTicket = firstTicket;
+    group = new Group(policy, withMember(self, set), peers);
+    antiEntropy = new AntiEntropy(self, group, contents);
+  }
+
+  public Reply answer(long epoch, Request request) {
+    // Before all else, so that only one copy of a request can be told "not applied".
+    if (request instanceof Request.Issue issue && !tickets.remove(issue.ticket())) {
+      return new Reply.Unknown();
+    }
+    if (epoch != group.set().epoch()) {
+      return new Reply.WrongEpoch(group.set().epoch());
+    }
+    return switch (request) {
+      case Request.Reserve _ -> reserve();
+      case Request.Issue issue -> issue(issue);
+      case Request.Merge(var key, var siblings) -> {
+        contents.merge(key, siblings);
+        yield new Reply.Merged();
+      }
+      case Request.Get(var key) -> new Reply.State(contents.get(key));
+      case Request.GetDigest(var key) -> {
+        var siblings = contents.get(key);
+        yield new Reply.Digest(siblings.digest(key), siblings.vector());
+      }
+      case Request.GetStatus _ -> contents.status();
+      case Request.GetHashes(int node) -> new Reply.Hashes(contents.tree().children(node));
+      case Request.GetPage page -> contents.page(page);
+    };
+  }
+
+  /// One step of anti-entropy: at most one request to each other replica, and one leaf searched for
+  /// tombstones. How often it is called is the throttle.
+  public void heal() {
+    antiEntropy.step();
+  }
+
+  /// Whether every member has all writes of earlier epochs, so that a change can be finished.
+  public boolean isSettled() {
+    return antiEntropy.isSettled();
+  }
+
+  /// @param set is on disk already: after a restart the replica must not be in an older epoch
+  public void adopt(ReplicaSet set) {
+    if (set.epoch() > group.set().epoch()) {
+      group = new Group(group.policy(), withMember(self, set), group.peers());
+      antiEntropy.stop();
+      antiEntropy = new AntiEntropy(self, group, contents);
+    }
+  }
+
+  private Reply reserve() {
+    if (tickets.size() == TICKETS_MAX) {
+      tickets.removeFirst();
+    }
+    tickets.add(++nextTicket);
+    return new Reply.Ticket(nextTicket);
+  }
+
+  private Reply issue(Request.Issue issue) {
+    var before = contents.get(issue.key());
+    var after = group.policy().apply(before, issue.change(), contents.nextDot(self), issue.nowMs());
+    // Merges are never refused, so a key can be over a limit. It must be allowed to shrink.
+    if (after.all().size() > Math.max(SIBLINGS_MAX, before.all().size())
+        || after.bytes() > Math.max(KEY_BYTES_MAX, before.bytes())) {
+      return new Reply.Refused(TOO_LARGE);
+    }
+    contents.replace(issue.key(), before, after);
+    return new Reply.State(after);
+  }
+
+  private static ReplicaSet withMember(Actor self, ReplicaSet set) {
+    if (!set.members().contains(self)) {
+      throw new IllegalArgumentException(self + " has retired: its replica must be deleted");
+    }
+    return set;
+  }
+}

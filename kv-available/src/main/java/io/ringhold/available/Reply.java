@@ -1,0 +1,35 @@
+package io.ringhold.available;
+
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The answer to a [Request].
+public sealed interface Reply {
+  record Ticket(long number) implements Reply {}
+
+  record State(Siblings siblings) implements Reply {}
+
+  record Merged() implements Reply {}
+
+  record Digest(long hash, VersionVector vector) implements Reply {}
+
+  /// @param counter of the replica's newest dot
+  /// @param seen the writes, to any key, that it has or knows to be superseded
+  /// @param root of its Merkle tree
+  record Status(long counter, VersionVector seen, long root) implements Reply {}
+
+  record Hashes(List<Long> children) implements Reply {}
+
+  /// @param next the key with which the next page begins; null on the last
+  record Page(Map<Blob, Siblings> keys, @Nullable Blob next) implements Reply {}
+
+  /// Not carried out.
+  record Refused(Refusal refusal) implements Reply {}
+
+  /// Not carried out: the asker or the replica must learn the newer [ReplicaSet].
+  record WrongEpoch(long epoch) implements Reply {}
+
+  /// The request may have been carried out, or may yet be.
+  record Unknown() implements Reply {}
+}

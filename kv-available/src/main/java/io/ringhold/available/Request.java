@@ -1,0 +1,31 @@
+package io.ringhold.available;
+
+import java.util.Map;
+
+/// What a [Replica] is asked. A request may be lost, come late, or come twice.
+public sealed interface Request {
+  /// For a [Reply.Ticket].
+  record Reserve() implements Request {}
+
+  /// Gives a change its dot. It is the only request that must not be carried out twice, so it
+  /// spends a ticket. For a [Reply.State].
+  record Issue(long ticket, Blob key, Change change, long nowMs) implements Request {}
+
+  /// A write that has its dot, a hint, or a read repair. For a [Reply.Merged].
+  record Merge(Blob key, Siblings siblings) implements Request {}
+
+  /// For a [Reply.State].
+  record Get(Blob key) implements Request {}
+
+  /// For a [Reply.Digest].
+  record GetDigest(Blob key) implements Request {}
+
+  /// Begins a round of anti-entropy. For a [Reply.Status].
+  record GetStatus() implements Request {}
+
+  /// For the [Reply.Hashes] of the children of a node of the Merkle tree.
+  record GetHashes(int node) implements Request {}
+
+  /// For a [Reply.Page] of the keys of a leaf, from one on, whose digests differ from the asker's.
+  record GetPage(int leaf, Blob from, Map<Blob, Long> digests) implements Request {}
+}

@@ -1,0 +1,25 @@
+package io.ringhold.available;
+
+import org.jspecify.annotations.Nullable;
+
+/// A write that nothing has superseded yet.
+public sealed interface Sibling {
+  Dot dot();
+
+  /// By the coordinator's clock. Only last write wins looks at it.
+  long timeMs();
+
+  /// A value, an element of a set, or the sum of one actor's increments.
+  record Value(Dot dot, long timeMs, Blob bytes) implements Sibling {}
+
+  /// A delete. It has a dot like any write, so that replicas can confirm that they have it.
+  ///
+  /// @param element of a set; null for the whole key
+  /// @param observed in a set, the adds that it removes. They may reach a replica after it
+  record Tombstone(Dot dot, long timeMs, @Nullable Blob element, VersionVector observed)
+      implements Sibling {
+    boolean removes(Value value) {
+      return (element == null || element.equals(value.bytes())) && observed.covers(value.dot());
+    }
+  }
+}

@@ -1,0 +1,28 @@
+package io.ringhold.available;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The disk of one [Replica]. Reads see all earlier writes. A crash may take away the newest
+/// writes, but none without all later ones.
+public interface Store {
+  @Nullable Siblings get(Blob key);
+
+  /// @param leaf of the Merkle tree; always the same for a key
+  void put(int leaf, Blob key, Siblings siblings);
+
+  void remove(int leaf, Blob key);
+
+  /// A copy, in ascending order.
+  List<Blob> keys(int leaf);
+
+  /// 0 on a new disk.
+  long counter();
+
+  void saveCounter(long counter);
+
+  /// [VersionVector#EMPTY] on a new disk.
+  VersionVector seen();
+
+  void saveSeen(VersionVector seen);
+}

@@ -1,0 +1,88 @@
+package io.ringhold.available;
+
+import java.util.Locale;
+import java.util.Optional;
+
+/// The contract: what each [Mode] promises, and what it refuses because it could not keep it.
+public enum Verb {
+  GET(yes("linearizable, or weaker on request"), yes("the siblings that R replicas know")),
+  PUT(
+      yes("on the disks of a majority"),
+      yes("on the disks of W replicas; supersedes what its context covers")),
+  DELETE(yes("as a put"), yes("as a put; a concurrent put survives it, unless last write wins")),
+  CHOSEN_QUORUM(
+      no("every write waits for a majority", "leave out R and W, or use an AVAILABLE keyspace"),
+      yes("from 1 to N; with R + W > N a read sees every acknowledged write or a later one")),
+  CONTEXT(
+      no("there are no siblings to resolve", "use a condition on the version"),
+      yes("valid for the key that it was read from")),
+  INCREMENT(
+      no("values are not merged", "get, and put under a condition"),
+      yes("with the policy COUNTER; a repeated increment may count twice")),
+  ADD_AND_REMOVE(
+      no("values are not merged", "use one key for each element"),
+      yes("with the policy ADD_WINS_SET")),
+  LINEARIZABLE_READ(yes("the default"), strongOnly("writes have no single order")),
+  CONDITION(yes("checked and applied in one step"), strongOnly("no replica knows the last write")),
+  ATOMIC_BATCH(yes("within a shard"), strongOnly("each key is replicated on its own")),
+  EXACTLY_ONCE(yes("within the session's window"), strongOnly("a retry is another write")),
+  SCAN(yes("each key once"), strongOnly("quorums are formed for single keys")),
+  TIME_TO_LIVE(yes("by the shard's time"), strongOnly("replicas have no common time")),
+  WATCH(yes("in the shard's order"), strongOnly("writes have no single order")),
+  LEASE(yes("one holder at a time"), strongOnly("both sides of a partition would grant it"));
+
+  private sealed interface Term {}
+
+  private record Promised(String promise) implements Term {}
+
+  private record Refused(Refusal refusal) implements Term {}
+
+  @SuppressWarnings("ImmutableEnumChecker") // records of strings
+  private final Term strong;
+
+  @SuppressWarnings("ImmutableEnumChecker")
+  private final Term available;
+
+  Verb(Term strong, Term available) {
+    this.strong = strong;
+    this.available = available;
+  }
+
+  public Optional<Refusal> refusal(Mode mode) {
+    var term =
+        switch (mode) {
+          case STRONG -> strong;
+          case AVAILABLE -> available;
+        };
+    return term instanceof Refused(var refusal) ? Optional.of(refusal) : Optional.empty();
+  }
+
+  /// The whole contract as a table.
+  public static String markdown() {
+    var table = new StringBuilder("| verb | STRONG | AVAILABLE |\n|---|---|---|\n");
+    for (var verb : values()) {
+      var name = verb.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+      table.append("| %s | %s | %s |\n".formatted(name, cell(verb.strong), cell(verb.available)));
+    }
+    return table.toString();
+  }
+
+  private static String cell(Term term) {
+    return switch (term) {
+      case Promised(var promise) -> promise;
+      case Refused(var refusal) -> "**refused**: " + refusal.reason() + "; " + refusal.remedy();
+    };
+  }
+
+  private static Term yes(String promise) {
+    return new Promised(promise);
+  }
+
+  private static Term no(String reason, String remedy) {
+    return new Refused(new Refusal(Refusal.Kind.UNSUPPORTED, reason, remedy));
+  }
+
+  private static Term strongOnly(String reason) {
+    return no(reason, "use a STRONG keyspace");
+  }
+}

@@ -1,0 +1,65 @@
+package io.ringhold.available;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/// A set of writes: of each actor, all up to a counter.
+///
+/// @param epoch an actor that began in it or earlier, and is not listed, has retired: all of its
+///   writes are covered. So vectors do not grow when replicas come and go
+/// @param newest one dot for each listed actor, in their order
+public record VersionVector(long epoch, List<Dot> newest) {
+  /// The context of a client that has read nothing.
+  public static final VersionVector EMPTY = new VersionVector(0, List.of());
+
+  public VersionVector {
+    newest = List.copyOf(newest);
+    for (int i = 1; i < newest.size(); i++) {
+      if (newest.get(i - 1).actor().compareTo(newest.get(i).actor()) >= 0) {
+        throw new IllegalArgumentException("actors are out of order at " + newest.get(i));
+      }
+    }
+  }
+
+  boolean covers(Dot dot) {
+    return dot.counter() <= counter(dot.actor());
+  }
+
+  boolean covers(VersionVector other) {
+    return join(other).equals(this);
+  }
+
+  VersionVector with(Dot dot) {
+    return join(new VersionVector(0, List.of(dot)));
+  }
+
+  VersionVector join(VersionVector other) {
+    var joined = new ArrayList<Dot>();
+    for (var theirs : other.newest) {
+      if (!covers(theirs)) {
+        joined.add(theirs);
+      }
+    }
+    if (joined.isEmpty() && other.epoch == epoch) {
+      return this;
+    }
+    for (var mine : newest) {
+      if (mine.counter() >= other.counter(mine.actor())) {
+        joined.add(mine);
+      }
+    }
+    Collections.sort(joined);
+    return new VersionVector(Math.max(epoch, other.epoch), joined);
+  }
+
+  /// -1 for an unknown actor: one that is listed with 0 must stay listed, or it would be retired.
+  private long counter(Actor actor) {
+    for (var dot : newest) {
+      if (dot.actor().compareTo(actor) == 0) {
+        return dot.counter();
+      }
+    }
+    return actor.incarnation() <= epoch ? Long.MAX_VALUE : -1;
+  }
+}

@@ -1,0 +1,94 @@
+package io.ringhold.available;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// A store in memory, whose crash takes away some of the writes since the last sync.
+final class Disk implements Store {
+  private record Row(int leaf, Siblings siblings) {}
+
+  private final Map<Blob, Row> rows = new TreeMap<>();
+  private final Deque<Runnable> undo = new ArrayDeque<>();
+  private long counter;
+  private VersionVector seen = VersionVector.EMPTY;
+
+  boolean isSynced() {
+    return undo.isEmpty();
+  }
+
+  void sync() {
+    undo.clear();
+  }
+
+  void crash(World world) {
+    for (int lost = world.between(0, undo.size()); lost > 0; lost--) {
+      undo.pop().run();
+    }
+    sync();
+  }
+
+  Map<Blob, List<Sibling>> contents() {
+    var contents = new TreeMap<Blob, List<Sibling>>();
+    rows.forEach((key, row) -> contents.put(key, row.siblings().all()));
+    return contents;
+  }
+
+  @Override
+  public @Nullable Siblings get(Blob key) {
+    return rows.get(key) instanceof Row row ? row.siblings() : null;
+  }
+
+  @Override
+  public void put(int leaf, Blob key, Siblings siblings) {
+    remember(key, rows.put(key, new Row(leaf, siblings)));
+  }
+
+  @Override
+  public void remove(int leaf, Blob key) {
+    remember(key, rows.remove(key));
+  }
+
+  @Override
+  public List<Blob> keys(int leaf) {
+    var keys = new ArrayList<Blob>();
+    rows.forEach((key, row) -> {
+      if (row.leaf() == leaf) {
+        keys.add(key);
+      }
+    });
+    return keys;
+  }
+
+  @Override
+  public long counter() {
+    return counter;
+  }
+
+  @Override
+  public void saveCounter(long next) {
+    long before = counter;
+    undo.push(() -> counter = before);
+    counter = next;
+  }
+
+  @Override
+  public VersionVector seen() {
+    return seen;
+  }
+
+  @Override
+  public void saveSeen(VersionVector next) {
+    var before = seen;
+    undo.push(() -> seen = before);
+    seen = next;
+  }
+
+  private void remember(Blob key, @Nullable Row before) {
+    undo.push(() -> rows.compute(key, (_, _) -> before));
+  }
+}

@@ -1,0 +1,86 @@
+package io.ringhold.available;
+
+import static io.ringhold.available.Trio.A;
+import static io.ringhold.available.Trio.B;
+import static io.ringhold.available.Trio.C;
+import static io.ringhold.available.Trio.KEY;
+import static io.ringhold.available.Trio.blob;
+import static io.ringhold.available.Trio.put;
+import static io.ringhold.available.Trio.siblings;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class PolicyTest {
+  private static final Blob X = blob("x");
+
+  @Test
+  void aRepeatedPutShowsOnce() {
+    var trio = new Trio(Policy.SIBLINGS);
+    trio.issue(A, put("x"));
+    trio.issue(B, put("x"));
+    assertThat(siblings(trio.read(3)).values()).containsExactly(X);
+  }
+
+  @Test
+  void lastWriteWinsLosesTheWriteWhoseClockIsBehind() {
+    var trio = new Trio(Policy.LAST_WRITE_WINS_MAY_LOSE_DATA);
+    trio.issue(A, KEY, put("first"), 100);
+    trio.issue(B, KEY, put("second"), 50);
+    assertThat(siblings(trio.read(3)).values()).containsExactly(blob("first"));
+    trio.issue(B, KEY, put("after the first has arrived"), 60);
+    assertThat(siblings(trio.read(3)).values())
+        .containsExactly(blob("after the first has arrived"));
+  }
+
+  @Test
+  void lastWriteWinsKeepsAWinnerInWhateverOrderReplicasMerge() {
+    var trio = new Trio(Policy.LAST_WRITE_WINS_MAY_LOSE_DATA);
+    var first = (Reply.State) trio.issue(A, KEY, put("first"), 100);
+    trio.replica(B).answer(1, new Request.Merge(KEY, first.siblings()));
+    trio.issue(B, KEY, put("second"), 50);
+    trio.issue(C, KEY, put("concurrent"), 70);
+    trio.replica(A).answer(1, new Request.Merge(KEY, trio.at(C)));
+    trio.replica(B).answer(1, new Request.Merge(KEY, trio.at(C)));
+    assertThat(siblings(trio.read(3)).values()).containsExactly(blob("second"));
+  }
+
+  @Test
+  void incrementsAddUpInOneSiblingForEachActor() {
+    var trio = new Trio(Policy.COUNTER);
+    trio.issue(A, new Change.Increment(5));
+    trio.issue(A, new Change.Increment(-7));
+    trio.issue(B, new Change.Increment(10));
+    var counter = siblings(trio.read(3));
+    assertThat(counter.count()).isEqualTo(8);
+    assertThat(counter.all()).hasSize(2);
+  }
+
+  @Test
+  void anAddWinsOverAConcurrentRemove() {
+    var trio = new Trio(Policy.ADD_WINS_SET);
+    var seen = siblings(trio.write(new Change.Add(X), 3));
+    trio.issue(A, new Change.Remove(X, seen.vector()));
+    assertThat(trio.issue(B, new Change.Add(X)).all()).hasSize(1);
+    trio.heal();
+    assertThat(trio.at(A).values()).containsExactly(X);
+  }
+
+  @Test
+  void aRemoveThatOvertakesItsAddRemovesItAndNothingElse() {
+    var trio = new Trio(Policy.ADD_WINS_SET);
+    trio.issue(A, new Change.Add(X));
+    var seen = trio.issue(A, new Change.Add(blob("y")));
+    trio.issue(B, new Change.Remove(X, seen.vector()));
+    assertThat(siblings(trio.read(3)).values()).containsExactly(blob("y"));
+  }
+
+  @Test
+  void aChangeOfAnotherPolicyIsRefusedBeforeAnyReplicaIsAsked() {
+    var trio = new Trio(Policy.COUNTER);
+    assertThat(trio.write(new Change.Delete(VersionVector.EMPTY), 1))
+        .isInstanceOfSatisfying(
+            Outcome.NotApplied.class, it -> assertThat(it.refusal().remedy()).contains("subtract"));
+    assertThat(trio.delivered).isEmpty();
+  }
+}

@@ -1,0 +1,124 @@
+package io.ringhold.available;
+
+import static io.ringhold.available.Trio.A;
+import static io.ringhold.available.Trio.B;
+import static io.ringhold.available.Trio.C;
+import static io.ringhold.available.Trio.KEY;
+import static io.ringhold.available.Trio.blob;
+import static io.ringhold.available.Trio.put;
+import static io.ringhold.available.Trio.siblings;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class ReplicaTest {
+  private final Trio trio = new Trio(Policy.SIBLINGS);
+
+  @Test
+  void aTombstoneStaysUntilEveryReplicaHasConfirmedIt() {
+    var value = siblings(trio.write(put("v"), 3));
+    trio.heal();
+    trio.down.add(C);
+    trio.write(new Change.Delete(value.vector()), 2);
+    trio.heal();
+    assertThat(trio.at(A).all()).hasSize(1);
+    trio.down.clear();
+    trio.heal();
+    assertThat(trio.disks.values()).allMatch(disk -> disk.contents().isEmpty());
+  }
+
+  @Test
+  void afterTheCollectionOldCopiesStayDeadAndOldContextsSpareNewWrites() {
+    var old = trio.issue(A, put("old"));
+    trio.issue(A, new Change.Delete(old.vector()));
+    trio.heal();
+    trio.replica(B).answer(1, new Request.Merge(KEY, old));
+    assertThat(trio.at(B).all()).isEmpty();
+    trio.issue(A, put("new"));
+    assertThat(trio.issue(A, new Change.Delete(old.vector())).values())
+        .containsExactly(blob("new"));
+  }
+
+  @Test
+  void aKeyWithoutSiblingsKeepsItsVectorUntilSeenCoversIt() {
+    trio.heal();
+    var old = trio.issue(A, put("old"));
+    trio.replica(B).answer(1, new Request.Merge(KEY, new Siblings(old.vector(), List.of())));
+    trio.replica(B).heal();
+    trio.replica(B).answer(1, new Request.Merge(KEY, old));
+    assertThat(trio.at(B).all()).isEmpty();
+  }
+
+  @Test
+  void aTicketIsSpentEvenByARequestThatIsRefused() {
+    var ticket = (Reply.Ticket) trio.replica(A).answer(1, new Request.Reserve());
+    var issue = new Request.Issue(ticket.number(), KEY, put("v"), 0);
+    assertThat(trio.replica(A).answer(2, issue)).isEqualTo(new Reply.WrongEpoch(1));
+    trio.replica(A).adopt(trio.set.finish(2));
+    assertThat(trio.replica(A).answer(2, issue)).isEqualTo(new Reply.Unknown());
+  }
+
+  @Test
+  void aPageOfAnOldEpochIsIgnored() {
+    trio.issue(C, put("v"));
+    for (int step = 0; step < 2; step++) {
+      trio.replica(A).heal();
+      trio.deliverAll();
+    }
+    trio.replica(A).heal();
+    trio.replica(A).adopt(trio.set.without(2, "c"));
+    trio.deliverAll();
+    assertThat(trio.delivered).last().isInstanceOf(Request.GetPage.class);
+    assertThat(trio.disks.get(A)).extracting(Disk::contents).isEqualTo(Map.of());
+  }
+
+  @Test
+  void aLargeLeafTravelsInPages() {
+    var value = new Change.Put(Blob.wrap(new byte[600_000]), VersionVector.EMPTY);
+    var tree = new MerkleTree(1);
+    IntStream.range(0, 1000)
+        .mapToObj(i -> blob("key" + i))
+        .filter(key -> tree.leafOf(key) == 0)
+        .limit(3)
+        .forEach(key -> trio.issue(A, key, value, 0));
+    trio.down.add(C);
+    trio.heal();
+    assertThat(trio.disks.values()).map(disk -> disk.contents().size()).containsExactly(3, 3, 0);
+    assertThat(trio.delivered)
+        .anyMatch(one -> one instanceof Request.GetPage page && page.from().length() > 0);
+  }
+
+  @Test
+  void aKeyThatIsFullTakesOnlyWritesThatResolveIt() {
+    IntStream.range(0, 1000).forEach(i -> trio.issue(A, put("v" + i)));
+    assertThat(trio.write(put("more"), 1))
+        .isInstanceOfSatisfying(
+            Outcome.NotApplied.class,
+            it -> assertThat(it.refusal().kind()).isEqualTo(Refusal.Kind.LIMIT_EXCEEDED));
+    assertThat(trio.issue(A, new Change.Put(blob("one"), trio.at(A).vector())).all()).hasSize(1);
+  }
+
+  @Test
+  void aDiskThatGetsTheShardAgainIsAnotherActor() {
+    var again = trio.set.without(2, "a").moveTo(3, List.of("a", "b", "c"));
+    assertThat(again.actorOn("a")).contains(new Actor("a", 3));
+    assertThatIllegalArgumentException().isThrownBy(() -> trio.replica(A).adopt(again));
+    assertThatIllegalStateException().isThrownBy(() -> again.moveTo(4, List.of("b", "c")));
+  }
+
+  @Test
+  void vectorsForgetRetiredActors() {
+    var old = new VersionVector(0, List.of(new Dot(A, 7), new Dot(B, 3)));
+    var withoutA = new VersionVector(2, List.of(new Dot(B, 1), new Dot(C, 0)));
+    assertThat(old.join(withoutA))
+        .isEqualTo(withoutA.join(old))
+        .isEqualTo(new VersionVector(2, List.of(new Dot(B, 3), new Dot(C, 0))));
+    assertThat(withoutA.covers(new Dot(A, 99))).isTrue();
+    assertThat(withoutA.covers(new Dot(new Actor("a", 3), 1))).isFalse();
+  }
+}
