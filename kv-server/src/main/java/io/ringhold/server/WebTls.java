@@ -34,7 +34,6 @@ public final class WebTls implements ConfigSourceFactory {
             "quarkus.tls.node.key-store.pem.0.cert", directory + "/tls.crt",
             "quarkus.tls.node.key-store.pem.0.key", directory + "/tls.key",
             "quarkus.tls.node.protocols", "TLSv1.3",
-            "quarkus.tls.node.reload-period", "1m",
             "quarkus.management.tls-configuration-name", "node",
             "quarkus.http.tls-configuration-name", "node",
             // WebPorts limits them instead.

@@ -65,7 +65,11 @@ class AbuseIT extends WithUsers {
   /// Far more than the buffers of the kernel hold.
   private static final long FLOOD_BYTES = 32 << 20;
 
-  private static final int PUTS = Boolean.getBoolean("ringhold.measure") ? 3_000 : 200;
+  private static final boolean MEASURES = Boolean.getBoolean("ringhold.measure");
+  private static final int PUTS = MEASURES ? 1_500 : 200;
+
+  /// Without the full compiler, a thousand of them take a minute.
+  private static final int HANDSHAKES = MEASURES ? 1_100 : 10;
 
   private final List<Socket> sockets = new ArrayList<>();
 
@@ -84,52 +88,16 @@ class AbuseIT extends WithUsers {
   void aUserIsServedThroughEachAbuse() throws Exception {
     start(1);
     try (KvClient user = admin()) {
-      for (int i = 0; i < PUTS / 150; i++) {
+      for (int i = 0; i < (MEASURES ? 6 : 1); i++) {
         write(user, "warm-up");
-      }
-      write(user, "none");
-
-      openIdle("GRPC");
-      assertThat(metric("ringhold_connections{login=\"no\"")).isLessThanOrEqualTo(1_000);
-      assertThat(metric("ringhold_connections_evicted_total{login=\"no\"")).isPositive();
-      try (KvClient newcomer = admin()) {
-        // Far more than a connection may send before its login.
-        newcomer.put("", new byte[1], new byte[1 << 20], Condition.NONE);
-      }
-      write(user, "10,000 idle connections");
-      closeSockets();
-
-      flood(user, "SETTINGS flood", _ -> frame(SETTINGS, 0, 0, new byte[0]));
-      flood(
-          user,
-          "CONTINUATION flood",
-          i -> frame(i == 0 ? HEADERS : CONTINUATION, 0, 1, new byte[0]));
-      flood(
-          user,
-          "rapid reset",
-          i ->
-              i % 2 == 0
-                  ? frame(HEADERS, END_HEADERS, i + 1, REQUEST)
-                  : frame(RESET, 0, i, new byte[4]));
-      flood(user, "frames of no known type", _ -> frame(99, 0, 0, new byte[1_000]));
-      for (String port : List.of("RAFT", "HTTP", "MANAGEMENT")) {
-        double evicted = metric("ringhold_connections_evicted_total{login=\"no\"");
-        openIdle(port);
-        if (!port.equals("RAFT")) {
-          assertThat(metric("ringhold_connections_evicted_total{login=\"no\""))
-              .as(port)
-              .isGreaterThan(evicted);
-        }
-        write(user, "10,000 idle on " + port);
-        closeSockets();
       }
       users();
       strangersDoNotLockOutHttp();
       unreadMetrics();
-      slowClients(user);
-      badMessages(user);
-      aboveTheQuota(user);
-      write(user, "none");
+      // The first round also measures how the JVM compiles the code that refuses.
+      for (int round = 0; round < (MEASURES ? 3 : 1); round++) {
+        abuse(user);
+      }
     }
     assertThat(metric("ringhold_connections_evicted_total{login=\"yes\"")).isZero();
     assertThat(cluster.node(0).output()).as("the log is not flooded").hasSizeLessThan(200);
@@ -145,6 +113,47 @@ class AbuseIT extends WithUsers {
     }
   }
 
+  private void abuse(KvClient user) throws Exception {
+    write(user, "none");
+
+    openIdle("GRPC");
+    assertThat(metric("ringhold_connections{login=\"no\"")).isLessThanOrEqualTo(1_000);
+    assertThat(metric("ringhold_connections_evicted_total{login=\"no\"")).isPositive();
+    try (KvClient newcomer = admin()) {
+      // Far more than a connection may send before its login.
+      newcomer.put("", new byte[1], new byte[1 << 20], Condition.NONE);
+    }
+    write(user, "10,000 idle connections");
+    closeSockets();
+
+    flood(user, "SETTINGS flood", _ -> frame(SETTINGS, 0, 0, new byte[0]));
+    flood(
+        user, "CONTINUATION flood", i -> frame(i == 0 ? HEADERS : CONTINUATION, 0, 1, new byte[0]));
+    flood(
+        user,
+        "rapid reset",
+        i ->
+            i % 2 == 0
+                ? frame(HEADERS, END_HEADERS, i + 1, REQUEST)
+                : frame(RESET, 0, i, new byte[4]));
+    flood(user, "frames of no known type", _ -> frame(99, 0, 0, new byte[1_000]));
+    for (String port : List.of("RAFT", "HTTP", "MANAGEMENT")) {
+      double evicted = metric("ringhold_connections_evicted_total{login=\"no\"");
+      openIdle(port);
+      if (!port.equals("RAFT")) {
+        assertThat(metric("ringhold_connections_evicted_total{login=\"no\""))
+            .as(port)
+            .isGreaterThan(evicted);
+      }
+      write(user, "10,000 idle on " + port);
+      closeSockets();
+    }
+    slowClients(user);
+    badMessages(user);
+    aboveTheQuota(user);
+    write(user, "none");
+  }
+
   private void openIdle(String port) throws IOException {
     for (int i = 0; i < 10_000; i++) {
       Socket idle = new Socket(InetAddress.getLoopbackAddress(), port(port));
@@ -157,7 +166,7 @@ class AbuseIT extends WithUsers {
 
   private void strangersDoNotLockOutHttp() throws Exception {
     SSLContext stranger = authority.trusting(null, "TLSv1.3");
-    for (int i = 0; i < 1_100; i++) {
+    for (int i = 0; i < HANDSHAKES; i++) {
       SSLSocket socket = TlsIT.connect(port("HTTP"), stranger);
       sockets.add(socket);
       socket.startHandshake();
@@ -289,6 +298,7 @@ class AbuseIT extends WithUsers {
     change(access, epoch -> access.limitUser("editor", new Quota(10, 0), epoch));
     var editor = KvGrpc.newBlockingStub(editor());
     repeat(user, "20 times the quota", 200, () -> editor.put(put(256)));
+    change(access, epoch -> access.limitUser("editor", new Quota(0, 0), epoch));
   }
 
   /// Makes a call again and again while the user writes, and returns the different answers.

@@ -64,6 +64,7 @@ public final class Certificates {
           Thread.ofPlatform().daemon().name("certificates").factory());
   private volatile Credentials current;
   private String complaint = "";
+  private Runnable onChange = () -> {};
 
   /// @param cluster its name
   /// @throws StartRefused when the files cannot be used
@@ -139,17 +140,23 @@ public final class Certificates {
         credentials.chain().toArray(X509Certificate[]::new), credentials.key());
   }
 
+  /// For the ports that read the files themselves. If the action throws, it is retried.
+  public synchronized void onChange(Runnable action) {
+    onChange = action;
+  }
+
   /// Looks whether the files have changed.
   synchronized void reread() {
     try {
       Credentials read = read();
       if (!read.text().equals(current.text())) {
         use(read);
+        onChange.run();
         current = read;
         LOG.log(Level.INFO, "new connections use the {0}", read);
       }
       complaint = "";
-    } catch (Unusable | GeneralSecurityException | IOException e) {
+    } catch (Unusable | GeneralSecurityException | IOException | RuntimeException e) {
       String why = String.valueOf(e.getMessage());
       if (!why.equals(complaint)) { // once, not every few seconds
         complaint = why;
