@@ -66,22 +66,25 @@ public final class Restore {
 
   private long run() throws IOException, InterruptedException {
     List<Keyspace> keyspaces = selected();
-    // Without `replaces`: a restore may be finished with it, and must then drop this marker.
-    int hash =
-        Objects.hash(replay.atMs, selection.keyspace(), selection.into(), selection.prefix());
-    String marker = MARKER + replay.backupId() + "-" + HexFormat.of().toHexDigits(hash);
+    String marker = marker(selection.replaces());
     boolean isWhole = selection.keyspace() == null && selection.prefix().isEmpty();
     Map<String, Keyspace> existing = catalog.keyspaces();
     if (isWhole && !selection.replaces() && !existing.containsKey(marker)) {
       // A cluster that is in use would get dropped keyspaces and users back.
-      existing.keySet().forEach(this::requireEmpty);
+      existing
+          .keySet()
+          .forEach(name ->
+              requireEmpty(
+                  name, "Restore into a new cluster, or choose one keyspace with --keyspace"));
     }
     for (Keyspace keyspace : keyspaces) {
       if (existing.get(keyspace.getName()) instanceof Keyspace target) {
         if (selection.replaces()) {
           requireRoom(keyspace, target);
         } else if (!(existing.get(marker) instanceof Keyspace unlimited)) {
-          requireEmpty(target.getName());
+          requireEmpty(
+              target.getName(),
+              "Restore elsewhere with --keyspace OLD --into NEW, or add --replace to delete the existing keys first");
         } else if (isWhole) {
           // The interrupted attempt may have set limits that the data exceeds.
           catalog.limit(unlimited.toBuilder().setName(target.getName()).build());
@@ -106,6 +109,8 @@ public final class Restore {
         }
         catalog.addMissing(replay.backup.getAccess());
       }
+      // An interrupted restore may be finished with or without --replace.
+      catalog.drop(marker(!selection.replaces()));
       catalog.drop(marker);
       return written;
     } catch (KvException | IOException e) {
@@ -117,6 +122,13 @@ public final class Restore {
           Map.of(),
           e);
     }
+  }
+
+  private String marker(boolean replaces) {
+    int hash =
+        Objects.hash(
+            replay.atMs, selection.keyspace(), selection.into(), selection.prefix(), replaces);
+    return MARKER + replay.backupId() + "-" + HexFormat.of().toHexDigits(hash);
   }
 
   /// With the ids that they have in the backup, and the names that they get.
@@ -141,12 +153,11 @@ public final class Restore {
         keyspace, ScanRange.prefix(selection.prefix().getBytes(UTF_8)), ReadLevel.LINEARIZABLE);
   }
 
-  private void requireEmpty(String keyspace) {
+  private void requireEmpty(String keyspace, String advice) {
     try (Scan scan = current(keyspace)) {
       if (scan.hasNext()) {
         throw new BackupException(
-            "keyspace %s already has keys, so nothing was changed. Restore elsewhere with --keyspace OLD --into NEW, or add --replace to delete the existing keys first"
-                .formatted(keyspace));
+            "keyspace %s already has keys, so nothing was changed. %s".formatted(keyspace, advice));
       }
     }
   }

@@ -169,7 +169,8 @@ class BackupIT extends WithUsers {
 
   private void anInterruptedRestoreGoesOnAndOverwritesNothing(
       Repository repository, KvClient client) throws Exception {
-    interrupt(repository, new Restore.Selection("default", "replaced", "", false), client);
+    var plain = new Restore.Selection("default", "replaced", "", false);
+    interrupt(repository, plain, client);
     restore(
         repository,
         Replay.Moment.LATEST,
@@ -177,6 +178,11 @@ class BackupIT extends WithUsers {
         client);
     assertThat(client.admin().cluster().known().keyspaces())
         .noneMatch(keyspace -> keyspace.name().startsWith("restoring-"));
+
+    interrupt(repository, new Restore.Selection("default", "replaced", "", true), client);
+    client.put("replaced", bytes("not deleted yet"), bytes(1), Condition.NONE);
+    assertThatThrownBy(() -> restore(repository, Replay.Moment.LATEST, plain, client))
+        .hasMessageContaining("already has keys");
 
     var selection = new Restore.Selection("default", "resumed", "", false);
     interrupt(repository, selection, client);

@@ -39,7 +39,7 @@ public record Restores(KubernetesClient client) {
               .job("restore", options);
       if (client.resource(wanted).get() instanceof Job job && !source(job).equals(source(wanted))) {
         throw new Workloads.Unfinished(
-            "restoreFrom has changed since the job %s started. Delete the job. If it has written keys, delete the cluster and its volumes too"
+            "restoreFrom has changed since the job %s started. To restore from the new source, delete the job. If its log shows that it has written keys, delete the KvCluster and its volumes, and create it again"
                 .formatted(job.getMetadata().getName()));
       }
       status.restoreTime = new Workloads(client).completion(wanted);

@@ -202,7 +202,7 @@ public final class Errors {
     return error(
         Code.RESOURCE_EXHAUSTED,
         "OVERLOADED",
-        "%s may have %d watches on this node. Watch one prefix instead of many keys, or give the node more memory"
+        "too many watches on this node: the limit for %s is %d. Watch one prefix instead of many keys, or give the node more memory"
             .formatted(who, limit),
         Map.of("limit", Long.toString(limit)),
         LATER);

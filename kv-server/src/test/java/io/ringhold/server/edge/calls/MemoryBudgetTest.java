@@ -18,9 +18,9 @@ class MemoryBudgetTest {
   @Test
   void watchesLeaveRoomForOtherUsersAndOtherCalls() {
     CallMemory first = watch("ada");
-    assertThatThrownBy(() -> watch("ada")).hasMessageContaining("user 'ada' may have 1 watches");
+    assertThatThrownBy(() -> watch("ada")).hasMessageContaining("user 'ada' is 1");
     watch("bob");
-    assertThatThrownBy(() -> watch("eve")).hasMessageContaining("together may have 2 watches");
+    assertThatThrownBy(() -> watch("eve")).hasMessageContaining("together is 2");
 
     first.taken();
     watch("ada");
