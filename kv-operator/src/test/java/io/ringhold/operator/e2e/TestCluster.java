@@ -274,12 +274,20 @@ final class TestCluster implements AutoCloseable {
     return log;
   }
 
-  /// Why operations of the last check did not succeed, each reason once.
-  List<String> failureReasons() {
+  /// How many operations the checker has recorded so far.
+  int operations() {
+    return Integer.parseInt(in(CHECKER, CHECKER, "wc -l </tmp/out/history.jsonl").strip());
+  }
+
+  /// The operations that did not succeed, except those whose condition did not hold.
+  ///
+  /// @param skipped how many operations at the start of the history to leave out
+  List<String> failures(int skipped) {
     return in(
             CHECKER,
             CHECKER,
-            "grep -oE '\"(fail|unknown)\":\"[^\"]*' /tmp/out/history.jsonl | cut -d'\"' -f4 | sort -u")
+            "tail -n +%d /tmp/out/history.jsonl | grep -E '\"(fail|unknown)\":' | sed /CONDITION_FAILED/d"
+                .formatted(skipped + 1))
         .lines()
         .toList();
   }

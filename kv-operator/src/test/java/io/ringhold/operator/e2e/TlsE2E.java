@@ -128,11 +128,15 @@ final class TlsE2E {
     cluster.in("orders-0", "cp $RINGHOLD_CERT $RINGHOLD_CERT_KEY /tmp");
     String withOldCertificate = "kv put stolen x --cert /tmp/tls.crt --cert-key /tmp/tls.key";
     cluster.in("orders-0", withOldCertificate);
-    // A cold JVM is slow enough for timeouts.
-    cluster.beginCheckingWithTls(0.5, 2103);
-    cluster.requireVerdict();
 
-    cluster.beginCheckingWithTls(13, 2104);
+    cluster.beginCheckingWithTls(13.5, 2104);
+    // Cold JVMs are slow enough for timeouts, the checker's too.
+    int beforeRotation =
+        await()
+            .atMost(Duration.ofMinutes(2))
+            .pollInterval(Duration.ofSeconds(2))
+            .until(cluster::operations, count -> count > 6_000);
+    System.out.println("e2e: failures before the rotation: " + cluster.failures(0).size());
     var tls = new KvClusterSpec.Tls();
     tls.rotateTime = Instant.now().toString();
     cluster.edit(resource -> resource.getSpec().tls = tls);
@@ -148,7 +152,7 @@ final class TlsE2E {
 
     cluster.requireLoad();
     cluster.requireVerdict();
-    assertThat(cluster.failureReasons()).containsOnly("CONDITION_FAILED");
+    assertThat(cluster.failures(beforeRotation)).isEmpty();
     client
         .pods()
         .inNamespace(cluster.namespace)
