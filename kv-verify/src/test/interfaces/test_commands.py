@@ -1,4 +1,5 @@
 import json
+import signal
 from urllib.request import Request, urlopen
 
 import pexpect
@@ -6,7 +7,9 @@ from conftest import TIMEOUT_SECONDS
 
 
 def start(cluster, command):
-    return pexpect.spawn("bash", ["-c", f"exec {command}"], env=cluster.env, timeout=TIMEOUT_SECONDS, encoding="utf-8")
+    # Tests that run as a background job would pass on that they ignore Ctrl-C.
+    return pexpect.spawn("bash", ["-c", f"exec {command}"], env=cluster.env, timeout=TIMEOUT_SECONDS, encoding="utf-8",
+                         preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL))
 
 
 def test_a_watch_continues_after_ctrl_c_and_over_http(cluster):
