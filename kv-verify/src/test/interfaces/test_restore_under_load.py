@@ -42,7 +42,8 @@ def load(cluster, numbers):
 
 def export(cluster, keyspace):
     with start(cluster, f"kv export --keyspace {keyspace}", stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as exporter:
-        yield from map(json.loads, exporter.stdout)
+        # The export writes a value that looks like a number as a number.
+        yield from (json.loads(line, parse_int=str, parse_float=str) for line in exporter.stdout)
     assert exporter.returncode == 0
 
 
