@@ -121,6 +121,11 @@
       </dependency>
       <dependency>
         <groupId>io.ringhold</groupId>
+        <artifactId>kv-available</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.ringhold</groupId>
         <artifactId>kv-sql</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -46,6 +46,10 @@
     </dependency>
     <dependency>
       <groupId>io.ringhold</groupId>
+      <artifactId>kv-available</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.ringhold</groupId>
       <artifactId>kv-sql</artifactId>
     </dependency>
     <dependency>

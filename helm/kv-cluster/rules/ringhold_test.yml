@@ -194,3 +194,12 @@ tests:
   promql_expr_test:
   - {expr: 'count by (cluster) (ALERTS{alertname="RingholdHistoryGone", alertstate="firing"})', eval_time: 4m, exp_samples: []}
   - {expr: 'count by (cluster) (ALERTS{alertname="RingholdHistoryGone", alertstate="firing"})', eval_time: 10m, exp_samples: [{labels: '{cluster="bad"}', value: 1}]}
+
+- name: an AVAILABLE replica has not reached another one for long
+  interval: 1m
+  input_series:
+  - {series: 'ringhold_available_staleness_seconds{namespace="n", cluster="bad"}', values: '0+60x25'}
+  - {series: 'ringhold_available_staleness_seconds{namespace="n", cluster="good"}', values: '2x25'}
+  promql_expr_test:
+  - {expr: 'count by (cluster) (ALERTS{alertname="RingholdAvailableStale", alertstate="firing"})', eval_time: 14m, exp_samples: []}
+  - {expr: 'count by (cluster) (ALERTS{alertname="RingholdAvailableStale", alertstate="firing"})', eval_time: 20m, exp_samples: [{labels: '{cluster="bad"}', value: 1}]}

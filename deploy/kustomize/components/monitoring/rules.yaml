@@ -334,3 +334,13 @@ spec:
           A reader was further behind than the shards keep their history. The data is intact. A watcher has to read its
           keys again, and the backup log has a gap until the next backup.
         runbook: docs/operations.md#ringholdhistorygone
+    - alert: RingholdAvailableStale
+      expr: max by (namespace, cluster) (ringhold_available_staleness_seconds{cluster!=""}) > 900
+      for: 1m
+      labels: {severity: warning}
+      annotations:
+        summary: "{{ $labels.namespace }}/{{ $labels.cluster }}: replicas of an AVAILABLE keyspace do not heal"
+        description: >-
+          A replica has not compared itself with all others for 15 minutes. Nothing is lost, but some writes may have fewer
+          copies than they should. `kv info` shows which node is down.
+        runbook: docs/operations.md#ringholdavailablestale

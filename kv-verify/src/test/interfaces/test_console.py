@@ -147,6 +147,8 @@ def test_an_open_tab_does_not_grow(cluster, page):
             return {ok: true, json: async () => structuredClone(stats)};
         };
         document.getElementById("page").hidden = true;
+        // The page's own timer must not make garbage between the collection and the measurement.
+        Object.defineProperty(document, "hidden", {value: true});
     }""")
     chrome = page.context.new_cdp_session(page)
 

@@ -14,12 +14,17 @@ paths:
       - $ref: "#/components/parameters/keyspace"
       - $ref: "#/components/parameters/level"
       - $ref: "#/components/parameters/pointer"
+      - $ref: "#/components/parameters/r"
       responses:
         "200":
           description: Done.
           content:
             application/json: {schema: {}}
             application/octet-stream: {schema: {type: string, format: binary}}
+        "300":
+          description: The key is in an AVAILABLE keyspace, and has concurrent values.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Siblings"}}
         "304": {description: The value has the version in If-None-Match.}
         default: {$ref: "#/components/responses/Problem"}
     put:
@@ -28,6 +33,9 @@ paths:
       - $ref: "#/components/parameters/key"
       - $ref: "#/components/parameters/keyspace"
       - $ref: "#/components/parameters/ttl"
+      - $ref: "#/components/parameters/w"
+      - $ref: "#/components/parameters/Ringhold-Context"
+      - {name: replace, in: query, schema: {type: boolean}, description: "In an AVAILABLE keyspace: supersede all values that the node finds."}
       - $ref: "#/components/parameters/fence"
       - $ref: "#/components/parameters/If-Match"
       - $ref: "#/components/parameters/If-None-Match"
@@ -41,7 +49,23 @@ paths:
         "200":
           description: Done.
           content:
-            application/json: {schema: {$ref: "#/components/schemas/Written"}}
+            application/json: {schema: {anyOf: [{$ref: "#/components/schemas/Written"}, {$ref: "#/components/schemas/Siblings"}]}}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      summary: Changes a counter or a set in an AVAILABLE keyspace. Give one of increment, add and remove.
+      parameters:
+      - $ref: "#/components/parameters/key"
+      - $ref: "#/components/parameters/keyspace"
+      - $ref: "#/components/parameters/w"
+      - $ref: "#/components/parameters/Ringhold-Context"
+      - {name: increment, in: query, schema: {type: integer}}
+      - {name: add, in: query, schema: {type: string}}
+      - {name: remove, in: query, schema: {type: string}}
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Siblings"}}
         default: {$ref: "#/components/responses/Problem"}
     patch:
       summary: Changes members of a JSON value in one atomic step (RFC 7396).
@@ -67,11 +91,13 @@ paths:
       - $ref: "#/components/parameters/If-Match"
       - $ref: "#/components/parameters/Idempotency-Key"
       - $ref: "#/components/parameters/fence"
+      - $ref: "#/components/parameters/w"
+      - $ref: "#/components/parameters/Ringhold-Context"
       responses:
         "200":
           description: Done.
           content:
-            application/json: {schema: {$ref: "#/components/schemas/Written"}}
+            application/json: {schema: {anyOf: [{$ref: "#/components/schemas/Written"}, {$ref: "#/components/schemas/Siblings"}]}}
         default: {$ref: "#/components/responses/Problem"}
   /kv/batch:
     post:
@@ -224,7 +250,7 @@ components:
     key: {name: key, in: path, required: true, schema: {type: string, minLength: 1}, description: "%XX stands for one byte."}
     name: {name: name, in: path, required: true, schema: {type: string, minLength: 1}, description: "Of the keyspace or node."}
     keyspace: {name: keyspace, in: query, schema: {type: string, default: default}, description: "The keyspace."}
-    level: {name: level, in: query, schema: {type: string, default: linearizable}, description: "linearizable, stale, bounded:MILLISECONDS or session:RECEIPT."}
+    level: {name: level, in: query, schema: {type: string}, description: "In a STRONG keyspace: linearizable (the default), stale, bounded:MILLISECONDS or session:RECEIPT."}
     pointer: {name: pointer, in: query, schema: {type: string}, description: "Only this part of a JSON value, such as /address/city."}
     fence: {name: fence, in: query, schema: {type: string}, description: "LEASE:TOKEN. Writes only while this lease is held."}
     ttl: {name: ttl, in: query, schema: {type: string}, description: "Seconds, or a duration such as 500ms, 2m, 3h or 4d."}
@@ -235,6 +261,9 @@ components:
     limit: {name: limit, in: query, schema: {type: integer, minimum: 1}, description: "A page has 100 entries by default, and at most 1,000."}
     cursor: {name: cursor, in: query, schema: {type: string}, description: "From the page before."}
     keys_only: {name: keys_only, in: query, schema: {type: boolean}, description: "Leave out the values."}
+    r: {name: r, in: query, schema: {type: integer, minimum: 1}, description: "In an AVAILABLE keyspace: how many replicas must answer."}
+    w: {name: w, in: query, schema: {type: integer, minimum: 1}, description: "In an AVAILABLE keyspace: how many replicas must have the write."}
+    Ringhold-Context: {name: Ringhold-Context, in: header, schema: {type: string}, description: "In an AVAILABLE keyspace: from the last answer for this key."}
     If-Match: {name: If-Match, in: header, schema: {type: string}, description: "The version that the key must have, in double quotes."}
     If-None-Match: {name: If-None-Match, in: header, schema: {type: string, enum: ["*"]}, description: "The key must not exist."}
     Idempotency-Key: {name: Idempotency-Key, in: header, schema: {type: string}, description: "A retry with the same key is applied once. Use a UUID of version 7."}
@@ -259,6 +288,12 @@ components:
         version: {type: integer}
         receipt: {type: string}
         existed: {type: boolean, description: Only for a delete.}
+    Siblings:
+      type: object
+      required: [values, context]
+      properties:
+        values: {type: array, items: {type: object}, description: Each has a value or a value_base64.}
+        context: {type: string}
     Page:
       type: object
       required: [entries]
@@ -274,6 +309,7 @@ components:
               key_base64: {type: string, format: byte}
               value: {description: "A string, or the object or array that is stored."}
               value_base64: {type: string, format: byte}
+              siblings: {type: array, items: {type: object}, description: The further values of a key in an AVAILABLE keyspace.}
               version: {type: integer}
               expires_at_ms: {type: integer}
     Batch:

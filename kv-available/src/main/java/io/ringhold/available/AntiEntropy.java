@@ -34,6 +34,14 @@ final class AntiEntropy {
         .isPresent();
   }
 
+  boolean takeRound() {
+    boolean isComplete = pulls.values().stream().allMatch(Pull::hasNewRound);
+    if (isComplete) {
+      pulls.values().forEach(Pull::forgetRound);
+    }
+    return isComplete;
+  }
+
   void stop() {
     pulls.values().forEach(Pull::stop);
   }

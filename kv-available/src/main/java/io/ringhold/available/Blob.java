@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A key or a value: immutable bytes, ordered as unsigned numbers.
 public final class Blob implements Comparable<Blob> {
-  static final Blob EMPTY = new Blob(new byte[0]);
+  public static final Blob EMPTY = new Blob(new byte[0]);
 
   private final byte[] bytes;
 
@@ -24,7 +24,7 @@ public final class Blob implements Comparable<Blob> {
     return bytes;
   }
 
-  int length() {
+  public int length() {
     return bytes.length;
   }
 

@@ -16,4 +16,14 @@ public sealed interface Change {
   record Add(Blob element) implements Change {}
 
   record Remove(Blob element, VersionVector context) implements Change {}
+
+  /// Of its value or element.
+  default int bytes() {
+    return switch (this) {
+      case Put(var value, _) -> value.length();
+      case Add(var element) -> element.length();
+      case Remove(var element, _) -> element.length();
+      case Delete _, Increment _ -> 0;
+    };
+  }
 }

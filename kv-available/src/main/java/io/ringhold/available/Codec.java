@@ -6,6 +6,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.zip.CRC32C;
 
 /// [Siblings] as bytes, for disks and for other nodes. Numbers are big-endian.
@@ -36,6 +37,15 @@ public final class Codec {
     siblings.all().forEach(sibling -> write(out, sibling));
     write(out, checksum(key, out.toByteArray(), out.size()), Integer.BYTES);
     return out.toByteArray();
+  }
+
+  /// As siblings without any, of the empty key.
+  public static byte[] encode(VersionVector vector) {
+    return encode(Blob.EMPTY, new Siblings(vector, List.of()));
+  }
+
+  public static VersionVector decodeVector(byte[] bytes) {
+    return decode(Blob.EMPTY, bytes).vector();
   }
 
   /// Allocates no more than a small multiple of what it is given.

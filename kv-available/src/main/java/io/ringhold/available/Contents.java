@@ -3,6 +3,7 @@ package io.ringhold.available;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
@@ -12,7 +13,8 @@ import java.util.function.Predicate;
 /// superseded. It is joined into the vector of every key, present or not. So a collected tombstone
 /// still defeats the values that it deleted, however late a message or a hint brings them.
 final class Contents {
-  private static final long PAGE_BYTES = 1 << 20;
+  private static final long PAGE_BYTES = 256 << 10;
+  private static final int LEAVES_PER_SWEEP = 16;
 
   private final Policy policy;
   private final Store store;
@@ -28,11 +30,12 @@ final class Contents {
     tree = new MerkleTree(treeDepth);
     seen = store.seen();
     counter = store.counter();
-    for (int leaf = 0; leaf < tree.leaves(); leaf++) {
-      for (var key : store.keys(leaf)) {
-        index(leaf, key, Siblings.NONE, get(key));
-      }
-    }
+    store.scan(
+        Range.ALL,
+        (key, siblings) -> {
+          index(tree.leafOf(key), key, Siblings.NONE, siblings);
+          return true;
+        });
   }
 
   MerkleTree tree() {
@@ -44,9 +47,11 @@ final class Contents {
   }
 
   Siblings get(Blob key) {
-    return store.get(key) instanceof Siblings stored
-        ? new Siblings(stored.vector().join(seen), stored.all())
-        : new Siblings(seen, List.of());
+    return withSeen(Objects.requireNonNullElse(store.get(key), Siblings.NONE));
+  }
+
+  private Siblings withSeen(Siblings stored) {
+    return new Siblings(seen.join(stored.vector()), stored.all());
   }
 
   Dot nextDot(Actor self) {
@@ -96,13 +101,30 @@ final class Contents {
     return new Reply.Page(differing, null);
   }
 
-  /// Collects what it may in the next leaf that has tombstones.
+  Reply.Page range(Request.GetRange request) {
+    var keys = new TreeMap<Blob, Siblings>(request.range().order());
+    long[] bytes = {0};
+    store.scan(
+        request.range(),
+        (key, siblings) -> {
+          boolean isFull = keys.size() >= request.keysMax() || bytes[0] > PAGE_BYTES;
+          keys.put(key, withSeen(siblings));
+          bytes[0] = isFull ? -1 : bytes[0] + key.length() + siblings.bytes();
+          return !isFull;
+        });
+    return new Reply.Page(keys, bytes[0] < 0 ? keys.pollLastEntry().getKey() : null);
+  }
+
+  /// Collects what it may in the next leaves that have tombstones.
   void sweep(Predicate<Dot> confirmed) {
+    for (int left = Math.min(LEAVES_PER_SWEEP, leavesToSweep.cardinality()); left > 0; left--) {
+      sweepNextLeaf(confirmed);
+    }
+  }
+
+  private void sweepNextLeaf(Predicate<Dot> confirmed) {
     int next = leavesToSweep.nextSetBit(sweptLeaf + 1);
     sweptLeaf = next >= 0 ? next : leavesToSweep.nextSetBit(0);
-    if (sweptLeaf < 0) {
-      return;
-    }
     leavesToSweep.clear(sweptLeaf);
     for (var key : store.keys(sweptLeaf)) {
       var before = get(key);

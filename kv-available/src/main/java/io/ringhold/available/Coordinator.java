@@ -1,5 +1,6 @@
 package io.ringhold.available;
 
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /// Carries out the reads and writes of clients for one shard, on any node. It keeps nothing on
@@ -7,6 +8,7 @@ import java.util.function.Consumer;
 public final class Coordinator {
   private final Hints hints;
   private Group group;
+  private long repairs;
 
   public Coordinator(Policy policy, ReplicaSet set, Peers peers, Hints hints) {
     this.group = new Group(policy, set, peers);
@@ -18,7 +20,18 @@ public final class Coordinator {
   }
 
   public void read(Blob key, Quorums quorums, Consumer<Outcome> then) {
-    new Read(group, key, quorums.r(), then).begin();
+    new Read(group, key, quorums.r(), () -> repairs++, then).begin();
+  }
+
+  /// Answers with keys in the order of the range, or empty if fewer than R replicas answer. A scan
+  /// repairs nothing.
+  public void scan(Request.GetRange page, Quorums quorums, Consumer<Optional<Reply.Page>> then) {
+    new RangeRead(group, page, quorums.r(), then).begin();
+  }
+
+  /// How many times a read has found a replica behind, and sent it what it lacked.
+  public long repairs() {
+    return repairs;
   }
 
   /// Drops the hints that are too old, and tries to deliver the others.

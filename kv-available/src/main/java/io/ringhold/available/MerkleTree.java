@@ -21,10 +21,6 @@ final class MerkleTree {
     hashes = new long[firstLeaf + leaves];
   }
 
-  int leaves() {
-    return leaves;
-  }
-
   /// By the low bits of the hash: the high ones chose the shard, and are alike for all its keys.
   int leafOf(Blob key) {
     return (int) Murmur3.hash64(key.array(), 0, key.length()) & (leaves - 1);

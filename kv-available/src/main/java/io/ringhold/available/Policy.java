@@ -1,5 +1,7 @@
 package io.ringhold.available;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -26,6 +28,19 @@ public enum Policy {
 
   Policy(String verbs) {
     this.verbs = verbs;
+  }
+
+  /// What a client is shown: the concurrent values, the sorted elements of a set, or the count in
+  /// decimal digits. Empty if the key does not exist.
+  public List<Blob> values(Siblings siblings) {
+    return switch (this) {
+      case SIBLINGS, LAST_WRITE_WINS_MAY_LOSE_DATA -> siblings.values();
+      case ADD_WINS_SET -> siblings.values().stream().sorted().toList();
+      case COUNTER ->
+          siblings.all().isEmpty()
+              ? List.of()
+              : List.of(Blob.wrap(Long.toString(siblings.count()).getBytes(UTF_8)));
+    };
   }
 
   Optional<Refusal> refusal(Change change) {

@@ -23,6 +23,7 @@ final class Pull {
   private State state = State.READY;
   private Reply.@Nullable Status begun;
   private Reply.@Nullable Status completed;
+  private boolean hasNewRound;
 
   Pull(Group group, Actor peer, Contents contents) {
     this.group = group;
@@ -35,7 +36,15 @@ final class Pull {
     return completed;
   }
 
-  /// Sends one request, unless one is under way. One that has failed is repeated.
+  boolean hasNewRound() {
+    return hasNewRound;
+  }
+
+  void forgetRound() {
+    hasNewRound = false;
+  }
+
+  /// Begins a round, or repeats the request that has failed. Each reply leads to the next request.
   void step() {
     if (state == State.READY) {
       state = State.ASKING;
@@ -74,9 +83,14 @@ final class Pull {
       if (next != null) {
         differences.push(new Difference(node, next));
       }
+    } else {
+      return;
     }
     if (differences.isEmpty()) {
       completed = begun;
+      hasNewRound = true;
+    } else {
+      step();
     }
   }
 

@@ -1,13 +1,22 @@
 package io.ringhold.available;
 
+import java.util.Optional;
+
 /// Of N replicas, a read waits for R and a write for W. A request may have other R and W than its
 /// keyspace.
 public record Quorums(int n, int r, int w) {
   public Quorums {
-    if (r < 1 || r > n || w < 1 || w > n) {
-      throw new IllegalArgumentException(
-          "R = %d and W = %d do not fit N = %d: choose both from 1 to N".formatted(r, w, n));
+    if (problem(n, r, w).orElse(null) instanceof String problem) {
+      throw new IllegalArgumentException(problem);
     }
+  }
+
+  /// Why these are no quorums; empty if they are.
+  public static Optional<String> problem(int n, int r, int w) {
+    return r < 1 || r > n || w < 1 || w > n
+        ? Optional.of(
+            "R = %d and W = %d do not fit N = %d: choose both from 1 to N".formatted(r, w, n))
+        : Optional.empty();
   }
 
   /// Whether every read meets every acknowledged write. That makes a key a regular register, not a

@@ -13,6 +13,7 @@ final class Read {
   private final Group group;
   private final Blob key;
   private final int r;
+  private final Runnable onRepair;
   private final Consumer<Outcome> then;
 
   /// Of the replicas whose siblings are in `merged`.
@@ -26,10 +27,11 @@ final class Read {
   private int awaited;
   private boolean answered;
 
-  Read(Group group, Blob key, int r, Consumer<Outcome> then) {
+  Read(Group group, Blob key, int r, Runnable onRepair, Consumer<Outcome> then) {
     this.group = group;
     this.key = key;
     this.r = r;
+    this.onRepair = onRepair;
     this.then = then;
   }
 
@@ -98,6 +100,7 @@ final class Read {
     long newest = merged.digest(key);
     counted.forEach((replica, digest) -> {
       if (digest != newest) {
+        onRepair.run();
         group.ask(replica, new Request.Merge(key, merged), _ -> {});
       }
     });

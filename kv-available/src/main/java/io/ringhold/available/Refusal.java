@@ -9,7 +9,7 @@ public record Refusal(Kind kind, String reason, String remedy) {
     UNAVAILABLE
   }
 
-  static Refusal unavailable(String reason) {
+  public static Refusal unavailable(String reason) {
     return new Refusal(Kind.UNAVAILABLE, reason, "try again, or ask for fewer replicas");
   }
 }

@@ -69,13 +69,29 @@ public final class Replica {
       case Request.GetStatus _ -> contents.status();
       case Request.GetHashes(int node) -> new Reply.Hashes(contents.tree().children(node));
       case Request.GetPage page -> contents.page(page);
+      case Request.GetRange range -> contents.range(range);
     };
   }
 
-  /// One step of anti-entropy: at most one request to each other replica, and one leaf searched for
-  /// tombstones. How often it is called is the throttle.
+  /// Begins a round of anti-entropy with each other replica, unless one runs, and collects some
+  /// tombstones. A round sends one request after the other: to throttle it, delay the replies.
   public void heal() {
     antiEntropy.step();
+  }
+
+  /// Whether it has completed a round with every other replica since this last returned true.
+  public boolean takeRound() {
+    return antiEntropy.takeRound();
+  }
+
+  /// Equal on replicas that hold the same writes.
+  public long digest() {
+    return contents.tree().root();
+  }
+
+  /// From now on it ignores the replies that it waits for.
+  public void stop() {
+    antiEntropy.stop();
   }
 
   /// Whether every member has all writes of earlier epochs, so that a change can be finished.

@@ -58,7 +58,7 @@ public record ReplicaSet(long epoch, List<Actor> from, List<Actor> to) {
     return members().stream().filter(actor -> actor.store().equals(store)).findFirst();
   }
 
-  boolean isQuorum(Collection<Actor> answered, int needed) {
+  public boolean isQuorum(Collection<Actor> answered, int needed) {
     return count(to, answered) >= needed && count(from, answered) >= Math.min(needed, from.size());
   }
 
@@ -66,8 +66,9 @@ public record ReplicaSet(long epoch, List<Actor> from, List<Actor> to) {
     return replicas.stream().filter(answered::contains).count();
   }
 
+  /// Several steps can share one epoch, if nobody sees the sets in between.
   private ReplicaSet next(long nextEpoch, List<Actor> nextFrom, List<Actor> nextTo) {
-    if (nextEpoch <= epoch) {
+    if (nextEpoch < epoch) {
       throw new IllegalArgumentException("epoch " + nextEpoch + " does not follow " + epoch);
     }
     return new ReplicaSet(nextEpoch, nextFrom, nextTo);

@@ -32,4 +32,17 @@ public sealed interface Reply {
 
   /// The request may have been carried out, or may yet be.
   record Unknown() implements Reply {}
+
+  /// About what it takes in memory and on the wire.
+  default long bytes() {
+    return 256
+        + switch (this) {
+          case State(var siblings) -> siblings.bytes();
+          case Page(var keys, _) ->
+              keys.entrySet().stream()
+                  .mapToLong(one -> 256 + one.getKey().length() + one.getValue().bytes())
+                  .sum();
+          default -> 0;
+        };
+  }
 }

@@ -28,4 +28,22 @@ public sealed interface Request {
 
   /// For a [Reply.Page] of the keys of a leaf, from one on, whose digests differ from the asker's.
   record GetPage(int leaf, Blob from, Map<Blob, Long> digests) implements Request {}
+
+  /// For a [Reply.Page] with the first keys of a range, deleted ones included.
+  record GetRange(Range range, int keysMax) implements Request {}
+
+  /// About what it takes in memory and on the wire.
+  default long bytes() {
+    return 64
+        + switch (this) {
+          case Issue(_, var key, var change, _) -> key.length() + change.bytes();
+          case Merge(var key, var siblings) -> key.length() + siblings.bytes();
+          case Get(var key) -> key.length();
+          case GetDigest(var key) -> key.length();
+          case GetPage page ->
+              page.digests().keySet().stream().mapToLong(key -> 16L + key.length()).sum();
+          case GetRange(var range, _) -> 2L * range.from().length();
+          case Reserve _, GetStatus _, GetHashes _ -> 0;
+        };
+  }
 }

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /// @param vector the context for the next write of a client that was shown these siblings
 /// @param all in the order of their dots
 public record Siblings(VersionVector vector, List<Sibling> all) {
-  static final Siblings NONE = new Siblings(VersionVector.EMPTY, List.of());
+  public static final Siblings NONE = new Siblings(VersionVector.EMPTY, List.of());
   static final Comparator<Sibling> BY_DOT = Comparator.comparing(Sibling::dot);
 
   public Siblings {
@@ -82,7 +82,7 @@ public record Siblings(VersionVector vector, List<Sibling> all) {
   }
 
   /// What it counts for in limits: its payload, and an estimate for each dot.
-  long bytes() {
+  public long bytes() {
     long bytes = 0;
     for (var sibling : all) {
       var payload =

@@ -1,6 +1,7 @@
 package io.ringhold.available;
 
 import java.util.List;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// The disk of one [Replica]. Reads see all earlier writes. A crash may take away the newest
@@ -15,6 +16,9 @@ public interface Store {
 
   /// A copy, in ascending order.
   List<Blob> keys(int leaf);
+
+  /// Shows the keys of a range in its order, until the visitor returns false.
+  void scan(Range range, BiPredicate<Blob, Siblings> visitor);
 
   /// 0 on a new disk.
   long counter();

@@ -22,11 +22,19 @@ public enum Verb {
   ADD_AND_REMOVE(
       no("values are not merged", "use one key for each element"),
       yes("with the policy ADD_WINS_SET")),
-  LINEARIZABLE_READ(yes("the default"), strongOnly("writes have no single order")),
+  VERSION_AND_RECEIPT(yes("with each answer"), unordered()),
+  READ_LEVEL(yes("linearizable, session, bounded or stale"), unordered()),
   CONDITION(yes("checked and applied in one step"), strongOnly("no replica knows the last write")),
   ATOMIC_BATCH(yes("within a shard"), strongOnly("each key is replicated on its own")),
-  EXACTLY_ONCE(yes("within the session's window"), strongOnly("a retry is another write")),
-  SCAN(yes("each key once"), strongOnly("quorums are formed for single keys")),
+  EXACTLY_ONCE(
+      yes("within the session's window"),
+      no(
+          "a retry is another write",
+          "call Update (in Java: KvClient.available), or use a STRONG keyspace")),
+  SCAN(yes("each key once"), yes("each key once, from R replicas; also SELECT")),
+  SQL_WRITE(yes("row by row, each under a condition"), strongOnly("it needs conditions")),
+  QUOTA_OF_A_KEYSPACE(
+      yes("counted in the background"), no("nobody counts its keys", "limit its users")),
   TIME_TO_LIVE(yes("by the shard's time"), strongOnly("replicas have no common time")),
   WATCH(yes("in the shard's order"), strongOnly("writes have no single order")),
   LEASE(yes("one holder at a time"), strongOnly("both sides of a partition would grant it"));
@@ -57,12 +65,16 @@ public enum Verb {
     return term instanceof Refused(var refusal) ? Optional.of(refusal) : Optional.empty();
   }
 
+  public String words() {
+    return name().toLowerCase(Locale.ROOT).replace('_', ' ');
+  }
+
   /// The whole contract as a table.
   public static String markdown() {
     var table = new StringBuilder("| verb | STRONG | AVAILABLE |\n|---|---|---|\n");
     for (var verb : values()) {
-      var name = verb.name().toLowerCase(Locale.ROOT).replace('_', ' ');
-      table.append("| %s | %s | %s |\n".formatted(name, cell(verb.strong), cell(verb.available)));
+      table.append(
+          "| %s | %s | %s |\n".formatted(verb.words(), cell(verb.strong), cell(verb.available)));
     }
     return table.toString();
   }
@@ -80,6 +92,12 @@ public enum Verb {
 
   private static Term no(String reason, String remedy) {
     return new Refused(new Refusal(Refusal.Kind.UNSUPPORTED, reason, remedy));
+  }
+
+  private static Term unordered() {
+    return no(
+        "writes have no single order",
+        "call Update and GetSiblings (in Java: KvClient.available), or use a STRONG keyspace");
   }
 
   private static Term strongOnly(String reason) {

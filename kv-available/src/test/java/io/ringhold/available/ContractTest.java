@@ -3,6 +3,9 @@ package io.ringhold.available;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 class ContractTest {
@@ -13,7 +16,7 @@ class ContractTest {
         .containsExactly(Verb.CHOSEN_QUORUM, Verb.CONTEXT, Verb.INCREMENT, Verb.ADD_AND_REMOVE);
     assertThat(Verb.values())
         .filteredOn(verb -> verb.refusal(Mode.AVAILABLE).isPresent())
-        .contains(Verb.CONDITION, Verb.ATOMIC_BATCH, Verb.EXACTLY_ONCE, Verb.LINEARIZABLE_READ)
+        .contains(Verb.CONDITION, Verb.ATOMIC_BATCH, Verb.EXACTLY_ONCE, Verb.READ_LEVEL)
         .doesNotContain(Verb.GET, Verb.PUT, Verb.DELETE);
   }
 
@@ -24,6 +27,11 @@ class ContractTest {
         .contains(
             "| atomic batch | within a shard | **refused**: each key is replicated on its own;"
                 + " use a STRONG keyspace |");
+  }
+
+  @Test
+  void theManualHasTheSameTable() throws IOException {
+    assertThat(Files.readString(Path.of("../docs/available.md"))).contains(Verb.markdown());
   }
 
   @Test

@@ -6,6 +6,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// A store in memory, whose crash takes away some of the writes since the last sync.
@@ -62,6 +63,16 @@ final class Disk implements Store {
       }
     });
     return keys;
+  }
+
+  @Override
+  public void scan(Range range, BiPredicate<Blob, Siblings> visitor) {
+    var _ =
+        rows.entrySet().stream()
+            .filter(row -> row.getKey().compareTo(range.from()) >= 0)
+            .filter(row -> range.to() == null || row.getKey().compareTo(range.to()) < 0)
+            .sorted(Map.Entry.comparingByKey(range.order()))
+            .allMatch(row -> visitor.test(row.getKey(), row.getValue().siblings()));
   }
 
   @Override

@@ -254,6 +254,9 @@ final class Node implements Peers {
   }
 
   private void open() {
+    if (replica != null) {
+      replica.stop();
+    }
     var own = disk;
     long firstTicket = world.random.nextLong();
     replica =

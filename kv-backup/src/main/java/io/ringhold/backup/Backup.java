@@ -6,6 +6,7 @@ import io.ringhold.api.admin.v1.AccessRequest;
 import io.ringhold.api.admin.v1.AccessResponse;
 import io.ringhold.api.admin.v1.ClusterResponse;
 import io.ringhold.api.admin.v1.HistoryPage;
+import io.ringhold.api.admin.v1.Keyspace;
 import io.ringhold.api.admin.v1.OpenBackupRequest;
 import io.ringhold.api.admin.v1.OpenBackupResponse;
 import io.ringhold.api.admin.v1.ReadBackupFileRequest;
@@ -94,6 +95,12 @@ public final class Backup {
 
   private Repository.Summary run() throws IOException, InterruptedException {
     ClusterResponse cluster = nodes.cluster();
+    cluster.getKeyspacesList().stream()
+        .filter(Keyspace::hasAvailable)
+        .forEach(keyspace ->
+            progress.accept(
+                "keyspace %s is AVAILABLE, so it is not in the backup; use kv export"
+                    .formatted(keyspace.getName())));
     repository.claimFor(cluster.getClusterId());
     var history =
         new HistoryReader(
@@ -107,7 +114,7 @@ public final class Backup {
           .addCheckpoints(shard.checkpoint())
           .setTakenAtMs(Math.max(manifest.getTakenAtMs(), shard.checkpoint().getDigestAtMs()));
     }
-    manifest.addAllKeyspaces(nodes.cluster().getKeyspacesList());
+    manifest.addAllKeyspaces(Nodes.strongKeyspaces(nodes.cluster()));
     manifest.setAccess(
         nodes.<AccessResponse>ask(admin -> admin.access(AccessRequest.getDefaultInstance())));
     repository.write(Repository.RUNNING + manifest.getId(), manifest.build().toByteArray());

@@ -8,6 +8,7 @@ import io.grpc.StatusRuntimeException;
 import io.ringhold.api.admin.v1.AdminGrpc;
 import io.ringhold.api.admin.v1.ClusterRequest;
 import io.ringhold.api.admin.v1.ClusterResponse;
+import io.ringhold.api.admin.v1.Keyspace;
 import io.ringhold.api.admin.v1.Member;
 import io.ringhold.api.admin.v1.ShardArc;
 import io.ringhold.api.v1.ClusterMapRequest;
@@ -106,6 +107,13 @@ final class Nodes implements AutoCloseable {
         .filter(address -> !addresses.contains(address))
         .forEach(addresses::add);
     return cluster;
+  }
+
+  /// A backup leaves AVAILABLE keyspaces out. They must not come back as empty STRONG ones.
+  static List<Keyspace> strongKeyspaces(ClusterResponse cluster) {
+    return cluster.getKeyspacesList().stream()
+        .filter(keyspace -> !keyspace.hasAvailable())
+        .toList();
   }
 
   /// The shards as this node knows them.

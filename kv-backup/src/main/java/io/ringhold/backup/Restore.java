@@ -8,7 +8,6 @@ import io.ringhold.api.admin.v1.KeyspaceSize;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.KvException;
 import io.ringhold.client.Operation;
-import io.ringhold.client.ReadLevel;
 import io.ringhold.client.Scan;
 import io.ringhold.client.ScanRange;
 import java.io.IOException;
@@ -79,7 +78,11 @@ public final class Restore {
     }
     for (Keyspace keyspace : keyspaces) {
       if (existing.get(keyspace.getName()) instanceof Keyspace target) {
-        if (selection.replaces()) {
+        if (target.hasAvailable()) {
+          throw new BackupException(
+              "keyspace %s is AVAILABLE, so nothing was changed. Restore with --into NEW"
+                  .formatted(target.getName()));
+        } else if (selection.replaces()) {
           requireRoom(keyspace, target);
         } else if (!(existing.get(marker) instanceof Keyspace unlimited)) {
           requireEmpty(
@@ -149,8 +152,7 @@ public final class Restore {
   }
 
   private Scan current(String keyspace) {
-    return client.scan(
-        keyspace, ScanRange.prefix(selection.prefix().getBytes(UTF_8)), ReadLevel.LINEARIZABLE);
+    return client.scan(keyspace, ScanRange.prefix(selection.prefix().getBytes(UTF_8)));
   }
 
   private void requireEmpty(String keyspace, String advice) {

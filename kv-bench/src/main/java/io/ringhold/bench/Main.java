@@ -59,6 +59,11 @@ final class Main implements Callable<Integer> {
   private boolean withHttp;
 
   @Option(
+      names = "--available",
+      description = "An AVAILABLE keyspace beside a STRONG one, on the same cluster.")
+  private boolean withAvailable;
+
+  @Option(
       names = "--workloads",
       split = ",",
       defaultValue = "PUT,GET,SCAN,MIX",
@@ -148,6 +153,12 @@ final class Main implements Callable<Integer> {
     subjects.add(RingholdCluster.start("ringhold", home, servers));
     if (other != null) {
       subjects.add(RingholdCluster.start("other", other.toAbsolutePath(), servers));
+      return;
+    }
+    if (withAvailable) {
+      Subject strong = subjects.getFirst();
+      subjects.addFirst(
+          new Subject("available", ((RingholdStore) strong.store()).available(), strong.pids()));
       return;
     }
     if (withTls) {

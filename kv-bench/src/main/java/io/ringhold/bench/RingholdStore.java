@@ -57,6 +57,11 @@ final class RingholdStore implements Store {
     client.close();
   }
 
+  /// An AVAILABLE keyspace of the same cluster.
+  Store available() throws InterruptedException {
+    return new AvailableStore(client.options());
+  }
+
   /// The same cluster, through the HTTP port of the node that leads its first shard.
   Store overHttp() {
     ClusterMap map = client.clusterMap();

@@ -5,6 +5,7 @@ import io.ringhold.cli.access.RoleCommand;
 import io.ringhold.cli.access.UserCommand;
 import io.ringhold.cli.backup.BackupCommand;
 import io.ringhold.cli.cluster.HealthCommand;
+import io.ringhold.cli.cluster.InfoCommand;
 import io.ringhold.cli.cluster.KeyspaceCommand;
 import io.ringhold.cli.cluster.MoveCommand;
 import io.ringhold.cli.cluster.MovesCommand;
@@ -20,6 +21,7 @@ import io.ringhold.cli.command.ExportCommand;
 import io.ringhold.cli.command.GetCommand;
 import io.ringhold.cli.command.LoadCommand;
 import io.ringhold.cli.command.LockCommand;
+import io.ringhold.cli.command.MergeCommand;
 import io.ringhold.cli.command.PutCommand;
 import io.ringhold.cli.command.ScanCommand;
 import io.ringhold.cli.command.ShardsCommand;
@@ -98,6 +100,7 @@ public final class Cli {
   }
 
   private void addOtherCommands() {
+    MergeCommand.all(console).forEach(commands::addSubcommand);
     commands
         .addSubcommand(new ShellCommand(console, new ForShell()))
         .addSubcommand(new WatchCommand(console))
@@ -112,6 +115,7 @@ public final class Cli {
         .addSubcommand(new DigestCommand(console))
         .addSubcommand(new HealthCommand(console))
         .addSubcommand(HealthCommand.inGroup(console))
+        .addSubcommand(new InfoCommand(console))
         .addSubcommand(new NodesCommand(console))
         .addSubcommand(NodeCommand.of(console))
         .addSubcommand(new RebalanceCommand(console))

@@ -1,10 +1,12 @@
 package io.ringhold.client;
 
+import io.ringhold.api.admin.v1.Available;
 import io.ringhold.api.admin.v1.ClusterResponse;
 import io.ringhold.api.admin.v1.HealthResponse;
 import io.ringhold.api.admin.v1.KeyspaceSize;
 import io.ringhold.api.admin.v1.Member;
 import io.ringhold.api.admin.v1.NodeHealth;
+import io.ringhold.api.admin.v1.Quorums;
 import io.ringhold.api.admin.v1.RebalanceResponse;
 import io.ringhold.api.admin.v1.ReplicaHealth;
 import io.ringhold.api.admin.v1.ShardHealth;
@@ -71,7 +73,21 @@ final class AdminWire {
         wire.getValueBytesMax(),
         size(wire.getQuota()),
         wire.hasUsed() ? size(wire.getUsed()) : null,
-        wire.getFull());
+        wire.getFull(),
+        wire.hasAvailable() ? available(wire.getAvailable()) : null);
+  }
+
+  private static Keyspace.Available available(Available wire) {
+    Quorums quorums = wire.getQuorums();
+    return new Keyspace.Available(
+        Keyspace.Policy.valueOf(wire.getPolicy().name()),
+        new Keyspace.Quorums(quorums.getN(), quorums.getR(), quorums.getW()),
+        wire.getShardsList().stream().map(shard -> List.copyOf(shard.getNodesList())).toList(),
+        wire.getShardsList().stream().anyMatch(Available.Shard::getChanging));
+  }
+
+  static Quorums quorums(Keyspace.Quorums quorums) {
+    return Quorums.newBuilder().setN(quorums.n()).setR(quorums.r()).setW(quorums.w()).build();
   }
 
   private static Keyspace.Size size(KeyspaceSize wire) {

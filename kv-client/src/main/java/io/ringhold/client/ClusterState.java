@@ -2,6 +2,7 @@ package io.ringhold.client;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// A cluster as its meta group has confirmed it.
 ///
@@ -96,6 +97,10 @@ public record ClusterState(
             .filter(m -> m.state() == MemberState.DRAINING && m.replicas() == 0)
             .isPresent()
         && shards.stream().noneMatch(shard -> shard.nodes().contains(node))
+        && keyspaces.stream()
+            .flatMap(keyspace -> Stream.ofNullable(keyspace.available()))
+            .flatMap(available -> available.shards().stream())
+            .noneMatch(nodes -> nodes.contains(node))
         && !metaVoters.contains(node)
         && unfinishedMoves().stream().noneMatch(move -> move.concerns(node));
   }

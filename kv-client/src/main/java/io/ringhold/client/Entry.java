@@ -2,17 +2,30 @@ package io.ringhold.client;
 
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A key that exists, with its value.
 ///
 /// @param version the sequence number, within the key's shard, of the write that made the value
 /// @param expiresAt when the value is not to be seen any more; null = never
+/// @param siblings in an AVAILABLE keyspace, the further values of the key. The version is 0 there
 @SuppressWarnings("ArrayRecordComponent") // compared by content below
-public record Entry(byte[] key, byte[] value, long version, @Nullable Instant expiresAt) {
+public record Entry(
+    byte[] key, byte[] value, long version, @Nullable Instant expiresAt, List<byte[]> siblings) {
+  public Entry(byte[] key, byte[] value, long version, @Nullable Instant expiresAt) {
+    this(key, value, version, expiresAt, List.of());
+  }
+
   public Entry(byte[] key, byte[] value, long version) {
     this(key, value, version, null);
+  }
+
+  /// The value, and then its siblings.
+  public List<byte[]> values() {
+    return Stream.concat(Stream.of(value), siblings.stream()).toList();
   }
 
   @Override
@@ -21,7 +34,7 @@ public record Entry(byte[] key, byte[] value, long version, @Nullable Instant ex
         && version == entry.version
         && Objects.equals(expiresAt, entry.expiresAt)
         && Arrays.equals(key, entry.key)
-        && Arrays.equals(value, entry.value);
+        && Arrays.deepEquals(values().toArray(), entry.values().toArray());
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.ringhold.client;
 
+import io.ringhold.ring.Sharding;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A part of the keys with a name and limits of its own.
@@ -8,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// @param valueBytesMax the largest value that is taken
 /// @param used at the last count; null without a quota, and before the first count
 /// @param full it has reached its quota: puts fail with `KEYSPACE_FULL`
+/// @param available null for a STRONG keyspace
 public record Keyspace(
     String name,
     int id,
@@ -15,7 +18,32 @@ public record Keyspace(
     int valueBytesMax,
     Size quota,
     @Nullable Size used,
-    boolean full) {
+    boolean full,
+    @Nullable Available available) {
+  /// What becomes of concurrent writes in an AVAILABLE keyspace.
+  public enum Policy {
+    SIBLINGS,
+    LAST_WRITE_WINS_MAY_LOSE_DATA,
+    COUNTER,
+    ADD_WINS_SET,
+    /// One that this client does not know.
+    UNRECOGNIZED
+  }
+
+  /// Of N replicas, a read waits for R and a write for W. In a request, 0 means "as it is"; for a
+  /// new keyspace it means the replication of the cluster, and a majority of that.
+  public record Quorums(int n, int r, int w) {}
+
+  /// @param shards the nodes of each of its own shards, also those that a running change adds or
+  ///   removes
+  /// @param changing whether replicas are being added or removed
+  public record Available(
+      Policy policy, Quorums quorums, List<List<String>> shards, boolean changing) {
+    public int shardOf(byte[] key) {
+      return Sharding.equal(shards.size()).shardOf(key);
+    }
+  }
+
   /// In a quota, 0 means no limit.
   ///
   /// @param bytes of keys and values: one copy, not compressed

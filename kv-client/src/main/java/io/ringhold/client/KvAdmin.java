@@ -2,6 +2,7 @@ package io.ringhold.client;
 
 import io.grpc.MethodDescriptor;
 import io.ringhold.api.admin.v1.AdminGrpc;
+import io.ringhold.api.admin.v1.Available;
 import io.ringhold.api.admin.v1.CancelMoveRequest;
 import io.ringhold.api.admin.v1.ClusterRequest;
 import io.ringhold.api.admin.v1.CreateKeyspaceRequest;
@@ -19,6 +20,7 @@ import io.ringhold.api.admin.v1.ReadDigestRequest;
 import io.ringhold.api.admin.v1.RebalanceRequest;
 import io.ringhold.api.admin.v1.ReplaceNodeRequest;
 import io.ringhold.api.admin.v1.SetKeyspaceQuotaRequest;
+import io.ringhold.api.admin.v1.SetQuorumsRequest;
 import io.ringhold.api.admin.v1.SplitShardRequest;
 import io.ringhold.api.admin.v1.StatusRequest;
 import io.ringhold.api.admin.v1.TransferLeaderRequest;
@@ -189,9 +191,49 @@ public final class KvAdmin {
   }
 
   public Keyspace createKeyspace(String name, Keyspace.Limits limits, long epoch) {
+    return create(CreateKeyspaceRequest.newBuilder(), name, limits, epoch);
+  }
+
+  /// Its mode and its policy can never be changed. Use it with [KvClient#available].
+  public Keyspace createAvailableKeyspace(
+      String name,
+      Keyspace.Limits limits,
+      Keyspace.Policy policy,
+      Keyspace.Quorums quorums,
+      long epoch) {
+    var available =
+        Available.newBuilder()
+            .setPolicy(Available.Policy.valueOf(policy.name()))
+            .setQuorums(AdminWire.quorums(quorums));
+    Keyspace created =
+        create(CreateKeyspaceRequest.newBuilder().setAvailable(available), name, limits, epoch);
+    if (created.available() == null) {
+      throw new KvException(
+          KvException.Kind.INDETERMINATE,
+          "BUILD_TOO_OLD",
+          "the cluster does not know AVAILABLE keyspaces, and has created %s as a STRONG one. Drop it, and upgrade the cluster"
+              .formatted(name),
+          Map.of(),
+          null);
+    }
+    return created;
+  }
+
+  /// Replicas are added or removed in the background.
+  public Keyspace setQuorums(String name, Keyspace.Quorums quorums, long epoch) {
     var request =
-        CreateKeyspaceRequest.newBuilder()
+        SetQuorumsRequest.newBuilder()
             .setName(name)
+            .setQuorums(AdminWire.quorums(quorums))
+            .setEpoch(epoch);
+    return AdminWire.keyspace(
+        meta.change(AdminGrpc.getSetQuorumsMethod(), request.build()).getKeyspace());
+  }
+
+  private Keyspace create(
+      CreateKeyspaceRequest.Builder mode, String name, Keyspace.Limits limits, long epoch) {
+    var request =
+        mode.setName(name)
             .setKeyBytesMax(limits.keyBytesMax())
             .setValueBytesMax(limits.valueBytesMax())
             .setEpoch(epoch)

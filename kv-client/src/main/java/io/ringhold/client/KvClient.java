@@ -176,16 +176,33 @@ public final class KvClient implements AutoCloseable {
 
   /// Visits the entries of a range in key order. The scan must be closed.
   public Scan scan(String keyspace, ScanRange range, ReadLevel level) {
-    var request =
-        ScanRequest.newBuilder()
-            .setKeyspace(keyspace)
-            .setStart(Wire.bytes(range.from()))
-            .setEnd(Wire.bytes(range.to()))
-            .setReverse(range.reverse())
-            .setLimit(range.limit())
-            .setLevel(Wire.level(level))
-            .build();
-    return new Scan(channels, mapCache, options, request);
+    return new Scan(
+        channels, mapCache, options, scanOf(keyspace, range).setLevel(Wire.level(level)).build());
+  }
+
+  /// The same for a keyspace of either mode: linearizable in a STRONG one, from R replicas in an
+  /// AVAILABLE one.
+  public Scan scan(String keyspace, ScanRange range) {
+    return new Scan(channels, mapCache, options, scanOf(keyspace, range).build());
+  }
+
+  private static ScanRequest.Builder scanOf(String keyspace, ScanRange range) {
+    return ScanRequest.newBuilder()
+        .setKeyspace(keyspace)
+        .setStart(Wire.bytes(range.from()))
+        .setEnd(Wire.bytes(range.to()))
+        .setReverse(range.reverse())
+        .setLimit(range.limit());
+  }
+
+  /// The reads and writes of an AVAILABLE keyspace. This asks no node.
+  public AvailableKeyspace available(String keyspace) {
+    if (!guard.equals(Wire.Guard.NONE)) {
+      throw new IllegalStateException("a fence cannot protect an AVAILABLE keyspace");
+    }
+    var anyNode =
+        new MetaCalls(channels, mapCache, options.deadline(), options.attemptTimeout(), true);
+    return new AvailableKeyspace(anyNode, keyspace, 0, 0);
   }
 
   /// Runs an SQL statement, or continues one. Call it again with the cursor of the result, until

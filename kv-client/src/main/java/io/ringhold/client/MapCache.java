@@ -34,6 +34,7 @@ final class MapCache {
   private final AtomicLong nextRefresh = new AtomicLong(System.nanoTime());
   private final Set<String> deserted = ConcurrentHashMap.newKeySet();
   private volatile boolean reached;
+  private volatile @Nullable Target favourite;
   private volatile @Nullable ClusterMap known;
 
   MapCache(Channels channels, Epochs epochs, List<String> endpoints) {
@@ -210,6 +211,16 @@ final class MapCache {
   /// Some node that answers.
   Target anyone(@Nullable String avoid) {
     return new Target(pick(List.of(addresses()), avoid), false);
+  }
+
+  /// The same node as last time, unless that has failed.
+  Target favourite(@Nullable String avoid) {
+    Target last = favourite;
+    if (last == null || last.address().equals(avoid) || rests(last.address())) {
+      last = anyone(avoid);
+      favourite = last;
+    }
+    return last;
   }
 
   private String pick(List<List<String>> tiers, @Nullable String avoid) {

@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Calls that any node answers, since it passes them on to whoever leads the meta group: asks node
-/// after node until one can, or the deadline passes.
+/// Calls that any node answers, such as those that it passes on to the leader of the meta group:
+/// asks node after node until one can, or the deadline passes.
 final class MetaCalls {
   private static final Set<String> MADE_BY_ITSELF =
       Set.of("EPOCH_OLD", "UNAUTHENTICATED", "PERMISSION_DENIED");
@@ -16,9 +16,22 @@ final class MetaCalls {
   private final MapCache mapCache;
   private final Duration deadline;
   private final Duration attemptTimeout;
+  private final boolean staysWithOneNode;
 
   /// @param attemptTimeout how long one node may take
   MetaCalls(Channels channels, MapCache mapCache, Duration deadline, Duration attemptTimeout) {
+    this(channels, mapCache, deadline, attemptTimeout, false);
+  }
+
+  /// @param staysWithOneNode until that fails. Then requests share calls, and a silent node delays
+  ///   only those that were under way
+  MetaCalls(
+      Channels channels,
+      MapCache mapCache,
+      Duration deadline,
+      Duration attemptTimeout,
+      boolean staysWithOneNode) {
+    this.staysWithOneNode = staysWithOneNode;
     this.channels = channels;
     this.mapCache = mapCache;
     this.deadline = deadline;
@@ -50,11 +63,14 @@ final class MetaCalls {
     boolean changes = effect != Effect.NONE;
     var end = Deadline.in(deadline);
     var backoff = new Backoff();
+    if (staysWithOneNode) {
+      learnNodes(end);
+    }
     Failure doubt = null;
     Failure told = null; // says more than the silence in which the time ran out
     String avoid = null;
     while (true) {
-      Target target = mapCache.anyone(avoid);
+      Target target = staysWithOneNode ? mapCache.favourite(avoid) : mapCache.anyone(avoid);
       try {
         R answer = channels.call(target, method, request, end.remaining(attemptTimeout));
         mapCache.heardFrom(target);
@@ -69,6 +85,7 @@ final class MetaCalls {
           case UNREACHABLE, STRANGER -> mapCache.silent(target.address());
           case LOST, IN_DOUBT -> {
             if (effect == Effect.ONCE) {
+              mapCache.silent(target.address());
               throw failure.reason().equals("PARTIALLY_APPLIED")
                   ? failure.as(Kind.INDETERMINATE, failure.message())
                   : indeterminate(failure);
@@ -89,6 +106,14 @@ final class MetaCalls {
           throw givenUp(told == null ? failure : told, doubt);
         }
       }
+    }
+  }
+
+  private void learnNodes(Deadline end) {
+    try {
+      mapCache.clusterMap(end);
+    } catch (InterruptedException e) {
+      throw Calls.interrupted(e);
     }
   }
 

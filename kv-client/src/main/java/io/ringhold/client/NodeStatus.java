@@ -1,6 +1,8 @@
 package io.ringhold.client;
 
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 /// A node as it sees itself and its replicas.
 ///
@@ -8,6 +10,9 @@ import java.util.List;
 /// @param notReadyReason why the node is not ready; empty when it is
 /// @param epoch the newest one that the node has heard of
 /// @param copies replicas on their way to this node
+/// @param gossip `ALIVE`, `SUSPECT` or `DOWN` for each node; empty while the cluster has no
+///   AVAILABLE keyspace
+/// @param hintBytes of writes that it keeps for replicas that have missed them
 public record NodeStatus(
     String cluster,
     String node,
@@ -21,7 +26,15 @@ public record NodeStatus(
     List<Replica> replicas,
     long epoch,
     String zone,
-    List<Copy> copies) {
+    List<Copy> copies,
+    Map<String, String> gossip,
+    List<AvailableReplica> available,
+    long hintBytes) {
+  /// An open replica of a shard of an AVAILABLE keyspace.
+  ///
+  /// @param digest equal on replicas that hold the same writes
+  /// @param staleness since it last completed a comparison with all other replicas, or was opened
+  public record AvailableReplica(String keyspace, int shard, long digest, Duration staleness) {}
 
   public enum Role {
     UNKNOWN,

@@ -10,10 +10,12 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.ringhold.api.v1.DeleteRequest;
 import io.ringhold.api.v1.GetRequest;
+import io.ringhold.api.v1.GetSiblingsRequest;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.api.v1.PipelineRequest;
 import io.ringhold.api.v1.PipelineResponse;
 import io.ringhold.api.v1.PutRequest;
+import io.ringhold.api.v1.UpdateRequest;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -95,6 +97,10 @@ final class Pipeline {
       one.setGet(get);
     } else if (request instanceof DeleteRequest delete) {
       one.setDelete(delete);
+    } else if (request instanceof GetSiblingsRequest get) {
+      one.setGetSiblings(get);
+    } else if (request instanceof UpdateRequest update) {
+      one.setUpdate(update);
     } else {
       return null;
     }
@@ -195,6 +201,7 @@ final class Pipeline {
           case PUT -> answer.complete(one.getPut());
           case GET -> answer.complete(one.getGet());
           case DELETE -> answer.complete(one.getDelete());
+          case SIBLINGS -> answer.complete(one.getSiblings());
           case ERROR, RESPONSE_NOT_SET -> answer.completeExceptionally(failed(error(one), true));
         }
       }

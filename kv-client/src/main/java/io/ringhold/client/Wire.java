@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 
 /// From the API's records to the messages of the wire, and back.
 final class Wire {
@@ -108,7 +109,10 @@ final class Wire {
         wire.getKey().toByteArray(),
         wire.getValue().toByteArray(),
         wire.getVersion(),
-        wire.getExpiresAtMs() == 0 ? null : Instant.ofEpochMilli(wire.getExpiresAtMs()));
+        wire.getExpiresAtMs() == 0 ? null : Instant.ofEpochMilli(wire.getExpiresAtMs()),
+        wire.getSiblingsCount() == 0
+            ? List.of()
+            : wire.getSiblingsList().stream().map(ByteString::toByteArray).toList());
   }
 
   static ClusterMap clusterMap(ClusterMapResponse wire) {
@@ -147,7 +151,17 @@ final class Wire {
         wire.getReplicasList().stream().map(Wire::replica).toList(),
         wire.getEpoch(),
         wire.getZone(),
-        wire.getCopiesList().stream().map(Wire::copy).toList());
+        wire.getCopiesList().stream().map(Wire::copy).toList(),
+        Map.copyOf(wire.getGossipMap()),
+        wire.getAvailableList().stream()
+            .map(one ->
+                new NodeStatus.AvailableReplica(
+                    one.getKeyspace(),
+                    one.getShard(),
+                    one.getDigest(),
+                    Duration.ofMillis(one.getStalenessMs())))
+            .toList(),
+        wire.getHintBytes());
   }
 
   private static NodeStatus.Copy copy(CopyStatus wire) {

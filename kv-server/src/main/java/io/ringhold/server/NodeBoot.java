@@ -1,6 +1,7 @@
 package io.ringhold.server;
 
 import io.micrometer.core.instrument.Metrics;
+import io.ringhold.server.available.AvailableNode;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Decision;
 import io.ringhold.server.cluster.Joining;
@@ -12,6 +13,7 @@ import io.ringhold.server.disk.StartRefused;
 import io.ringhold.server.edge.kv.Keyspaces;
 import io.ringhold.server.edge.peer.GrpcPeerCalls;
 import io.ringhold.server.edge.peer.Introductions;
+import io.ringhold.server.edge.peer.ReplicaCalls;
 import io.ringhold.server.membership.Admission;
 import io.ringhold.server.membership.ClusterView;
 import io.ringhold.server.membership.ConfiguredMember;
@@ -22,6 +24,7 @@ import io.ringhold.server.membership.Mover;
 import io.ringhold.server.membership.NodeReconciler;
 import io.ringhold.server.membership.ReplicaManifest;
 import io.ringhold.server.membership.Roster;
+import io.ringhold.server.metrics.AvailableMeters;
 import io.ringhold.server.metrics.EngineMeters;
 import io.ringhold.server.metrics.NodeMeters;
 import io.ringhold.server.node.NodeHolder;
@@ -238,7 +241,8 @@ final class NodeBoot {
         });
   }
 
-  private void serve(NodePlan plan, Member self, Optional<Roster> roster, Parts parts) {
+  private void serve(NodePlan plan, Member self, Optional<Roster> roster, Parts parts)
+      throws IOException, StartRefused {
     ClusterView view = parts.view();
     MetaGroup meta = new MetaGroup(parts.raft(), view);
     Mover mover =
@@ -249,6 +253,11 @@ final class NodeBoot {
         started(
             new NodeReconciler(
                 self, view, meta, parts.raft(), parts.manifest(), parts.peerCalls(), refused));
+    var replicaCalls = new ReplicaCalls(self.storeId(), view, parts.peers(), parts.peerCalls());
+    AvailableNode available =
+        started(new AvailableNode(self, plan.dataDirectory(), view, parts.disk(), replicaCalls));
+    available.start();
+    started(new AvailableMeters(Metrics.globalRegistry, available::report));
     holder.serve(
         introduction(self, plan, view, roster),
         new ServingNode(
@@ -265,7 +274,8 @@ final class NodeBoot {
             meta,
             mover,
             reconciler,
-            parts.peerCalls()));
+            parts.peerCalls(),
+            available));
     reconciler.start();
     mover.start();
   }

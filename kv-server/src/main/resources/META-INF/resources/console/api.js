@@ -23,7 +23,7 @@ export function url(path, parameters) {
 export async function call(method, path, body, headers) {
   const request = {method, body, headers: {...credentials, ...headers}, signal: AbortSignal.timeout(TIMEOUT_MS)};
   const response = await fetch(`api/v1/${path}`, request).catch(() => null);
-  if (response?.ok) return response;
+  if (response?.ok || response?.status === 300) return response; // 300: a key with siblings
   const problem = await response?.json().catch(() => null);
   if (!problem?.reason) {
     const outcome = method === "GET" ? "This page may be out of date." : "A change may have been applied: check before you retry.";

@@ -52,6 +52,8 @@ export class Editor {
   async #load(outcome) {
     const stored = (this.#stored = await read(this.#url()));
     this.#status.textContent = outcome + describe(stored);
+    this.#conflict.replaceChildren(...(stored?.siblings ?? []).map((text, i) =>
+      label(`Sibling ${i + 1}`, html("textarea", {readonly: true, rows: 3}, text))));
     if (!stored) return;
     this.#loaded = stored;
     this.#text.value = stored.text;
@@ -91,7 +93,11 @@ export class Editor {
   async #write(method, path, body) {
     this.#status.textContent = "";
     try {
-      await call(method, path, body, this.#stored ? {"If-Match": this.#stored.tag} : {"If-None-Match": "*"});
+      await call(method, path, body, this.#stored?.guard ?? {"If-None-Match": "*"}).catch(error => {
+        // A new key of an AVAILABLE keyspace needs no condition: a rival's value would stay as a sibling.
+        if (error.reason !== "WRONG_MODE" || this.#stored) throw error;
+        return call(method, path, body);
+      });
     } catch (error) {
       if (error.reason !== "CONDITION_FAILED") throw error;
       this.#showConflict(await read(this.#url()));
@@ -119,6 +125,12 @@ async function read(path) {
     if (error.reason !== "NOT_FOUND") throw error;
   });
   if (!response) return null;
+  const context = response.headers.get("Ringhold-Context");
+  if (response.status === 300) {
+    const shown = ({value, value_base64}) => (typeof value === "object" ? JSON.stringify(value) : value ?? `Base64: ${value_base64}`);
+    return {guard: {"Ringhold-Context": context}, siblings: (await response.json()).values.map(shown), text: "", value: ""};
+  }
+  const tag = response.headers.get("ETag")?.replace("W/", ""); // a proxy that compresses makes it weak
   const value = new Uint8Array(await response.arrayBuffer());
   const text = new TextDecoder("utf-8", {ignoreBOM: true}).decode(value);
   const isJson = response.headers.get("Content-Type") === "application/json";
@@ -127,7 +139,7 @@ async function read(path) {
   return {
     value, isJson, isBinary,
     text: isJson ? indented(text) : isBinary ? hex(value) : text,
-    tag: response.headers.get("ETag").replace("W/", ""), // a proxy that compresses makes it weak
+    tag, guard: context ? {"Ringhold-Context": context} : {"If-Match": tag},
     expiresAtMs: Number(response.headers.get("Ringhold-Expires-At-Ms")),
   };
 }
@@ -139,6 +151,7 @@ function hex(value) {
 
 function describe(stored) {
   if (!stored) return "The key does not exist.";
+  if (stored.siblings) return `${stored.siblings.length} concurrent values. What you save replaces all of them.`;
   const binary = stored.isBinary ? " Binary values are shown in hex, and cannot be edited here." : "";
-  return `Version ${stored.tag.slice(1, -1)}, ${bytes(stored.value.length)}.${binary}`;
+  return `${stored.tag ? `Version ${stored.tag.slice(1, -1)}, ` : ""}${bytes(stored.value.length)}.${binary}`;
 }

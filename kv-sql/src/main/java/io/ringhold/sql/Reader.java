@@ -17,6 +17,7 @@ final class Reader {
   private final Deque<Store.Entry> page = new ArrayDeque<>();
   private Store.@Nullable Pages pages;
   private Bytes position;
+  private @Nullable Bytes lastKey;
   private boolean hasAdvanced;
 
   /// @param position from an earlier reader; empty at the beginning
@@ -36,13 +37,14 @@ final class Reader {
   }
 
   @Nullable Row next() throws InterruptedException {
-    while (!isAtEnd() && !(hasAdvanced && budget.isSpent())) {
+    while (!isAtEnd() && (isWithinKey() || !(hasAdvanced && budget.isSpent()))) {
       Store.Entry entry = page.poll();
       if (entry == null) {
         fetch();
         continue;
       }
       budget.count(entry);
+      lastKey = entry.key();
       advanceTo(reverse ? entry.key() : entry.key().next());
       Row row = new Row(entry, budget);
       if (row.compute(where).isTrue()) {
@@ -55,7 +57,7 @@ final class Reader {
   private void fetch() throws InterruptedException {
     KeyRange range = ranges.getFirst();
     if (KeyRanges.isOneKey(range)) {
-      store.get(range.from()).ifPresent(page::add);
+      page.addAll(store.get(range.from()));
     } else {
       if (pages == null) {
         pages = store.scan(range, reverse);
@@ -74,6 +76,11 @@ final class Reader {
   private void advanceTo(Bytes next) {
     position = next;
     hasAdvanced = true;
+  }
+
+  /// Whether the last key has another value. A cursor cannot point between the two.
+  boolean isWithinKey() {
+    return page.peek() instanceof Store.Entry next && next.key().equals(lastKey);
   }
 
   boolean isAtEnd() {

@@ -19,8 +19,8 @@ record Selecting(Statement.Select select, Cursor cursor, Budget budget) {
     List<List<Value>> rows = new ArrayList<>();
     long wanted = select.limit() - cursor.returned();
     long bytes = 0;
-    while (rows.size() < Math.min(wanted, Budget.PAGE_ROWS)
-        && bytes < Budget.PAGE_BYTES
+    while (rows.size() < wanted
+        && (reader.isWithinKey() || (rows.size() < Budget.PAGE_ROWS && bytes < Budget.PAGE_BYTES))
         && reader.next() instanceof Row row) {
       rows.add(row.compute(select.columns()));
       bytes += Budget.bytes(rows.getLast());

@@ -3,7 +3,6 @@ package io.ringhold.sql;
 import io.ringhold.storage.Bytes;
 import io.ringhold.storage.KeyRange;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// One keyspace, as a statement reads and writes it.
@@ -19,14 +18,15 @@ public interface Store {
   }
 
   interface Pages {
-    /// Empty after the last page.
+    /// Empty after the last page. The entries of one key are never divided between two pages.
     List<Entry> next() throws InterruptedException;
   }
 
   /// How many changes [#write] should get at most.
   int changesAtOnce();
 
-  Optional<Entry> get(Bytes key) throws InterruptedException;
+  /// One entry for each value: a key of an AVAILABLE keyspace can have several.
+  List<Entry> get(Bytes key) throws InterruptedException;
 
   Pages scan(KeyRange range, boolean reverse) throws InterruptedException;
 

@@ -106,8 +106,8 @@ record Writing(Store store, Cursor cursor, Budget budget) {
       throws InterruptedException {
     while (true) {
       Optional<Store.Change> again =
-          store
-              .get(key)
+          store.get(key).stream()
+              .findFirst()
               .map(entry -> new Row(entry, budget))
               .filter(row -> row.compute(where).isTrue())
               .map(change);

@@ -24,8 +24,8 @@ class MemoryStore implements Store {
   }
 
   @Override
-  public Optional<Entry> get(Bytes key) {
-    return Optional.ofNullable(entries.get(key));
+  public List<Entry> get(Bytes key) {
+    return Optional.ofNullable(entries.get(key)).stream().toList();
   }
 
   @Override

@@ -300,6 +300,20 @@ public final class LocalStore implements AutoCloseable {
     }
   }
 
+  /// Makes all earlier writes durable, whatever their durability was.
+  ///
+  /// @throws StorageException after an error, now or before
+  public void sync() {
+    commit.lock();
+    try {
+      unsynced = true;
+      syncNow();
+      checkUsable();
+    } finally {
+      commit.unlock();
+    }
+  }
+
   /// The value of a key that has not expired, or null.
   public @Nullable Versioned get(Bytes key) {
     return Versioned.living(shard.get(key), clock.millis());

@@ -25,7 +25,8 @@ public final class KeyspaceCommand {
         .addSubcommand(new KeyspaceListCommand(console))
         .addSubcommand(new KeyspaceDropCommand(console))
         .addSubcommand(new KeyspaceLimitsCommand(console))
-        .addSubcommand(new KeyspaceQuotaCommand(console));
+        .addSubcommand(new KeyspaceQuotaCommand(console))
+        .addSubcommand(new KeyspaceQuorumsCommand(console));
   }
 
   static final class LimitOptions {
@@ -48,6 +49,31 @@ public final class KeyspaceCommand {
     }
   }
 
+  static final class QuorumOptions {
+    @Option(names = "--n", paramLabel = "N", description = "Replicas of each key.")
+    private int n;
+
+    @Option(names = "--r", paramLabel = "R", description = "Replicas that a read waits for.")
+    private int r;
+
+    @Option(names = "--w", paramLabel = "W", description = "Replicas that a write waits for.")
+    private int w;
+
+    boolean areGiven() {
+      return n != 0 || r != 0 || w != 0;
+    }
+
+    Keyspace.Quorums quorums() {
+      return new Keyspace.Quorums(n, r, w);
+    }
+  }
+
+  static String mode(Keyspace keyspace) {
+    return keyspace.available() instanceof Keyspace.Available(var policy, var quorums, _, _)
+        ? "AVAILABLE N=%d R=%d W=%d %s".formatted(quorums.n(), quorums.r(), quorums.w(), policy)
+        : "STRONG";
+  }
+
   static Json json(Keyspace keyspace) {
     Json.Struct json =
         Json.object()
@@ -55,6 +81,15 @@ public final class KeyspaceCommand {
             .with("id", keyspace.id())
             .with("key_bytes_max", keyspace.keyBytesMax())
             .with("value_bytes_max", keyspace.valueBytesMax());
+    if (keyspace.available()
+        instanceof Keyspace.Available(var policy, var quorums, _, var changing)) {
+      json.with("mode", "AVAILABLE")
+          .with("policy", policy.name())
+          .with("n", quorums.n())
+          .with("r", quorums.r())
+          .with("w", quorums.w())
+          .with("changing", changing);
+    }
     if (!keyspace.quota().equals(Keyspace.Size.NONE)) {
       json.with("quota", json(keyspace.quota())).with("full", keyspace.full());
     }
@@ -77,9 +112,10 @@ public final class KeyspaceCommand {
   }
 
   static String line(Keyspace keyspace) {
-    return "keyspace %s: keys up to %s, values up to %s"
+    return "keyspace %s: %skeys up to %s, values up to %s"
         .formatted(
             keyspace.name(),
+            keyspace.available() == null ? "" : mode(keyspace) + ", ",
             Units.bytes(keyspace.keyBytesMax()),
             Units.bytes(keyspace.valueBytesMax()));
   }

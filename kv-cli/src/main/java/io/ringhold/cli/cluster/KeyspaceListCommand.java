@@ -29,7 +29,8 @@ final class KeyspaceListCommand implements Callable<Integer> {
         keyspaces.forEach(keyspace -> console.line(KeyspaceCommand.json(keyspace)));
         return ExitCode.OK;
       }
-      var table = new Table("KEYSPACE", "ID", "KEYS UP TO", "VALUES UP TO", "QUOTA", "USED");
+      var table =
+          new Table("KEYSPACE", "ID", "KEYS UP TO", "VALUES UP TO", "QUOTA", "USED", "MODE");
       for (Keyspace keyspace : keyspaces) {
         table.line(
             keyspace.name(),
@@ -37,7 +38,8 @@ final class KeyspaceListCommand implements Callable<Integer> {
             Units.bytes(keyspace.keyBytesMax()),
             Units.bytes(keyspace.valueBytesMax()),
             KeyspaceCommand.quota(keyspace),
-            used(keyspace.used()) + (keyspace.full() ? " (full)" : ""));
+            used(keyspace.used()) + (keyspace.full() ? " (full)" : ""),
+            KeyspaceCommand.mode(keyspace));
       }
       table.printTo(console);
     }

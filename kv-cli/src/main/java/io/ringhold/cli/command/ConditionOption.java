@@ -21,6 +21,10 @@ final class ConditionOption {
 
   @ArgGroup private @Nullable Choice choice;
 
+  boolean isGiven() {
+    return choice != null;
+  }
+
   Condition condition() {
     if (choice == null) {
       return Condition.NONE;

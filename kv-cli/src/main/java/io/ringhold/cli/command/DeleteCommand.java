@@ -5,6 +5,8 @@ import io.ringhold.cli.console.ExitCode;
 import io.ringhold.cli.console.Json;
 import io.ringhold.cli.console.Utf8;
 import io.ringhold.client.Deleted;
+import io.ringhold.client.KvClient;
+import io.ringhold.client.Siblings;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -13,13 +15,14 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "del",
     header = "Deletes one key.",
-    description = "Exits 1 when the key does not exist.")
+    description = "Exits 1 when the key does not exist in a STRONG keyspace.")
 public final class DeleteCommand implements Callable<Integer> {
   private final Console console;
 
   @Parameters(paramLabel = "KEY", description = "The key.")
   private String key = "";
 
+  @Mixin private final UpdateOptions update = new UpdateOptions();
   @Mixin private final ConditionOption condition = new ConditionOption();
   @Mixin private final FenceOption fence = new FenceOption();
   @Mixin private final KeyspaceOption keyspace = new KeyspaceOption();
@@ -33,21 +36,40 @@ public final class DeleteCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     try (var client = connection.open()) {
-      Deleted deleted =
-          fence.on(client).delete(keyspace.name(), Utf8.bytes(key), condition.condition());
-      if (connection.json()) {
-        console.line(
-            Json.object()
-                .with("existed", deleted.existed())
-                .with("version", deleted.version())
-                .with("receipt", Arguments.json(deleted.receipt())));
-      } else if (deleted.existed()) {
-        console.line(
-            "OK version " + deleted.version() + " receipt " + Arguments.text(deleted.receipt()));
-      } else {
-        console.say("kv: not found: " + Utf8.visible(Utf8.bytes(key)) + " (nothing to delete)");
-      }
-      return deleted.existed() ? ExitCode.OK : ExitCode.REFUSED;
+      return Modes.either(
+          condition.isGiven() || fence.isGiven(),
+          () -> delete(client),
+          update.areGiven(),
+          () -> update(client));
     }
+  }
+
+  private int update(KvClient client) {
+    Siblings left = update.on(client, keyspace).delete(Utf8.bytes(key), update.context());
+    return Modes.written(
+        console,
+        connection,
+        left,
+        left.values().isEmpty()
+            ? "OK"
+            : "OK; values that were written meanwhile stay: " + left.values().size());
+  }
+
+  private int delete(KvClient client) {
+    Deleted deleted =
+        fence.on(client).delete(keyspace.name(), Utf8.bytes(key), condition.condition());
+    if (connection.json()) {
+      console.line(
+          Json.object()
+              .with("existed", deleted.existed())
+              .with("version", deleted.version())
+              .with("receipt", Arguments.json(deleted.receipt())));
+    } else if (deleted.existed()) {
+      console.line(
+          "OK version " + deleted.version() + " receipt " + Arguments.text(deleted.receipt()));
+    } else {
+      console.say("kv: not found: " + Utf8.visible(Utf8.bytes(key)) + " (nothing to delete)");
+    }
+    return deleted.existed() ? ExitCode.OK : ExitCode.REFUSED;
   }
 }

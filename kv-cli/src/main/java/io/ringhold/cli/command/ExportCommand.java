@@ -153,12 +153,14 @@ public final class ExportCommand implements Callable<Integer> {
   }
 
   private void export(KvClient client, OutputStream out, Meter written) {
-    try (var scan = client.scan(keyspace.name(), keys.range(), level.level())) {
+    try (var scan = level.scan(client, keyspace.name(), keys.range())) {
       while (scan.hasNext()) {
         var entry = scan.next();
-        out.write(Utf8.bytes(RecordForm.of(entry.key(), entry.value()).toString()));
-        out.write(NEWLINE);
-        written.add(1);
+        for (byte[] value : entry.values()) {
+          out.write(Utf8.bytes(RecordForm.of(entry.key(), value).toString()));
+          out.write(NEWLINE);
+          written.add(1);
+        }
       }
       out.flush();
     } catch (IOException e) {

@@ -19,6 +19,10 @@ final class FenceOption {
       description = "With --fence: what is put is deleted when the lease ends.")
   private boolean attach;
 
+  boolean isGiven() {
+    return fence != null || attach;
+  }
+
   KvClient on(KvClient client) {
     if (fence == null && attach) {
       throw Failure.usage("--attach needs --fence");

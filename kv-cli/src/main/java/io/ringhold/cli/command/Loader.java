@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// One batch of a lane is under way at a time, so that of two records with the same key the later
 /// one wins. A batch is retried under one request id for as long as the client's deadline allows,
 /// so a lost leader only pauses its lanes.
+///
+/// An AVAILABLE keyspace has no batches. Each record is added there to what its key holds.
 final class Loader {
   private static final int BATCH_RECORDS_MAX = 250;
   private static final int BATCH_BYTES_MAX = 1 << 20;
@@ -186,7 +189,26 @@ final class Loader {
         if (e.kind() != KvException.Kind.REFUSED) {
           throw e;
         }
-        storeSingly(batch);
+        if (Modes.isWrongMode(e)) {
+          storeAvailable(batch);
+        } else {
+          storeSingly(batch);
+        }
+      }
+    }
+
+    private void storeAvailable(List<Numbered> batch) {
+      try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+        batch.forEach(numbered -> threads.execute(() -> storeAvailable(numbered)));
+      }
+    }
+
+    private void storeAvailable(Numbered numbered) {
+      try {
+        client.available(keyspace).put(numbered.put().key(), numbered.put().value(), "");
+        stored.add(1);
+      } catch (KvException e) {
+        report(e.kind() == KvException.Kind.REFUSED ? numbered.line() : 0, e);
       }
     }
 

@@ -5,6 +5,9 @@ import io.ringhold.cli.console.ExitCode;
 import io.ringhold.cli.console.Failure;
 import io.ringhold.cli.console.Json;
 import io.ringhold.cli.console.Utf8;
+import io.ringhold.client.AvailableKeyspace;
+import io.ringhold.client.KvClient;
+import io.ringhold.client.Siblings;
 import io.ringhold.client.Written;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -37,6 +40,12 @@ public final class PutCommand implements Callable<Integer> {
       description = "Time to live: 30s, 2m, 3h, 4d. The key is absent afterwards.")
   private Duration ttl = Duration.ZERO;
 
+  @Option(
+      names = "--replace",
+      description = "AVAILABLE: read the key first, and supersede all its values.")
+  private boolean replaces;
+
+  @Mixin private final UpdateOptions update = new UpdateOptions();
   @Mixin private final ConditionOption condition = new ConditionOption();
   @Mixin private final FenceOption fence = new FenceOption();
   @Mixin private final KeyspaceOption keyspace = new KeyspaceOption();
@@ -51,17 +60,44 @@ public final class PutCommand implements Callable<Integer> {
   public Integer call() {
     byte[] bytes = bytes();
     try (var client = connection.open()) {
-      Written written =
-          fence.on(client).put(keyspace.name(), Utf8.bytes(key), bytes, condition.condition(), ttl);
-      if (connection.json()) {
-        console.line(
-            Json.object()
-                .with("version", written.version())
-                .with("receipt", Arguments.json(written.receipt())));
-      } else {
-        console.line(
-            "OK version " + written.version() + " receipt " + Arguments.text(written.receipt()));
-      }
+      return Modes.either(
+          condition.isGiven() || fence.isGiven() || !ttl.isZero(),
+          () -> put(client, bytes),
+          update.areGiven() || replaces,
+          () -> update(update.on(client, keyspace), bytes));
+    }
+  }
+
+  private int update(AvailableKeyspace available, byte[] bytes) {
+    if (replaces && !update.context().isEmpty()) {
+      throw Failure.usage("give either --context or --replace");
+    }
+    Siblings now =
+        replaces
+            ? available.replace(Utf8.bytes(key), bytes)
+            : available.put(Utf8.bytes(key), bytes, update.context());
+    int values = now.values().size();
+    return Modes.written(
+        console,
+        connection,
+        now,
+        values > 1
+            ? "OK; the key has %d siblings now. Resolve them with --context or --replace"
+                .formatted(values)
+            : "OK");
+  }
+
+  private int put(KvClient client, byte[] bytes) {
+    Written written =
+        fence.on(client).put(keyspace.name(), Utf8.bytes(key), bytes, condition.condition(), ttl);
+    if (connection.json()) {
+      console.line(
+          Json.object()
+              .with("version", written.version())
+              .with("receipt", Arguments.json(written.receipt())));
+    } else {
+      console.line(
+          "OK version " + written.version() + " receipt " + Arguments.text(written.receipt()));
     }
     return ExitCode.OK;
   }

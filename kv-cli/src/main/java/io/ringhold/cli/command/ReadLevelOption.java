@@ -1,7 +1,10 @@
 package io.ringhold.cli.command;
 
+import io.ringhold.client.KvClient;
 import io.ringhold.client.ReadLevel;
 import io.ringhold.client.Receipt;
+import io.ringhold.client.Scan;
+import io.ringhold.client.ScanRange;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -32,6 +35,15 @@ final class ReadLevelOption {
   }
 
   @ArgGroup private @Nullable Choice choice;
+
+  boolean isGiven() {
+    return choice != null;
+  }
+
+  /// Without a level it works in keyspaces of both modes.
+  Scan scan(KvClient client, String keyspace, ScanRange range) {
+    return isGiven() ? client.scan(keyspace, range, level()) : client.scan(keyspace, range);
+  }
 
   ReadLevel level() {
     if (choice == null) {

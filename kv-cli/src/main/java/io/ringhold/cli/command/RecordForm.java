@@ -71,7 +71,10 @@ public final class RecordForm {
 
   /// The record with its key and value first; the caller may add members.
   public static Json.Struct of(byte[] key, byte[] value) {
-    Json.Struct record = of(key);
+    return withValue(of(key), value);
+  }
+
+  static Json.Struct withValue(Json.Struct record, byte[] value) {
     String text = Utf8.text(value);
     return text == null
         ? record.with("value_base64", Base64.getEncoder().encodeToString(value))

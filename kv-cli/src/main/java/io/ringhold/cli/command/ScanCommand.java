@@ -54,7 +54,7 @@ public final class ScanCommand implements Callable<Integer> {
   public Integer call() {
     ScanRange range = range();
     try (var client = connection.open();
-        var scan = client.scan(keyspace.name(), range, level.level())) {
+        var scan = level.scan(client, keyspace.name(), range)) {
       while (scan.hasNext()) {
         print(scan.next());
       }
@@ -68,12 +68,19 @@ public final class ScanCommand implements Callable<Integer> {
           keysOnly ? RecordForm.of(entry.key()).with("version", entry.version()) : json(entry));
     } else {
       String key = Utf8.visible(entry.key());
-      console.line(keysOnly ? key : key + "\t" + Utf8.visible(entry.value()));
+      if (keysOnly) {
+        console.line(key);
+      } else {
+        entry.values().forEach(value -> console.line(key + "\t" + Utf8.visible(value)));
+      }
     }
   }
 
   static Json.Struct json(Entry entry) {
     Json.Struct record = RecordForm.of(entry.key(), entry.value()).with("version", entry.version());
+    if (!entry.siblings().isEmpty()) {
+      record.with("siblings", Modes.values(entry.siblings()));
+    }
     Instant expiresAt = entry.expiresAt();
     return expiresAt == null ? record : record.with("expires_at_ms", expiresAt.toEpochMilli());
   }

@@ -2,13 +2,17 @@ package io.ringhold.cli.command;
 
 import io.ringhold.cli.console.Console;
 import io.ringhold.cli.console.ExitCode;
+import io.ringhold.cli.console.Failure;
 import io.ringhold.cli.console.Json;
 import io.ringhold.cli.console.Utf8;
 import io.ringhold.client.ClusterMap;
 import io.ringhold.client.ClusterMap.Node;
 import io.ringhold.client.ClusterMap.Shard;
+import io.ringhold.client.Keyspace;
+import io.ringhold.client.KvClient;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -23,6 +27,7 @@ public final class WhereCommand implements Callable<Integer> {
   @Parameters(paramLabel = "KEY", description = "The key.")
   private String key = "";
 
+  @Mixin private final KeyspaceOption keyspace = new KeyspaceOption();
   @Mixin private final Connection connection;
 
   public WhereCommand(Console console) {
@@ -33,6 +38,11 @@ public final class WhereCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     try (var client = connection.open()) {
+      if (!keyspace.name().equals("default")
+          && availability(client) instanceof Keyspace.Available available) {
+        show(available);
+        return ExitCode.OK;
+      }
       ClusterMap map = client.clusterMap();
       Shard shard = map.shards().get(map.shardOf(Utf8.bytes(key)));
       if (connection.json()) {
@@ -53,6 +63,27 @@ public final class WhereCommand implements Callable<Integer> {
       }
     }
     return ExitCode.OK;
+  }
+
+  private Keyspace.@Nullable Available availability(KvClient client) {
+    return client.admin().cluster().known().keyspaces().stream()
+        .filter(one -> one.name().equals(keyspace.name()))
+        .findFirst()
+        .orElseThrow(() -> Failure.refused("there is no keyspace " + keyspace.name()))
+        .available();
+  }
+
+  private void show(Keyspace.Available available) {
+    int shard = available.shardOf(Utf8.bytes(key));
+    List<String> nodes = available.shards().get(shard);
+    if (connection.json()) {
+      var replicas = new Json.Array(nodes.stream().<Json>map(Json.Text::new).toList());
+      console.line(RecordForm.of(Utf8.bytes(key)).with("shard", shard).with("replicas", replicas));
+    } else {
+      console.line(
+          "shard %d of keyspace %s, no leader, replicas %s"
+              .formatted(shard, keyspace.name(), String.join(" ", nodes)));
+    }
   }
 
   private Json json(Shard shard) {

@@ -15,8 +15,7 @@ import java.util.stream.Stream;
 
 /// Runs what is typed, and remembers the keyspace.
 final class Session {
-  static final Map<String, String> ALIASES =
-      Map.of("delete", "del", "info", "nodes", "stats", "status");
+  static final Map<String, String> ALIASES = Map.of("delete", "del", "stats", "status");
   static final Set<String> OUTSIDE = Set.of("shell", "local", "store", "backup", "lock");
   private static final Duration WATCH_PERIOD = Duration.ofSeconds(2);
   private static final String HELP =

@@ -4,7 +4,6 @@ import io.ringhold.cli.command.Connection;
 import io.ringhold.cli.console.Utf8;
 import io.ringhold.client.Keyspace;
 import io.ringhold.client.KvException;
-import io.ringhold.client.ReadLevel;
 import io.ringhold.client.ScanRange;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -92,7 +91,7 @@ record Suggestions(CommandSpec root, Connection connection, Session session)
     List<String> keys = new ArrayList<>();
     for (ScanRange part : List.of(range.limit(KEYS_MAX), range.reversed().limit(1))) {
       try (var client = connection.open();
-          var scan = client.scan(session.keyspace(), part, ReadLevel.LINEARIZABLE)) {
+          var scan = client.scan(session.keyspace(), part)) {
         scan.forEachRemaining(entry -> keys.add(Utf8.visible(entry.key())));
       }
     }

@@ -164,6 +164,14 @@ public record ClusterState(
     });
   }
 
+  /// Within the same epoch.
+  ClusterState withKeyspacesInPlace(List<Keyspace> next) {
+    return next(draft -> {
+      draft.keyspaces = next;
+      draft.epoch = epoch;
+    });
+  }
+
   ClusterState withAccess(Access next) {
     return next(draft -> draft.access = next);
   }

@@ -1,5 +1,9 @@
 package io.ringhold.server.cluster;
 
+import io.ringhold.available.Actor;
+import io.ringhold.available.Policy;
+import io.ringhold.available.Quorums;
+import io.ringhold.available.ReplicaSet;
 import io.ringhold.ring.Sharding;
 import io.ringhold.server.access.Access;
 import io.ringhold.server.access.Grant;
@@ -15,6 +19,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The document as text: one line a fact, fields divided by tabs. Disks are named by their place
 /// among the members, which keeps ten thousand shards below the largest value.
@@ -72,6 +77,20 @@ public final class ClusterStateCodec {
               + (keyspace.hasQuota()
                   ? line("", keyspace.quota().bytes(), keyspace.quota().keys(), keyspace.full())
                   : ""));
+      if (keyspace.available()
+          instanceof Available(var policy, var quorums, var secret, var sets)) {
+        lines.add(
+            line(
+                "available", keyspace.id(), policy, quorums.n(), quorums.r(), quorums.w(), secret));
+        sets.forEach(set ->
+            lines.add(
+                line(
+                    "replicas",
+                    keyspace.id(),
+                    set.epoch(),
+                    actors(set.from(), stores),
+                    actors(set.to(), stores))));
+      }
     }
     lines.addAll(access(state.access()));
     Moves moves = state.moves();
@@ -79,6 +98,12 @@ public final class ClusterStateCodec {
     moves.open().forEach(move -> lines.add(line(move, stores)));
     moves.ended().forEach(move -> lines.add(line(move, stores)));
     return String.join("\n", lines) + "\n";
+  }
+
+  private static String actors(List<Actor> actors, List<String> stores) {
+    return actors.stream()
+        .map(actor -> stores.indexOf(actor.store()) + "@" + actor.incarnation())
+        .collect(Collectors.joining(","));
   }
 
   /// Sorted, so that equal documents are equal as text.
@@ -178,7 +203,7 @@ public final class ClusterStateCodec {
         all(lines, "shard").stream().map(fields -> stores(fields[1], members)).toList(),
         sharding(all(lines, "shard")),
         stores(all(lines, "meta").getFirst()[1], members),
-        all(lines, "keyspace").stream().map(ClusterStateCodec::keyspace).toList(),
+        keyspaces(lines, members),
         access(lines),
         new Moves(
             moves.stream().filter(Move::isOpen).toList(),
@@ -228,7 +253,36 @@ public final class ClusterStateCodec {
             .toList();
   }
 
-  private static Keyspace keyspace(String[] fields) {
+  private static List<Keyspace> keyspaces(List<String[]> lines, List<Member> members) {
+    Map<String, Available> available = new TreeMap<>();
+    for (String[] fields : all(lines, "available")) {
+      var quorums =
+          new Quorums(
+              Integer.parseInt(fields[3]),
+              Integer.parseInt(fields[4]),
+              Integer.parseInt(fields[5]));
+      List<ReplicaSet> sets =
+          all(lines, "replicas").stream()
+              .filter(set -> set[1].equals(fields[1]))
+              .map(set ->
+                  new ReplicaSet(
+                      Long.parseLong(set[2]), actors(members, set[3]), actors(members, set[4])))
+              .toList();
+      available.put(fields[1], new Available(Policy.valueOf(fields[2]), quorums, fields[6], sets));
+    }
+    return all(lines, "keyspace").stream()
+        .map(fields -> keyspace(fields, available.get(fields[2])))
+        .toList();
+  }
+
+  private static List<Actor> actors(List<Member> members, String joined) {
+    return names(joined).stream()
+        .map(actor -> actor.split("@", -1))
+        .map(parts -> new Actor(stores(parts[0], members).getFirst(), Long.parseLong(parts[1])))
+        .toList();
+  }
+
+  private static Keyspace keyspace(String[] fields, @Nullable Available available) {
     boolean hasQuota = fields.length > 6;
     return new Keyspace(
         fields[1],
@@ -239,7 +293,8 @@ public final class ClusterStateCodec {
         hasQuota
             ? new KeyspaceSize(Long.parseLong(fields[6]), Long.parseLong(fields[7]))
             : KeyspaceSize.NONE,
-        hasQuota && Boolean.parseBoolean(fields[8]));
+        hasQuota && Boolean.parseBoolean(fields[8]),
+        available);
   }
 
   private static Access access(List<String[]> lines) {

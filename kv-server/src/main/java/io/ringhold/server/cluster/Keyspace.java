@@ -1,14 +1,19 @@
 package io.ringhold.server.cluster;
 
+import io.ringhold.available.Mode;
+import io.ringhold.available.Verb;
 import io.ringhold.server.shard.StorageKeys;
 import io.ringhold.storage.Bytes;
 import io.ringhold.storage.KeyRange;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// A space of keys of its own. A storage key is the keyspace's id, in 4 bytes, and the user's key;
 /// ids are never given out again.
 ///
 /// @param dropped its name is free, its keys are still being deleted
 /// @param full it had reached its quota when it was last counted, and takes no puts
+/// @param available null for a STRONG keyspace, and for a dropped one
 public record Keyspace(
     String name,
     int id,
@@ -16,12 +21,13 @@ public record Keyspace(
     int valueBytesMax,
     boolean dropped,
     KeyspaceSize quota,
-    boolean full) {
+    boolean full,
+    @Nullable Available available) {
   public static final String DEFAULT = "default";
 
-  /// Without a quota.
+  /// A STRONG one without a quota.
   public Keyspace(String name, int id, int keyBytesMax, int valueBytesMax, boolean dropped) {
-    this(name, id, keyBytesMax, valueBytesMax, dropped, KeyspaceSize.NONE, false);
+    this(name, id, keyBytesMax, valueBytesMax, dropped, KeyspaceSize.NONE, false, null);
   }
 
   public boolean hasQuota() {
@@ -29,7 +35,23 @@ public record Keyspace(
   }
 
   Keyspace withQuota(KeyspaceSize next, boolean isFull) {
-    return new Keyspace(name, id, keyBytesMax, valueBytesMax, dropped, next, isFull);
+    return new Keyspace(name, id, keyBytesMax, valueBytesMax, dropped, next, isFull, available);
+  }
+
+  Keyspace with(Available next) {
+    return new Keyspace(name, id, keyBytesMax, valueBytesMax, dropped, quota, full, next);
+  }
+
+  public Mode mode() {
+    return available == null ? Mode.STRONG : Mode.AVAILABLE;
+  }
+
+  /// Why its mode refuses a verb, and what to do instead; empty if it takes it.
+  public Optional<String> refusal(Verb verb) {
+    return verb.refusal(mode())
+        .map(refusal ->
+            "keyspace %s is %s, so it has no %s: %s. Nothing was done; %s"
+                .formatted(name, mode(), verb.words(), refusal.reason(), refusal.remedy()));
   }
 
   private Bytes prefix() {

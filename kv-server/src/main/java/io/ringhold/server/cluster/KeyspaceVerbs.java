@@ -2,8 +2,13 @@ package io.ringhold.server.cluster;
 
 import static io.ringhold.server.cluster.Decision.refused;
 
+import io.ringhold.available.Mode;
+import io.ringhold.available.Policy;
+import io.ringhold.available.Quorums;
+import io.ringhold.available.Verb;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /// The verbs on keyspaces.
@@ -13,6 +18,11 @@ public final class KeyspaceVerbs {
 
   /// Older builds would lose the quotas when they write the document.
   private static final int QUOTA_FEATURE_LEVEL = 5;
+
+  private static final int AVAILABLE_FEATURE_LEVEL = 7;
+
+  /// Each has eight shards with a Merkle tree and with room for hints.
+  private static final int AVAILABLE_MAX = 16;
 
   /// Largest key and value that the server takes at all.
   public record Ceiling(int keyBytes, int valueBytes) {}
@@ -56,6 +66,73 @@ public final class KeyspaceVerbs {
     return within(created, add(created), state.nextId() + 1);
   }
 
+  /// Makes a keyspace AVAILABLE in the change that creates it.
+  ///
+  /// @param created what [#create] has decided
+  /// @param n 0 = the replication of the cluster
+  /// @param r 0 = a majority of N; the same for `w`
+  public Decision available(Decision created, Policy policy, int n, int r, int w, String secret) {
+    if (!(created instanceof Decision.Accepted(var next))) {
+      return created;
+    }
+    if (state.featureLevel() < AVAILABLE_FEATURE_LEVEL) {
+      return refused(
+          "BUILD_TOO_OLD",
+          "AVAILABLE keyspaces work once all nodes have reported feature level %d. A new cluster needs a few seconds for that; upgrade an old one",
+          AVAILABLE_FEATURE_LEVEL);
+    }
+    if (AvailablePlans.where(state, _ -> true).size() >= AVAILABLE_MAX) {
+      return refused(
+          "LIMIT_EXCEEDED", "a cluster has at most %d AVAILABLE keyspaces", AVAILABLE_MAX);
+    }
+    Keyspace strong = next.keyspaces().getLast();
+    int replicas = n == 0 ? state.replicasWanted() : n;
+    int majority = replicas / 2 + 1;
+    return withQuorums(
+        replicas,
+        r == 0 ? majority : r,
+        w == 0 ? majority : w,
+        quorums -> {
+          var available =
+              new Available(policy, quorums, secret, AvailablePlans.first(state, replicas));
+          return new Decision.Accepted(
+              next.withKeyspacesInPlace(change(next, strong, strong.with(available))));
+        });
+  }
+
+  /// @param n 0 = as it was; the same for `r` and `w`
+  public Decision setQuorums(String name, int n, int r, int w) {
+    Keyspace old = state.keyspace(name).orElse(null);
+    if (old == null) {
+      return unknown(name);
+    }
+    if (!(old.available() instanceof Available(var policy, var before, var secret, var shards))) {
+      return wrongMode(old, Verb.CHOSEN_QUORUM);
+    }
+    return withQuorums(
+        n == 0 ? before.n() : n,
+        r == 0 ? before.r() : r,
+        w == 0 ? before.w() : w,
+        quorums -> replaced(state, old, old.with(new Available(policy, quorums, secret, shards))));
+  }
+
+  private Decision withQuorums(int n, int r, int w, Function<Quorums, Decision> decide) {
+    if (n > state.active().size()) {
+      return refused(
+          "TOO_FEW_NODES",
+          "N = %d needs as many nodes, and the cluster has %d",
+          n,
+          state.active().size());
+    }
+    return Quorums.problem(n, r, w)
+        .<Decision>map(problem -> refused("LIMIT_EXCEEDED", "%s", problem))
+        .orElseGet(() -> decide.apply(new Quorums(n, r, w)));
+  }
+
+  private static Decision wrongMode(Keyspace keyspace, Verb verb) {
+    return refused("WRONG_MODE", "%s", keyspace.refusal(verb).orElseThrow());
+  }
+
   public Decision drop(String name) {
     if (name.equals(Keyspace.DEFAULT)) {
       return refused("DEFAULT_KEYSPACE", "the default keyspace cannot be dropped");
@@ -90,7 +167,8 @@ public final class KeyspaceVerbs {
                   valueBytesMax == 0 ? old.valueBytesMax() : valueBytesMax,
                   false,
                   old.quota(),
-                  old.full());
+                  old.full(),
+                  old.available());
           return within(limited, change(state, old, limited), state.nextId());
         })
         .orElseGet(() -> unknown(name));
@@ -109,7 +187,10 @@ public final class KeyspaceVerbs {
     return state
         .keyspace(name)
         .map(old ->
-            replaced(state, old, old.withQuota(quota, old.full() && quota.equals(old.quota()))))
+            old.mode() == Mode.AVAILABLE
+                ? wrongMode(old, Verb.QUOTA_OF_A_KEYSPACE)
+                : replaced(
+                    state, old, old.withQuota(quota, old.full() && quota.equals(old.quota()))))
         .orElseGet(() -> unknown(name));
   }
 

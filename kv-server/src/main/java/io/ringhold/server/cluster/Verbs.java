@@ -73,6 +73,14 @@ public final class Verbs {
           "without node %s there are %d nodes for %d replicas of each shard; add a node first"
               .formatted(member.name(), rest.size(), needed));
     }
+    List<String> wider =
+        AvailablePlans.where(state, keyspace -> keyspace.quorums().n() > rest.size());
+    if (!wider.isEmpty()) {
+      return new Decision.Refused(
+          "TOO_FEW_NODES",
+          "without node %s there are fewer nodes than the N of keyspaces %s; add a node, or lower N: kv keyspace quorums"
+              .formatted(member.name(), wider));
+    }
     long zones = zones(rest);
     if (zones < Math.min(state.replication(), zones(state.active()))) {
       return new Decision.Refused(
@@ -198,6 +206,15 @@ public final class Verbs {
           if (!open.isEmpty()) {
             return refused(
                 "NOT_DRAINED", "moves %s from or to node %s are still open: kv moves", open, node);
+          }
+          List<String> available =
+              AvailablePlans.where(state, keyspace -> keyspace.isOn(member.storeId()));
+          if (!available.isEmpty()) {
+            return refused(
+                "NOT_DRAINED",
+                "node %s still holds replicas of keyspaces %s; they move while all their nodes run: kv info",
+                node,
+                available);
           }
           if (holds == null) {
             return refused(

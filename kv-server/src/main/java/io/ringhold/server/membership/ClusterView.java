@@ -22,12 +22,12 @@ public final class ClusterView {
 
   private final Path file;
   private volatile @Nullable ClusterState state;
-  private volatile long keptEpoch;
+  private volatile @Nullable ClusterState kept;
 
   private ClusterView(Path file, @Nullable ClusterState state) {
     this.file = file;
     this.state = state;
-    this.keptEpoch = state == null ? 0 : state.epoch();
+    this.kept = state;
   }
 
   /// @throws StartRefused when there is a view that cannot be read
@@ -79,14 +79,19 @@ public final class ClusterView {
   /// Writes the known document to the disk, unless it is there.
   synchronized void keep() throws IOException {
     ClusterState known = state;
-    if (known != null && known.epoch() > keptEpoch) {
+    if (known != null && known.epoch() > keptEpoch()) {
       ChecksummedFile.write(file, List.of(ClusterStateCodec.encode(known).split("\n")));
-      keptEpoch = known.epoch();
+      kept = known;
     }
   }
 
   /// The node goes by this epoch, or a newer one, also after a restart; 0 before there is any.
   long keptEpoch() {
-    return keptEpoch;
+    return kept instanceof ClusterState known ? known.epoch() : 0;
+  }
+
+  /// The newest document that is on the disk; null before there is any.
+  public @Nullable ClusterState kept() {
+    return kept;
   }
 }

@@ -1,5 +1,6 @@
 package io.ringhold.server.membership;
 
+import io.ringhold.server.cluster.AvailablePlans;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.ClusterStateCodec;
 import io.ringhold.server.cluster.Decision;
@@ -145,7 +146,7 @@ public final class MetaGroup {
           if (next.epoch() == state.epoch()) {
             return new Result.Done(state);
           }
-          Result swapped = swapped(replica, version, next, deadline);
+          Result swapped = swapped(replica, version, AvailablePlans.follow(next), deadline);
           if (swapped != null) {
             return swapped;
           }

@@ -1,5 +1,6 @@
 package io.ringhold.server.node;
 
+import io.ringhold.server.available.AvailableNode;
 import io.ringhold.server.cluster.Member;
 import io.ringhold.server.disk.DiskGuard;
 import io.ringhold.server.membership.ClusterView;
@@ -22,7 +23,8 @@ public record ServingNode(
     MetaGroup meta,
     Mover mover,
     NodeReconciler reconciler,
-    PeerCalls peerCalls) {
+    PeerCalls peerCalls,
+    AvailableNode available) {
   public String name() {
     return self.name();
   }

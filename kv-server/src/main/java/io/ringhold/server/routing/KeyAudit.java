@@ -50,7 +50,7 @@ record KeyAudit(Supplier<ClusterState> state) {
     log(caller, verb, range, "'%s' to %s".formatted(keys.from(), end), result);
   }
 
-  private void log(Identity caller, String verb, Bytes key, String result) {
+  void log(Identity caller, String verb, Bytes key, String result) {
     log(caller, verb, new KeyRange(key, key.next()), "'" + Keyspace.userKey(key) + "'", result);
   }
 

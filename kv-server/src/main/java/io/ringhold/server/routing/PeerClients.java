@@ -15,6 +15,8 @@ import io.grpc.stub.MetadataUtils;
 import io.netty.channel.ChannelOption;
 import io.netty.handler.ssl.SslContext;
 import io.ringhold.api.admin.v1.AdminGrpc;
+import io.ringhold.api.peer.v1.AskReplicasRequest;
+import io.ringhold.api.peer.v1.AskReplicasResponse;
 import io.ringhold.api.peer.v1.ConfirmTermsRequest;
 import io.ringhold.api.peer.v1.HelloRequest;
 import io.ringhold.api.peer.v1.HelloResponse;
@@ -25,6 +27,7 @@ import io.ringhold.server.raft.Deadline;
 import io.ringhold.server.raft.Peers;
 import io.ringhold.server.raft.ShardGroup;
 import io.ringhold.server.tls.Certificates;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
@@ -214,6 +217,19 @@ public final class PeerClients implements Peers, AutoCloseable {
   /// The peer service of the node with a disk.
   public PeerGrpc.PeerBlockingStub peerOfStore(String storeId, Deadline deadline) {
     return peerAt(book.store(storeId).orElseThrow(() -> unknown("the disk " + storeId)), deadline);
+  }
+
+  /// Does not block, and throws nothing.
+  public CompletableFuture<AskReplicasResponse> askReplicas(
+      String storeId, AskReplicasRequest request, Duration timeout) {
+    return book.store(storeId)
+        .map(to ->
+            completable(
+                addressed(PeerGrpc.newFutureStub(channel(to.address())), to)
+                    .withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                    .askReplicas(request),
+                answer -> answer))
+        .orElseGet(() -> CompletableFuture.failedFuture(unknown("the disk " + storeId)));
   }
 
   /// The peer service of whoever answers at an address.

@@ -118,6 +118,11 @@ public final class ShardCalls {
     }
   }
 
+  /// The same checks for an AVAILABLE keyspace.
+  public KeyChecks checks(Caller caller) {
+    return new KeyChecks(access, usage, caller.who());
+  }
+
   Routes routes() {
     return routes;
   }

@@ -31,6 +31,7 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
 
 /// What this node shows to others, and whom it believes. It comes from a directory that has the
 /// form of a Kubernetes TLS Secret: `tls.crt`, `tls.key` and `ca.crt`, all PEM. The files may be
@@ -64,7 +65,8 @@ public final class Certificates {
           Thread.ofPlatform().daemon().name("certificates").factory());
   private volatile Credentials current;
   private String complaint = "";
-  private Runnable onChange = () -> {};
+  private @Nullable Runnable onChange;
+  private boolean isChangeUntold;
 
   /// @param cluster its name
   /// @throws StartRefused when the files cannot be used
@@ -151,9 +153,14 @@ public final class Certificates {
       Credentials read = read();
       if (!read.text().equals(current.text())) {
         use(read);
-        onChange.run();
+        // Before the action, which may fail or hang: a revocation must not wait for it.
         current = read;
+        isChangeUntold = true;
         LOG.log(Level.INFO, "new connections use the {0}", read);
+      }
+      if (isChangeUntold && onChange != null) {
+        onChange.run();
+        isChangeUntold = false;
       }
       complaint = "";
     } catch (Unusable | GeneralSecurityException | IOException | RuntimeException e) {

@@ -84,6 +84,26 @@ public final class Errors {
     return error(Code.RESOURCE_EXHAUSTED, "KEYSPACE_FULL", message, Map.of(), null);
   }
 
+  /// The mode or the policy of the keyspace does not allow the request.
+  public static StatusRuntimeException wrongMode(String message) {
+    return error(Code.FAILED_PRECONDITION, "WRONG_MODE", message, Map.of(), null);
+  }
+
+  public static StatusRuntimeException tooFewReplicas(String message) {
+    return error(Code.UNAVAILABLE, "TOO_FEW_REPLICAS", message, Map.of(), LATER);
+  }
+
+  /// For a write to an AVAILABLE keyspace, which has no identity.
+  public static StatusRuntimeException unconfirmed(String message) {
+    return error(
+        Code.UNKNOWN,
+        INDETERMINATE,
+        message
+            + ". The write may still spread. A retry is another write: an increment may count twice",
+        Map.of(),
+        null);
+  }
+
   public static StatusRuntimeException unauthenticated(String message) {
     return error(Code.UNAUTHENTICATED, "UNAUTHENTICATED", message, Map.of(), null);
   }

@@ -1,9 +1,11 @@
 package io.ringhold.server.edge;
 
+import io.ringhold.server.available.AvailableNode;
 import io.ringhold.server.cluster.Member;
 import io.ringhold.server.cluster.States;
 import io.ringhold.server.disk.DiskGuard;
 import io.ringhold.server.edge.peer.GrpcPeerCalls;
+import io.ringhold.server.edge.peer.ReplicaCalls;
 import io.ringhold.server.membership.ClusterView;
 import io.ringhold.server.membership.MetaGroup;
 import io.ringhold.server.membership.Mover;
@@ -71,7 +73,9 @@ public final class NodeWithoutShards implements AutoCloseable {
         meta,
         new Mover(meta, view.state(), peerCalls, InstantSource.system(), Mover.Seam.NONE),
         new NodeReconciler(self, view, meta, raft, ReplicaManifest.under(root), peerCalls, _ -> {}),
-        peerCalls);
+        peerCalls,
+        new AvailableNode(
+            self, root, view, disk, new ReplicaCalls(self.storeId(), view, peers, peerCalls)));
   }
 
   public Router router() throws Exception {

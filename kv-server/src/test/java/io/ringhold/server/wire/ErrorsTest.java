@@ -86,6 +86,9 @@ class ErrorsTest {
         Errors.conditionFailed(
             new Outcome.ConditionFailed(RECEIPT, 0, Outcome.ConditionFailed.TOO_MANY_LEASES)));
     errors.add(Errors.notReady("starting"));
+    errors.add(Errors.wrongMode("STRONG"));
+    errors.add(Errors.tooFewReplicas("W = 2"));
+    errors.add(Errors.invalid("INVALID_CONTEXT", "of another key"));
     errors.add(Errors.denied("for nodes"));
     errors.add(Errors.overQuota("too many", Duration.ofSeconds(1)));
     errors.add(Errors.keyspaceFull("full"));

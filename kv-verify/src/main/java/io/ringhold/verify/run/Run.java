@@ -9,7 +9,6 @@ import io.ringhold.client.KvClient;
 import io.ringhold.client.KvClientOptions;
 import io.ringhold.client.KvException;
 import io.ringhold.client.ReadLevel;
-import io.ringhold.verify.Network;
 import io.ringhold.verify.ProcessCluster;
 import io.ringhold.verify.ReplicaComparison;
 import io.ringhold.verify.check.Judgement;
@@ -17,11 +16,8 @@ import io.ringhold.verify.check.SplitHistory;
 import io.ringhold.verify.check.Violation;
 import io.ringhold.verify.history.HistoryWriter;
 import io.ringhold.verify.history.Operation;
-import io.ringhold.verify.nemesis.Clocks;
-import io.ringhold.verify.nemesis.Disks;
 import io.ringhold.verify.nemesis.FaultLog;
 import io.ringhold.verify.nemesis.Kind;
-import io.ringhold.verify.nemesis.Namespaces;
 import io.ringhold.verify.nemesis.Nemesis;
 import io.ringhold.verify.nemesis.Placements.Sight;
 import io.ringhold.verify.report.Evidence;
@@ -91,57 +87,16 @@ public final class Run {
   }
 
   Summary carryOut() throws IOException, InterruptedException {
-    if (plan.foreign != null) {
-      return visit(plan.foreign);
-    }
-    if (!Namespaces.arePossible()) {
-      return on(null);
-    }
-    try (var network = Namespaces.create()) {
-      return on(network);
-    }
+    return plan.foreign == null ? Stage.with(plan, watcher::phase, this::on) : visit(plan.foreign);
   }
 
-  private Summary on(@Nullable Namespaces network) throws IOException, InterruptedException {
-    if (network == null) {
-      watcher.phase("no network faults in this run: they need root, ip and iptables");
-    }
-    Network wires = network == null ? Network.loopback() : network;
-    Disks disks = disks(wires);
-    Network where = disks == null ? wires : disks;
-    if (!plan.faults.contains(Kind.CLOCK)) {
-      return on(network, disks, null, where);
-    }
-    if (!Clocks.arePossible()) {
-      watcher.phase(Clocks.howToGetThem());
-      return on(network, disks, null, where);
-    }
-    try (var clocks = Clocks.over(where, plan.out.resolve("servers"))) {
-      return on(network, disks, clocks, clocks);
-    }
-  }
-
-  private @Nullable Disks disks(Network network) {
-    if (!plan.faults.contains(Kind.POWER)) {
-      return null;
-    }
-    if (!Disks.arePossible()) {
-      watcher.phase(Disks.howToGetThem());
-      return null;
-    }
-    return Disks.over(network);
-  }
-
-  private Summary on(
-      @Nullable Namespaces network, @Nullable Disks disks, @Nullable Clocks clocks, Network where)
-      throws IOException, InterruptedException {
-    Path data = plan.out.resolve("servers");
+  private Summary on(Stage stage) throws IOException, InterruptedException {
+    ProcessCluster cluster = stage.cluster();
     try (var writer = HistoryWriter.create(plan.out.resolve("history.jsonl"));
-        var faults = FaultLog.create(plan.out.resolve("faults.jsonl"));
-        var cluster = new ProcessCluster(data, plan.nodes, plan.shards, where)) {
+        var faults = FaultLog.create(plan.out.resolve("faults.jsonl"))) {
       watcher.phase("starting %d servers".formatted(plan.nodes));
       cluster.start();
-      loadAndHarm(cluster, network, disks, clocks, faults, writer);
+      loadAndHarm(stage, faults, writer);
       ReplicaComparison replicas = compare(() -> ReplicaComparison.of(cluster));
       return judge(plan.nodes, plan.shards, faults, replicas, deaths(cluster));
     }
@@ -212,27 +167,11 @@ public final class Run {
     }
   }
 
-  private void loadAndHarm(
-      ProcessCluster cluster,
-      @Nullable Namespaces network,
-      @Nullable Disks disks,
-      @Nullable Clocks clocks,
-      FaultLog faults,
-      HistoryWriter writer)
+  private void loadAndHarm(Stage stage, FaultLog faults, HistoryWriter writer)
       throws IOException, InterruptedException {
     Consumer<Operation> recording = recording(writer);
-    try (var load = new Load(cluster.options(), options(""), recording);
-        var nemesis =
-            new Nemesis(
-                cluster,
-                network,
-                disks,
-                clocks,
-                faults,
-                recording,
-                plan.faults,
-                plan.length,
-                plan.seed)) {
+    try (var load = new Load(stage.cluster().options(), options(""), recording);
+        var nemesis = stage.nemesis(plan, faults, recording)) {
       load.start();
       Thread.sleep(CALM);
       watcher.phase("letting things go wrong");

@@ -39,7 +39,12 @@ final class RunProgress implements Run.Watcher, AutoCloseable {
 
   @Override
   public void ended(Operation operation) {
-    ended.computeIfAbsent(operation.outcome().kind(), _ -> new LongAdder()).increment();
+    ended(operation.outcome().kind());
+  }
+
+  /// @param outcome ok, fail or unknown
+  void ended(String outcome) {
+    ended.computeIfAbsent(outcome, _ -> new LongAdder()).increment();
   }
 
   private void tick() {

@@ -9,6 +9,7 @@ import io.ringhold.cli.console.JsonOption;
 import io.ringhold.cli.console.Units;
 import io.ringhold.client.KvClientOptions;
 import io.ringhold.client.ReadLevel;
+import io.ringhold.verify.available.KeyCheck;
 import io.ringhold.verify.check.Judgement;
 import io.ringhold.verify.check.SplitHistory;
 import io.ringhold.verify.check.Violation;
@@ -61,6 +62,11 @@ final class VerifyCommand implements Callable<Integer> {
         "judge its answers while you do things to it. No faults are made."
       })
   private List<String> endpoints = List.of();
+
+  @Option(
+      names = "--mode",
+      description = "strong (default), or available: judge an AVAILABLE keyspace.")
+  private String mode = "strong";
 
   @Option(names = "--nodes", defaultValue = "3", description = "Default: ${DEFAULT-VALUE}.")
   private int nodes;
@@ -132,6 +138,12 @@ final class VerifyCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (mode.equals("available")) {
+      return runAvailable();
+    }
+    if (!mode.equals("strong")) {
+      throw Failure.usage("--mode is strong or available, not '%s'".formatted(mode));
+    }
     return check == null ? run() : check(check);
   }
 
@@ -173,9 +185,7 @@ final class VerifyCommand implements Callable<Integer> {
     Files.createDirectories(plan.out());
     Summary summary;
     try (var progress = RunProgress.start(console, plan.length())) {
-      progress.phase(
-          "seed %d; %s minutes; faults: %s; everything goes to %s"
-              .formatted(plan.seed(), minutes, String.join(", ", nemesis), plan.out()));
+      progress.phase(describe(plan));
       summary = new Run(plan, progress).carryOut();
     }
     Json.Struct json = SummaryForm.json(summary);
@@ -189,7 +199,37 @@ final class VerifyCommand implements Callable<Integer> {
     } else {
       show(summary, plan.out());
     }
-    return switch (summary.verdict()) {
+    return exitCode(summary.verdict());
+  }
+
+  private int runAvailable() throws IOException, InterruptedException {
+    if (check != null || !endpoints.isEmpty() || rate != 0 || nodes < KeyCheck.N) {
+      throw Failure.usage(
+          "--mode available needs 3 nodes or more, and takes no --check, --endpoints or --rate");
+    }
+    Run.Plan plan = plan();
+    Files.createDirectories(plan.out());
+    AvailableRun.Result result;
+    try (var progress = RunProgress.start(console, plan.length())) {
+      progress.phase(describe(plan));
+      result = new AvailableRun(plan, progress).carryOut();
+    }
+    Files.writeString(plan.out().resolve("summary.json"), result.json() + "\n");
+    if (result.verdict() == Verdict.OK) {
+      Directories.delete(plan.out().resolve("servers"));
+    }
+    (output.json() ? List.of(result.json().toString()) : result.lines(VIOLATIONS_SHOWN))
+        .forEach(console::line);
+    return exitCode(result.verdict());
+  }
+
+  private String describe(Run.Plan plan) {
+    return "seed %d; %s minutes; faults: %s; everything goes to %s"
+        .formatted(plan.seed(), minutes, String.join(", ", nemesis), plan.out());
+  }
+
+  private static int exitCode(Verdict verdict) {
+    return switch (verdict) {
       case OK -> ExitCode.OK;
       case VIOLATED -> ExitCode.REFUSED;
       case VOID -> ExitCode.UNAVAILABLE;

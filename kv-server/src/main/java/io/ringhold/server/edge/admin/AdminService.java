@@ -39,6 +39,7 @@ import io.ringhold.api.admin.v1.RebalanceRequest;
 import io.ringhold.api.admin.v1.RebalanceResponse;
 import io.ringhold.api.admin.v1.ReplaceNodeRequest;
 import io.ringhold.api.admin.v1.SetKeyspaceQuotaRequest;
+import io.ringhold.api.admin.v1.SetQuorumsRequest;
 import io.ringhold.api.admin.v1.SetRoleRequest;
 import io.ringhold.api.admin.v1.SetUserRequest;
 import io.ringhold.api.admin.v1.SplitShardRequest;
@@ -240,6 +241,11 @@ public class AdminService extends AdminGrpc.AdminImplBase {
         answer,
         node -> KeyspaceCalls.setQuota(node, request),
         stub -> stub.setKeyspaceQuota(request));
+  }
+
+  @Override
+  public void setQuorums(SetQuorumsRequest request, StreamObserver<KeyspaceResponse> answer) {
+    verb(answer, node -> KeyspaceCalls.setQuorums(node, request), stub -> stub.setQuorums(request));
   }
 
   @Override

@@ -1,10 +1,12 @@
 package io.ringhold.server.edge.admin;
 
+import io.ringhold.api.admin.v1.Available.Policy;
 import io.ringhold.api.admin.v1.ClusterResponse;
 import io.ringhold.api.admin.v1.Keyspace;
 import io.ringhold.api.admin.v1.KeyspaceSize;
 import io.ringhold.api.admin.v1.Member;
 import io.ringhold.api.admin.v1.Move;
+import io.ringhold.server.cluster.Available;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.NextStep;
 import io.ringhold.server.cluster.Split;
@@ -51,7 +53,7 @@ final class ClusterAnswers {
     state.keyspaces().stream()
         .filter(keyspace -> !keyspace.dropped())
         .forEach(keyspace -> {
-          Keyspace.Builder wire = keyspace(keyspace);
+          Keyspace.Builder wire = keyspace(state, keyspace);
           node.mover().quotas().lastSize(keyspace).ifPresent(used -> wire.setUsed(size(used)));
           answer.addKeyspaces(wire);
         });
@@ -107,9 +109,23 @@ final class ClusterAnswers {
     };
   }
 
-  static Keyspace.Builder keyspace(io.ringhold.server.cluster.Keyspace keyspace) {
-    return Keyspace.newBuilder()
-        .setName(keyspace.name())
+  static Keyspace.Builder keyspace(
+      ClusterState state, io.ringhold.server.cluster.Keyspace keyspace) {
+    Keyspace.Builder wire = Keyspace.newBuilder();
+    if (keyspace.available() instanceof Available(var policy, var quorums, _, var sets)) {
+      var available = wire.getAvailableBuilder().setPolicy(Policy.valueOf(policy.name()));
+      available.getQuorumsBuilder().setN(quorums.n()).setR(quorums.r()).setW(quorums.w());
+      sets.forEach(set ->
+          available
+              .addShardsBuilder()
+              .setChanging(set.isChanging())
+              .addAllNodes(
+                  set.members().stream()
+                      .map(actor -> state.nameOf(actor.store()))
+                      .sorted()
+                      .toList()));
+    }
+    return wire.setName(keyspace.name())
         .setId(keyspace.id())
         .setKeyBytesMax(keyspace.keyBytesMax())
         .setValueBytesMax(keyspace.valueBytesMax())

@@ -1,11 +1,15 @@
 package io.ringhold.server.edge.admin;
 
+import io.ringhold.api.admin.v1.Available;
 import io.ringhold.api.admin.v1.ChangeResponse;
 import io.ringhold.api.admin.v1.CreateKeyspaceRequest;
 import io.ringhold.api.admin.v1.DropKeyspaceRequest;
 import io.ringhold.api.admin.v1.KeyspaceResponse;
 import io.ringhold.api.admin.v1.LimitKeyspaceRequest;
+import io.ringhold.api.admin.v1.Quorums;
 import io.ringhold.api.admin.v1.SetKeyspaceQuotaRequest;
+import io.ringhold.api.admin.v1.SetQuorumsRequest;
+import io.ringhold.available.Policy;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Decision;
 import io.ringhold.server.cluster.KeyspaceSize;
@@ -13,6 +17,8 @@ import io.ringhold.server.cluster.KeyspaceVerbs;
 import io.ringhold.server.edge.calls.MetaLeader;
 import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.wire.Limits;
+import java.security.SecureRandom;
+import java.util.HexFormat;
 import java.util.function.Function;
 
 /// The verbs on keyspaces, on the node that leads the meta group.
@@ -20,17 +26,48 @@ final class KeyspaceCalls {
   private static final KeyspaceVerbs.Ceiling CEILING =
       new KeyspaceVerbs.Ceiling(Limits.KEY_BYTES_MAX, Limits.VALUE_BYTES_MAX);
 
+  private static final int SECRET_BYTES = 32;
+  private static final SecureRandom RANDOM = new SecureRandom();
+
   private KeyspaceCalls() {}
 
   static KeyspaceResponse create(ServingNode node, CreateKeyspaceRequest request)
       throws InterruptedException {
     return answer(
+        changed(node, request.getEpoch(), verbs -> create(verbs, request)), request.getName());
+  }
+
+  private static Decision create(KeyspaceVerbs verbs, CreateKeyspaceRequest request) {
+    Decision created =
+        verbs.create(request.getName(), request.getKeyBytesMax(), request.getValueBytesMax());
+    if (!request.hasAvailable()) {
+      return created;
+    }
+    if (request.getAvailable().getPolicy() == Available.Policy.UNRECOGNIZED) {
+      return new Decision.Refused(
+          "UNKNOWN_POLICY", "this node does not know the policy; upgrade it");
+    }
+    byte[] secret = new byte[SECRET_BYTES];
+    RANDOM.nextBytes(secret);
+    Policy policy = Policy.valueOf(request.getAvailable().getPolicy().name());
+    Quorums asked = request.getAvailable().getQuorums();
+    return verbs.available(
+        created,
+        policy,
+        asked.getN(),
+        asked.getR(),
+        asked.getW(),
+        HexFormat.of().formatHex(secret));
+  }
+
+  static KeyspaceResponse setQuorums(ServingNode node, SetQuorumsRequest request)
+      throws InterruptedException {
+    Quorums asked = request.getQuorums();
+    return answer(
         changed(
             node,
             request.getEpoch(),
-            verbs ->
-                verbs.create(
-                    request.getName(), request.getKeyBytesMax(), request.getValueBytesMax())),
+            verbs -> verbs.setQuorums(request.getName(), asked.getN(), asked.getR(), asked.getW())),
         request.getName());
   }
 
@@ -71,7 +108,7 @@ final class KeyspaceCalls {
   private static KeyspaceResponse answer(ClusterState state, String name) {
     return KeyspaceResponse.newBuilder()
         .setEpoch(state.epoch())
-        .setKeyspace(ClusterAnswers.keyspace(state.keyspace(name).orElseThrow()))
+        .setKeyspace(ClusterAnswers.keyspace(state, state.keyspace(name).orElseThrow()))
         .build();
   }
 }

@@ -3,6 +3,7 @@ package io.ringhold.server.edge.admin;
 import io.ringhold.api.admin.v1.PeerProgress;
 import io.ringhold.api.admin.v1.ReplicaStatus;
 import io.ringhold.api.admin.v1.StatusResponse;
+import io.ringhold.server.available.Report;
 import io.ringhold.server.membership.Founding;
 import io.ringhold.server.node.Build;
 import io.ringhold.server.node.NodeHolder;
@@ -38,6 +39,7 @@ final class Statuses {
         .setZone(node.self().zone())
         .setClockAheadMs(node.raft().clockAhead().toMillis())
         .addAllHeld(node.reconciler().held());
+    addAvailable(node, status);
     for (Replica replica : node.raft().replicas()) {
       ReplicaStatus.Builder one = replica(replica.report());
       replica.bytes().ifPresent(one::setOwnBytes);
@@ -53,6 +55,23 @@ final class Statuses {
       }
     }
     return status.build();
+  }
+
+  private static void addAvailable(ServingNode node, StatusResponse.Builder status) {
+    Report report = node.available().report();
+    status.setHintBytes(report.hintBytes());
+    report
+        .gossip()
+        .forEach(
+            (store, state) -> status.putGossip(node.view().state().nameOf(store), state.name()));
+    for (Report.Held replica : report.replicas()) {
+      status
+          .addAvailableBuilder()
+          .setKeyspace(replica.keyspace())
+          .setShard(replica.shard())
+          .setDigest(replica.digest())
+          .setStalenessMs(replica.staleness().toMillis());
+    }
   }
 
   private static ReplicaStatus.Builder replica(ReplicaReport report) {

@@ -6,6 +6,7 @@ import io.ringhold.json.JsonText;
 import io.ringhold.storage.Bytes;
 import java.util.Base64;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -18,12 +19,25 @@ final class Entries {
     put(json, "key", Bytes.wrap(entry.getKey().toByteArray()));
     if (!keysOnly) {
       putValue(json, "value", entry.getValue());
+      if (entry.getSiblingsCount() > 0) {
+        json.put("siblings", values(entry.getSiblingsList()));
+      }
     }
     json.put("version", entry.getVersion());
     if (entry.getExpiresAtMs() != 0) {
       json.put("expires_at_ms", entry.getExpiresAtMs());
     }
     return json;
+  }
+
+  static List<Map<String, Object>> values(List<ByteString> values) {
+    return values.stream()
+        .map(value -> {
+          Map<String, Object> json = new LinkedHashMap<>();
+          putValue(json, "value", value);
+          return json;
+        })
+        .toList();
   }
 
   static void putValue(Map<String, Object> json, String name, ByteString stored) {

@@ -47,21 +47,35 @@ class HttpApi {
       @ConfigProperty(name = "quarkus.http.host") String host) {
     this.calls = calls;
     this.isOnLoopback = Browsers.isLoopback(host);
-    var keys = new KeyEndpoints(nodes);
+    var siblings = new SiblingEndpoints(nodes);
+    var keys = new KeyEndpoints(nodes, siblings);
     var cluster = new ClusterEndpoints(nodes, admin);
     add(
         "GET",
         "kv/*",
-        new Endpoint(KvGrpc.getGetMethod(), keys::get, "key", "keyspace", "level", "pointer"));
+        new Endpoint(KvGrpc.getGetMethod(), keys::get, "key", "keyspace", "level", "pointer", "r"));
     add(
         "PUT",
         "kv/*",
-        new Endpoint(KvGrpc.getPutMethod(), keys::put, "key", "keyspace", "ttl", "fence"));
+        new Endpoint(
+            KvGrpc.getPutMethod(), keys::put, "key", "keyspace", "ttl", "fence", "w", "replace"));
+    add(
+        "POST",
+        "kv/*",
+        new Endpoint(
+            KvGrpc.getUpdateMethod(),
+            siblings::post,
+            "key",
+            "keyspace",
+            "w",
+            "increment",
+            "add",
+            "remove"));
     add("PATCH", "kv/*", new Endpoint(KvGrpc.getPutMethod(), keys::patch, "key", "keyspace"));
     add(
         "DELETE",
         "kv/*",
-        new Endpoint(KvGrpc.getDeleteMethod(), keys::delete, "key", "keyspace", "fence"));
+        new Endpoint(KvGrpc.getDeleteMethod(), keys::delete, "key", "keyspace", "fence", "w"));
     add(
         "POST",
         "kv/batch",

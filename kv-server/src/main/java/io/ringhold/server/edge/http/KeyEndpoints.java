@@ -1,5 +1,6 @@
 package io.ringhold.server.edge.http;
 
+import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
 import io.ringhold.api.v1.Condition;
 import io.ringhold.api.v1.DeleteRequest;
@@ -23,9 +24,12 @@ import io.ringhold.server.wire.Responses;
 import io.ringhold.storage.Bytes;
 import java.util.Map;
 
-/// GET, PUT, PATCH and DELETE of one key.
-record KeyEndpoints(NodeHolder nodes) {
+/// GET, PUT, PATCH and DELETE of one key. It passes the keys of AVAILABLE keyspaces on.
+record KeyEndpoints(NodeHolder nodes, SiblingEndpoints siblings) {
   Reply get(Request request) throws InterruptedException {
+    if (siblings.takes(request)) {
+      return siblings.get(request);
+    }
     GetResponse found = read(request);
     Entry entry = found.getEntry();
     Reply reply =
@@ -53,20 +57,25 @@ record KeyEndpoints(NodeHolder nodes) {
     GetResponse found =
         memory.answer(0, () -> memory.grows(KeyValueService.get(nodes.serving(), get)));
     if (!found.hasEntry()) {
-      throw Errors.invalid(
-          Problems.NOT_FOUND,
-          "there is no key '%s'".formatted(Bytes.wrap(get.getKey().toByteArray())));
+      throw notFound(get.getKey());
     }
     return found;
   }
 
+  static StatusRuntimeException notFound(ByteString key) {
+    return Errors.invalid(
+        Problems.NOT_FOUND, "there is no key '%s'".formatted(Bytes.wrap(key.toByteArray())));
+  }
+
+  static Reply whole(ByteString stored) {
+    Bytes value = Bytes.wrap(stored.toByteArray());
+    return Reply.of(
+        200, Entries.document(value).isPresent() ? Reply.JSON : "application/octet-stream", value);
+  }
+
   private static Reply content(Entry entry, String pointer) {
     if (pointer.isEmpty()) {
-      Bytes value = Bytes.wrap(entry.getValue().toByteArray());
-      return Reply.of(
-          200,
-          Entries.document(value).isPresent() ? Reply.JSON : "application/octet-stream",
-          value);
+      return whole(entry.getValue());
     }
     return Reply.of(
         200,
@@ -92,6 +101,9 @@ record KeyEndpoints(NodeHolder nodes) {
     }
     request.refuse(
         "Send the whole value as it shall be stored", "Content-Encoding", "Content-Range");
+    if (siblings.takes(request)) {
+      return siblings.put(request);
+    }
     PutRequest.Builder put =
         putOf(request, request.body()).setCondition(request.condition()).setTtlMs(request.ttlMs());
     request.identity(nodes.serving().nowMs()).ifPresent(put::setIdentity);
@@ -145,6 +157,9 @@ record KeyEndpoints(NodeHolder nodes) {
   }
 
   Reply delete(Request request) throws InterruptedException {
+    if (siblings.takes(request)) {
+      return siblings.delete(request);
+    }
     var delete =
         DeleteRequest.newBuilder()
             .setKeyspace(request.keyspace())

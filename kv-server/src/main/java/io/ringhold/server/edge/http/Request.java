@@ -107,6 +107,10 @@ final class Request {
     };
   }
 
+  boolean isGiven(String parameter) {
+    return parameters.containsKey(parameter);
+  }
+
   boolean has(String header) {
     return http.headers().contains(header);
   }
@@ -154,7 +158,8 @@ final class Request {
                   .setShard(Integer.parseInt(parts[1]))
                   .setTerm(Long.parseLong(parts[2]))
                   .setIndex(Long.parseLong(parts[3])));
-      default -> level.setLinearizable(true);
+      case "linearizable" -> level.setLinearizable(true);
+      default -> {}
     }
     return level.build();
   }

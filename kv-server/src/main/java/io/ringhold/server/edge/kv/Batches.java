@@ -4,6 +4,7 @@ import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
 import io.ringhold.api.v1.BatchRequest;
 import io.ringhold.api.v1.BatchResponse;
+import io.ringhold.available.Verb;
 import io.ringhold.server.access.Denied;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.edge.calls.Calls;
@@ -39,7 +40,7 @@ public final class Batches {
 
   public static BatchResponse write(ServingNode node, BatchRequest request)
       throws InterruptedException {
-    Keyspace keyspace = Keyspaces.named(node, request.getKeyspace());
+    Keyspace keyspace = Keyspaces.named(node, request.getKeyspace(), Verb.ATOMIC_BATCH);
     List<Operation> operations = Requests.operations(keyspace, request);
     Command.Write write = new Command.Write(Requests.identity(request), operations);
     Caller caller = Calls.caller();

@@ -7,10 +7,12 @@ import io.ringhold.api.v1.BatchRequest;
 import io.ringhold.api.v1.BatchResponse;
 import io.ringhold.api.v1.ClusterMapRequest;
 import io.ringhold.api.v1.ClusterMapResponse;
+import io.ringhold.api.v1.Condition;
 import io.ringhold.api.v1.DeleteRequest;
 import io.ringhold.api.v1.DeleteResponse;
 import io.ringhold.api.v1.GetRequest;
 import io.ringhold.api.v1.GetResponse;
+import io.ringhold.api.v1.GetSiblingsRequest;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.api.v1.PipelineRequest;
 import io.ringhold.api.v1.PipelineResponse;
@@ -19,10 +21,13 @@ import io.ringhold.api.v1.PutResponse;
 import io.ringhold.api.v1.RenewLeaseRequest;
 import io.ringhold.api.v1.ScanPage;
 import io.ringhold.api.v1.ScanRequest;
+import io.ringhold.api.v1.Siblings;
 import io.ringhold.api.v1.SqlRequest;
 import io.ringhold.api.v1.SqlResponse;
+import io.ringhold.api.v1.UpdateRequest;
 import io.ringhold.api.v1.WatchRequest;
 import io.ringhold.api.v1.WatchResponse;
+import io.ringhold.available.Verb;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.edge.calls.Calls;
 import io.ringhold.server.edge.calls.OperationTimes;
@@ -54,7 +59,11 @@ public class KeyValueService extends KvGrpc.KvImplBase {
   }
 
   public static PutResponse put(ServingNode node, PutRequest request) throws InterruptedException {
-    Keyspace keyspace = Keyspaces.named(node, request.getKeyspace());
+    Verb verb =
+        request.getTtlMs() != 0
+            ? Verb.TIME_TO_LIVE
+            : verb(request.getCondition(), request.hasIdentity());
+    Keyspace keyspace = Keyspaces.named(node, request.getKeyspace(), verb);
     return Responses.put(
         node.calls().write(keyspace, Requests.put(keyspace, request), Calls.caller()));
   }
@@ -65,7 +74,8 @@ public class KeyValueService extends KvGrpc.KvImplBase {
   }
 
   public static GetResponse get(ServingNode node, GetRequest request) throws InterruptedException {
-    Keyspace keyspace = Keyspaces.named(node, request.getKeyspace());
+    Verb verb = request.hasLevel() ? Verb.READ_LEVEL : Verb.VERSION_AND_RECEIPT;
+    Keyspace keyspace = Keyspaces.named(node, request.getKeyspace(), verb);
     return Responses.get(
         request.getKey(),
         node.calls()
@@ -83,9 +93,29 @@ public class KeyValueService extends KvGrpc.KvImplBase {
 
   public static DeleteResponse delete(ServingNode node, DeleteRequest request)
       throws InterruptedException {
-    Keyspace keyspace = Keyspaces.named(node, request.getKeyspace());
+    Keyspace keyspace =
+        Keyspaces.named(
+            node, request.getKeyspace(), verb(request.getCondition(), request.hasIdentity()));
     return Responses.delete(
         node.calls().write(keyspace, Requests.delete(keyspace, request), Calls.caller()));
+  }
+
+  /// The most that a write asks for, so that a refusal names it.
+  private static Verb verb(Condition condition, boolean hasIdentity) {
+    if (condition.getSerializedSize() > 0) {
+      return Verb.CONDITION;
+    }
+    return hasIdentity ? Verb.EXACTLY_ONCE : Verb.VERSION_AND_RECEIPT;
+  }
+
+  @Override
+  public void getSiblings(GetSiblingsRequest request, StreamObserver<Siblings> answer) {
+    Calls.reading(answer, 0, () -> AvailableCalls.get(nodes.serving(), request));
+  }
+
+  @Override
+  public void update(UpdateRequest request, StreamObserver<Siblings> answer) {
+    Calls.unary(answer, () -> AvailableCalls.update(nodes.serving(), request));
   }
 
   @Override
@@ -121,7 +151,8 @@ public class KeyValueService extends KvGrpc.KvImplBase {
 
   public static Watcher watch(ServingNode node, Histories histories, WatchRequest request)
       throws InterruptedException {
-    return new Watcher(node, histories, Keyspaces.named(node, request.getKeyspace()), request);
+    return new Watcher(
+        node, histories, Keyspaces.named(node, request.getKeyspace(), Verb.WATCH), request);
   }
 
   @Override

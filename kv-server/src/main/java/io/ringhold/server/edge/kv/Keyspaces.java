@@ -1,5 +1,6 @@
 package io.ringhold.server.edge.kv;
 
+import io.ringhold.available.Verb;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.edge.calls.MetaLeader;
@@ -16,9 +17,18 @@ public final class Keyspaces {
 
   private Keyspaces() {}
 
+  /// Throws if the mode of the keyspace refuses the verb.
+  static Keyspace named(ServingNode node, String name, Verb verb) throws InterruptedException {
+    Keyspace keyspace = named(node, name);
+    if (keyspace.refusal(verb).orElse(null) instanceof String refusal) {
+      throw Errors.wrongMode(refusal);
+    }
+    return keyspace;
+  }
+
   /// A node that has not heard of a keyspace asks before it says that there is none: it may just
   /// have been created.
-  static Keyspace named(ServingNode node, String name) throws InterruptedException {
+  public static Keyspace named(ServingNode node, String name) throws InterruptedException {
     Optional<Keyspace> known = find(node.view().state(), name);
     if (known.isPresent()) {
       return known.get();

@@ -9,6 +9,7 @@ import io.ringhold.api.v1.AcquireLeaseRequest;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.api.v1.PutResponse;
 import io.ringhold.api.v1.RenewLeaseRequest;
+import io.ringhold.available.Verb;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.edge.calls.Calls;
 import io.ringhold.server.node.ServingNode;
@@ -43,7 +44,7 @@ final class LeaseCalls {
       CacheBuilder.newBuilder().weakValues().build(CacheLoader.from(() -> new ReentrantLock(true)));
 
   PutResponse acquire(ServingNode node, AcquireLeaseRequest request) throws InterruptedException {
-    Keyspace keyspace = Keyspaces.named(node, request.getKeyspace());
+    Keyspace keyspace = Keyspaces.named(node, request.getKeyspace(), Verb.LEASE);
     Command.Write write = Requests.acquire(keyspace, request);
     node.calls().requirePermitted(keyspace, write, Calls.caller());
     long waitMs =
@@ -88,7 +89,7 @@ final class LeaseCalls {
   }
 
   PutResponse renew(ServingNode node, RenewLeaseRequest request) throws InterruptedException {
-    Keyspace keyspace = Keyspaces.named(node, request.getKeyspace());
+    Keyspace keyspace = Keyspaces.named(node, request.getKeyspace(), Verb.LEASE);
     Bytes key = keyspace.storageKey(Requests.key(keyspace, request.getKey()));
     var countsAs =
         new Command.Write(

@@ -92,6 +92,14 @@ final class Pipeline {
           service.delete(
               one.getDelete(),
               new Part<>("delete", number, PipelineResponse.One.Builder::setDelete));
+      case GET_SIBLINGS ->
+          service.getSiblings(
+              one.getGetSiblings(),
+              new Part<>("getsiblings", number, PipelineResponse.One.Builder::setSiblings));
+      case UPDATE ->
+          service.update(
+              one.getUpdate(),
+              new Part<>("update", number, PipelineResponse.One.Builder::setSiblings));
       case REQUEST_NOT_SET ->
           refuse(
               number,

@@ -3,6 +3,9 @@ package io.ringhold.server.edge.kv;
 import io.grpc.Context;
 import io.ringhold.api.v1.ScanPage;
 import io.ringhold.api.v1.ScanRequest;
+import io.ringhold.available.Mode;
+import io.ringhold.available.Verb;
+import io.ringhold.server.cluster.Available;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.edge.calls.AnswerStream;
 import io.ringhold.server.edge.calls.CallMemory;
@@ -30,6 +33,7 @@ public final class Scan {
   private static final Duration SPLIT_PAUSE = Duration.ofMillis(50);
 
   private final ServingNode node;
+  private final Keyspace keyspace;
   private final Direction direction;
   private final CallMemory memory = CallMemory.current();
   private final ScatterScan scan;
@@ -38,19 +42,19 @@ public final class Scan {
 
   public Scan(ServingNode node, ScanRequest request) throws InterruptedException {
     this.node = node;
-    KeyRange range =
-        Requests.range(
-            Keyspaces.named(node, request.getKeyspace()), request.getStart(), request.getEnd());
+    boolean hasLevel = request.getLevel().getSerializedSize() > 0;
+    keyspace = Keyspaces.named(node, request.getKeyspace(), hasLevel ? Verb.READ_LEVEL : Verb.SCAN);
+    KeyRange range = Requests.range(keyspace, request.getStart(), request.getEnd());
     direction = request.getReverse() ? Direction.REVERSE : Direction.FORWARD;
     ReadLevel level = Requests.level(request.getLevel());
     Context call = Context.current();
     scan =
         new ScatterScan(
-            node.calls().sharding(),
+            keyspace.mode() == Mode.STRONG ? node.calls().sharding() : Available.SHARDING,
             range,
             direction,
             (shard, query) -> {
-              Answer.Page part = read(call, node, shard, query, level);
+              Answer.Page part = read(call, shard, query, level);
               memory.grows(ScatterScan.bytes(part.rows()));
               return part;
             });
@@ -85,7 +89,7 @@ public final class Scan {
     node.calls().chargePage(Calls.caller(), page.rows());
     rowsLeft = page.more() ? rowsLeft - page.rows().size() : 0;
     lastPageBytes = ScatterScan.bytes(page.rows());
-    return page(page, direction);
+    return page(page);
   }
 
   /// When a shard is split on the way, it takes a moment until this node knows the new one.
@@ -104,10 +108,14 @@ public final class Scan {
     }
   }
 
-  private static ScanPage page(ScatterScan.Page page, Direction direction) {
+  private ScanPage page(ScatterScan.Page page) {
     ScanPage.Builder answer = ScanPage.newBuilder();
-    page.rows().forEach(row -> answer.addEntries(Responses.entry(row)));
-    page.receipts().forEach(receipt -> answer.addReceipts(Responses.receipt(receipt)));
+    if (keyspace.mode() == Mode.STRONG) {
+      page.rows().forEach(row -> answer.addEntries(Responses.entry(row)));
+      page.receipts().forEach(receipt -> answer.addReceipts(Responses.receipt(receipt)));
+    } else {
+      page.rows().forEach(row -> answer.addEntries(AvailableCalls.entry(row)));
+    }
     if (page.more() && !page.rows().isEmpty()) {
       Bytes last = Keyspace.userKey(page.rows().getLast().key());
       answer.setResume(Responses.wrap(direction == Direction.FORWARD ? last.next() : last));
@@ -117,11 +125,13 @@ public final class Scan {
 
   /// In the context of the call, which the scan's own threads lack: what is passed on to other
   /// nodes ends when the client has gone.
-  private static Answer.Page read(
-      Context call, ServingNode node, int shard, Query.Scan query, ReadLevel level)
+  private Answer.Page read(Context call, int shard, Query.Scan query, ReadLevel level)
       throws InterruptedException {
     Context before = call.attach();
     try {
+      if (keyspace.mode() == Mode.AVAILABLE) {
+        return new AvailableCalls(node, keyspace).scan(shard, query);
+      }
       return switch (node.calls().scan(shard, query, level, Calls.caller(false).admitted())) {
         case Answer.Page page -> page;
         case Answer.Refused(var refusal) -> throw new ScatterScan.RefusedException(refusal);

@@ -10,9 +10,12 @@ import io.ringhold.api.v1.Condition;
 import io.ringhold.api.v1.DeleteRequest;
 import io.ringhold.api.v1.GetRequest;
 import io.ringhold.api.v1.GetResponse;
+import io.ringhold.api.v1.GetSiblingsRequest;
 import io.ringhold.api.v1.PutRequest;
 import io.ringhold.api.v1.ScanPage;
 import io.ringhold.api.v1.ScanRequest;
+import io.ringhold.available.Mode;
+import io.ringhold.available.Verb;
 import io.ringhold.server.access.OverQuota;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.edge.calls.CallMemory;
@@ -30,12 +33,12 @@ import io.ringhold.storage.KeyRange;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 /// A keyspace for SQL. It makes the requests that a client could make, so the same roles, quotas
 /// and limits apply.
@@ -53,10 +56,17 @@ record StatementStore(ServingNode node, String keyspace, AtomicLong changed) imp
   }
 
   @Override
-  public Optional<Entry> get(Bytes key) throws InterruptedException {
+  public List<Entry> get(Bytes key) throws InterruptedException {
+    if (Keyspaces.named(node, keyspace).mode() == Mode.AVAILABLE) {
+      var request =
+          GetSiblingsRequest.newBuilder().setKeyspace(keyspace).setKey(Responses.wrap(key)).build();
+      return withinQuota(() -> AvailableCalls.get(node, request)).getValuesList().stream()
+          .map(value -> new Entry(key, Bytes.wrap(value.toByteArray()), 0, 0))
+          .toList();
+    }
     var request = GetRequest.newBuilder().setKeyspace(keyspace).setKey(Responses.wrap(key)).build();
     GetResponse found = withinQuota(() -> KeyValueService.get(node, request));
-    return found.hasEntry() ? Optional.of(entry(found.getEntry())) : Optional.empty();
+    return found.hasEntry() ? rows(found.getEntry()).toList() : List.of();
   }
 
   @Override
@@ -74,24 +84,24 @@ record StatementStore(ServingNode node, String keyspace, AtomicLong changed) imp
       while (scan.hasNext()) {
         ScanPage page = withinQuota(scan::next);
         if (page.getEntriesCount() > 0) {
-          return page.getEntriesList().stream().map(StatementStore::entry).toList();
+          return page.getEntriesList().stream().flatMap(StatementStore::rows).toList();
         }
       }
       return List.of();
     };
   }
 
-  private static Entry entry(io.ringhold.api.v1.Entry entry) {
-    return new Entry(
-        Bytes.wrap(entry.getKey().toByteArray()),
-        Bytes.wrap(entry.getValue().toByteArray()),
-        entry.getVersion(),
-        entry.getExpiresAtMs());
+  private static Stream<Entry> rows(io.ringhold.api.v1.Entry entry) {
+    Bytes key = Bytes.wrap(entry.getKey().toByteArray());
+    return Stream.concat(Stream.of(entry.getValue()), entry.getSiblingsList().stream())
+        .map(value ->
+            new Entry(
+                key, Bytes.wrap(value.toByteArray()), entry.getVersion(), entry.getExpiresAtMs()));
   }
 
   @Override
   public List<Change> write(List<Change> changes) throws InterruptedException {
-    Keyspace named = Keyspaces.named(node, keyspace);
+    Keyspace named = Keyspaces.named(node, keyspace, Verb.SQL_WRITE);
     Caller caller =
         withinQuota(() -> {
           node.calls().admit(Calls.caller());

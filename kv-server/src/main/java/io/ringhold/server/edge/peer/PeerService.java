@@ -2,6 +2,8 @@ package io.ringhold.server.edge.peer;
 
 import io.grpc.stub.StreamObserver;
 import io.quarkus.grpc.GrpcService;
+import io.ringhold.api.peer.v1.AskReplicasRequest;
+import io.ringhold.api.peer.v1.AskReplicasResponse;
 import io.ringhold.api.peer.v1.ChangeVotersRequest;
 import io.ringhold.api.peer.v1.ChangeVotersResponse;
 import io.ringhold.api.peer.v1.CloseCheckpointRequest;
@@ -33,6 +35,8 @@ import io.ringhold.api.peer.v1.ReadStateRequest;
 import io.ringhold.api.peer.v1.ReadStateResponse;
 import io.ringhold.api.peer.v1.ReportDamageRequest;
 import io.ringhold.api.peer.v1.ReportDamageResponse;
+import io.ringhold.api.peer.v1.ReportReplicasRequest;
+import io.ringhold.api.peer.v1.ReportReplicasResponse;
 import io.ringhold.api.peer.v1.ScanShardRequest;
 import io.ringhold.api.peer.v1.ScanShardResponse;
 import io.ringhold.api.peer.v1.SplitShardRequest;
@@ -352,6 +356,17 @@ public class PeerService extends PeerGrpc.PeerImplBase {
           nodes.serving().raft().passLeadership(request.getShard(), request.getToVoter());
           return PassLeadershipResponse.getDefaultInstance();
         });
+  }
+
+  @Override
+  public void askReplicas(AskReplicasRequest request, StreamObserver<AskReplicasResponse> answer) {
+    Calls.unary(answer, () -> ReplicaCalls.answer(nodes.serving(), request));
+  }
+
+  @Override
+  public void reportReplicas(
+      ReportReplicasRequest request, StreamObserver<ReportReplicasResponse> answer) {
+    Calls.unary(answer, () -> ReplicaCalls.reported(nodes.serving(), request));
   }
 
   @Override

@@ -1,0 +1,63 @@
+package io.ringhold.available;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/// One page of a scan: merges the pages of the first R replicas, as far as all of them reach.
+final class RangeRead {
+  private final Group group;
+  private final Request.GetRange request;
+  private final int r;
+  private final Consumer<Optional<Reply.Page>> then;
+  private final Map<Actor, Reply.Page> pages = new TreeMap<>();
+  private int awaited;
+  private boolean answered;
+
+  RangeRead(Group group, Request.GetRange request, int r, Consumer<Optional<Reply.Page>> then) {
+    this.group = group;
+    this.request = request;
+    this.r = r;
+    this.then = then;
+  }
+
+  void begin() {
+    for (var replica : group.nearestFirst()) {
+      awaited++;
+      group.ask(
+          replica,
+          request,
+          reply -> {
+            awaited--;
+            if (reply instanceof Reply.Page page) {
+              pages.put(replica, page);
+            }
+            decide();
+          });
+    }
+    decide();
+  }
+
+  private void decide() {
+    boolean isQuorum = group.set().isQuorum(pages.keySet(), r);
+    if (!answered && (isQuorum || awaited == 0)) {
+      answered = true;
+      then.accept(isQuorum ? Optional.of(merged()) : Optional.empty());
+    }
+  }
+
+  private Reply.Page merged() {
+    var order = request.range().order();
+    var keys = new TreeMap<Blob, Siblings>(order);
+    for (var page : pages.values()) {
+      page.keys().forEach((key, siblings) -> keys.merge(key, siblings, group.policy()::merge));
+    }
+    return pages.values().stream()
+        .flatMap(page -> Stream.ofNullable(page.next()))
+        .min(order)
+        .map(next -> new Reply.Page(keys.headMap(next), next))
+        .orElse(new Reply.Page(keys, null));
+  }
+}

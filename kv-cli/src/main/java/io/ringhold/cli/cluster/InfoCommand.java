@@ -1,0 +1,126 @@
+package io.ringhold.cli.cluster;
+
+import io.ringhold.cli.command.Connection;
+import io.ringhold.cli.console.Console;
+import io.ringhold.cli.console.ExitCode;
+import io.ringhold.cli.console.Json;
+import io.ringhold.cli.console.Table;
+import io.ringhold.cli.console.Units;
+import io.ringhold.client.ClusterMap;
+import io.ringhold.client.KvAdmin;
+import io.ringhold.client.KvException;
+import io.ringhold.client.NodeStatus;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+@Command(
+    name = "info",
+    header = "Shows the nodes as gossip sees them, and their AVAILABLE replicas.",
+    description = {
+      "It needs no majority. GOSSIP is what the other nodes that answer say; nodes gossip only while",
+      "there is an AVAILABLE keyspace. STALENESS is the longest time since a replica completed a",
+      "comparison with all others."
+    })
+public final class InfoCommand implements Callable<Integer> {
+  private final Console console;
+  @Mixin private final Connection connection;
+
+  public InfoCommand(Console console) {
+    this.console = console;
+    connection = new Connection(console);
+  }
+
+  @Override
+  public Integer call() {
+    try (var client = connection.open()) {
+      List<ClusterMap.Node> nodes = client.clusterMap().nodes();
+      Map<String, NodeStatus> statuses = ask(client.admin(), nodes);
+      var table =
+          new Table("NODE", "ADDRESS", "GOSSIP", "ANSWERS", "REPLICAS", "STALENESS", "HINTS");
+      for (ClusterMap.Node node : nodes) {
+        List<String> gossip = gossipAbout(node.name(), statuses);
+        NodeStatus status = statuses.get(node.name());
+        String seen = gossip.isEmpty() ? "-" : String.join(", ", gossip);
+        if (connection.json()) {
+          console.line(json(node, gossip, status));
+        } else if (status == null) {
+          table.line(node.name(), node.address(), seen, "no", "", "", "");
+        } else {
+          table.line(
+              node.name(),
+              node.address(),
+              seen,
+              "yes",
+              status.available().size(),
+              Units.duration(staleness(status)),
+              Units.bytes(status.hintBytes()));
+        }
+      }
+      if (!connection.json()) {
+        table.printTo(console);
+      }
+    }
+    return ExitCode.OK;
+  }
+
+  private static Map<String, NodeStatus> ask(KvAdmin admin, List<ClusterMap.Node> nodes) {
+    Map<String, NodeStatus> statuses = new ConcurrentHashMap<>();
+    var refusal = new AtomicReference<KvException>();
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (ClusterMap.Node node : nodes) {
+        threads.execute(() -> {
+          try {
+            statuses.put(node.name(), admin.status(node.address()));
+          } catch (KvException e) {
+            refusal.set(e);
+          }
+        });
+      }
+    }
+    if (statuses.isEmpty() && refusal.get() instanceof KvException e) {
+      throw e;
+    }
+    return statuses;
+  }
+
+  /// What it says of itself counts only if nobody else answers.
+  private static List<String> gossipAbout(String node, Map<String, NodeStatus> statuses) {
+    return statuses.values().stream()
+        .filter(status -> statuses.size() == 1 || !status.node().equals(node))
+        .flatMap(status -> Stream.ofNullable(status.gossip().get(node)))
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  private static Duration staleness(NodeStatus status) {
+    return status.available().stream()
+        .map(NodeStatus.AvailableReplica::staleness)
+        .max(Comparator.naturalOrder())
+        .orElse(Duration.ZERO);
+  }
+
+  private static Json json(ClusterMap.Node node, List<String> gossip, @Nullable NodeStatus status) {
+    Json.Struct json =
+        Json.object()
+            .with("node", node.name())
+            .with("address", node.address())
+            .with("gossip", new Json.Array(gossip.stream().<Json>map(Json.Text::new).toList()))
+            .with("answers", status != null);
+    return status == null
+        ? json
+        : json.with("replicas", status.available().size())
+            .with("staleness_ms", staleness(status).toMillis())
+            .with("hint_bytes", status.hintBytes());
+  }
+}

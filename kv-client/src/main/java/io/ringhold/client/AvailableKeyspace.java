@@ -1,0 +1,86 @@
+package io.ringhold.client;
+
+import com.google.protobuf.ByteString;
+import io.ringhold.api.v1.GetSiblingsRequest;
+import io.ringhold.api.v1.KvGrpc;
+import io.ringhold.api.v1.UpdateRequest;
+
+/// A keyspace that takes writes without a majority: see `docs/available.md`.
+///
+/// ```java
+/// var carts = kv.available("carts");
+/// Siblings cart = carts.get(key);
+/// carts.put(key, merge(cart.values()), cart.context());
+/// ```
+///
+/// Calls block and throw [KvException]. A write is not retried once a node may have begun it: it is
+/// then [KvException.Kind#INDETERMINATE]. Each write returns what the key holds after it.
+public final class AvailableKeyspace {
+  private final MetaCalls calls;
+  private final String name;
+  private final int r;
+  private final int w;
+
+  AvailableKeyspace(MetaCalls calls, String name, int r, int w) {
+    this.calls = calls;
+    this.name = name;
+    this.r = r;
+    this.w = w;
+  }
+
+  /// The same keyspace with other quorums, each from 1 to N. 0 means that of the keyspace.
+  public AvailableKeyspace withQuorums(int r, int w) {
+    return new AvailableKeyspace(calls, name, r, w);
+  }
+
+  public Siblings get(byte[] key) {
+    var request = GetSiblingsRequest.newBuilder().setKeyspace(name).setKey(Wire.bytes(key)).setR(r);
+    return siblings(calls.read(KvGrpc.getGetSiblingsMethod(), request.build()));
+  }
+
+  /// @param context from the last answer for this key; with an empty one the value becomes a
+  ///   sibling of those that are there
+  public Siblings put(byte[] key, byte[] value, String context) {
+    return send(update(key).setPut(Wire.bytes(value)).setContext(context));
+  }
+
+  /// Reads the key first, and supersedes all values that it finds.
+  public Siblings replace(byte[] key, byte[] value) {
+    return send(update(key).setPut(Wire.bytes(value)).setReplace(true));
+  }
+
+  /// @param context with an empty one it reads the key first, and deletes what it finds
+  public Siblings delete(byte[] key, String context) {
+    return send(update(key).setDelete(true).setContext(context));
+  }
+
+  /// For the policy `COUNTER`.
+  public Siblings increment(byte[] key, long by) {
+    return send(update(key).setIncrement(by));
+  }
+
+  /// For the policy `ADD_WINS_SET`.
+  public Siblings add(byte[] key, byte[] element) {
+    return send(update(key).setAdd(Wire.bytes(element)));
+  }
+
+  /// For the policy `ADD_WINS_SET`.
+  ///
+  /// @param context as for [#delete]
+  public Siblings remove(byte[] key, byte[] element, String context) {
+    return send(update(key).setRemove(Wire.bytes(element)).setContext(context));
+  }
+
+  private UpdateRequest.Builder update(byte[] key) {
+    return UpdateRequest.newBuilder().setKeyspace(name).setKey(Wire.bytes(key)).setW(w);
+  }
+
+  private Siblings send(UpdateRequest.Builder update) {
+    return siblings(calls.changeOnce(KvGrpc.getUpdateMethod(), update.build()));
+  }
+
+  private static Siblings siblings(io.ringhold.api.v1.Siblings wire) {
+    return new Siblings(
+        wire.getValuesList().stream().map(ByteString::toByteArray).toList(), wire.getContext());
+  }
+}

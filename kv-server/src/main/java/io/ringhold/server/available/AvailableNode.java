@@ -1,0 +1,173 @@
+package io.ringhold.server.available;
+
+import io.ringhold.available.Actor;
+import io.ringhold.available.Blob;
+import io.ringhold.available.Change;
+import io.ringhold.available.Coordinator;
+import io.ringhold.available.Gossip;
+import io.ringhold.available.Outcome;
+import io.ringhold.available.Quorums;
+import io.ringhold.available.Refusal;
+import io.ringhold.available.ReplicaSet;
+import io.ringhold.available.Reply;
+import io.ringhold.available.Request;
+import io.ringhold.server.cluster.Available;
+import io.ringhold.server.cluster.Member;
+import io.ringhold.server.disk.DiskGuard;
+import io.ringhold.server.disk.StartRefused;
+import io.ringhold.server.membership.ClusterView;
+import io.ringhold.server.raft.Deadline;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/// Reads and writes AVAILABLE keyspaces, with this node as the coordinator. Its methods block, and
+/// are for any thread. They check no permissions: `edge.kv.AvailableCalls` does.
+public final class AvailableNode implements AutoCloseable {
+  /// What a page of a scan can take on its way.
+  private static final long PAGE_BYTES = 1 << 20;
+
+  private final String name;
+  private final Room room = new Room();
+  private final Loop loop;
+
+  /// @param root the node's data directory
+  public AvailableNode(
+      Member self, Path root, ClusterView view, DiskGuard guard, Transport transport)
+      throws IOException, StartRefused {
+    name = self.name();
+    loop = new Loop(self, root, view, guard, transport, room);
+  }
+
+  public void start() {
+    loop.start();
+  }
+
+  /// What a client asks of one shard.
+  public record Call(ShardId id, Available available, Quorums quorums, Deadline deadline) {}
+
+  public Outcome write(Call call, Blob key, Change change, long nowMs) throws InterruptedException {
+    return sized(
+        call,
+        coordinate(
+            call,
+            call.quorums().w(),
+            change.bytes(),
+            (coordinator, then) -> coordinator.write(key, change, call.quorums(), nowMs, then),
+            AvailableNode::unavailable,
+            new Outcome.Indeterminate("the replicas have not confirmed it in time")));
+  }
+
+  public Outcome read(Call call, Blob key) throws InterruptedException {
+    return sized(
+        call,
+        coordinate(
+            call,
+            call.quorums().r(),
+            0,
+            (coordinator, then) -> coordinator.read(key, call.quorums(), then),
+            AvailableNode::unavailable,
+            unavailable("the replicas have not answered in time")));
+  }
+
+  /// Empty unless R replicas answer in time.
+  public Optional<Reply.Page> scan(Call call, Request.GetRange page) throws InterruptedException {
+    return this.<Optional<Reply.Page>>coordinate(
+        call,
+        call.quorums().r(),
+        PAGE_BYTES,
+        (coordinator, then) -> coordinator.scan(page, call.quorums(), then),
+        _ -> Optional.empty(),
+        Optional.empty());
+  }
+
+  private Outcome sized(Call call, Outcome outcome) {
+    if (outcome instanceof Outcome.Done(var siblings)) {
+      room.saw(call.id().keyspaceId(), siblings.bytes());
+    }
+    return outcome;
+  }
+
+  private static Outcome unavailable(String why) {
+    return new Outcome.NotApplied(Refusal.unavailable(why));
+  }
+
+  /// @param refused makes the answer when nothing was begun
+  /// @param late the answer when the deadline passes
+  private <T> T coordinate(
+      Call call,
+      int needed,
+      long bytes,
+      BiConsumer<Coordinator, Consumer<T>> operation,
+      Function<String, T> refused,
+      T late)
+      throws InterruptedException {
+    if (!loop.hasStarted()) {
+      return refused.apply("node %s still opens its replicas".formatted(name));
+    }
+    if (!seemsPossible(call, needed)) {
+      return refused.apply("gossip says that fewer than %d replicas are up".formatted(needed));
+    }
+    Runnable giveBack = room.take(call.id().keyspaceId(), bytes, call.deadline()).orElse(null);
+    if (giveBack == null) {
+      return refused.apply("node %s has too many operations under way".formatted(name));
+    }
+    var answer = new CompletableFuture<T>();
+    loop.execute(
+        () -> operation.accept(loop.coordinator(call.id(), call.available()), answer::complete));
+    try {
+      return await(answer, call.deadline()).orElse(late);
+    } finally {
+      giveBack.run();
+    }
+  }
+
+  /// A write that cannot reach W would stay on the replicas that it did reach, and leave its client
+  /// in doubt.
+  private boolean seemsPossible(Call call, int needed) {
+    ReplicaSet set = call.available().shards().get(call.id().shard());
+    Map<String, Gossip.State> gossip = report().gossip();
+    List<Actor> up = new ArrayList<>(set.members());
+    up.removeIf(actor -> gossip.get(actor.store()) == Gossip.State.DOWN);
+    return set.isQuorum(up, needed);
+  }
+
+  /// Answers the first of another node's asks; empty if it cannot in time.
+  public Optional<List<Reply>> serve(List<Ask> asks, List<Gossip.Message> gossip, Deadline deadline)
+      throws InterruptedException {
+    if (!loop.hasStarted()) {
+      return Optional.empty();
+    }
+    var answer = new CompletableFuture<List<Reply>>();
+    loop.execute(() -> loop.serve(asks, gossip, answer));
+    return await(answer, deadline);
+  }
+
+  private static <T> Optional<T> await(CompletableFuture<T> answer, Deadline deadline)
+      throws InterruptedException {
+    try {
+      return Optional.of(answer.get(deadline.remainingNanos(), TimeUnit.NANOSECONDS));
+    } catch (TimeoutException | ExecutionException _) {
+      return Optional.empty();
+    }
+  }
+
+  public Report report() {
+    return loop.report();
+  }
+
+  @Override
+  public void close() {
+    loop.close();
+  }
+}

@@ -1,0 +1,100 @@
+package io.ringhold.server.available;
+
+import io.ringhold.available.Gossip;
+import io.ringhold.available.Reply;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The requests to one other node. Those that come while calls are under way share the next call.
+final class Link {
+  private static final int CALLS_MAX = 2;
+  private static final int ASKS_PER_CALL = 1_000;
+  private static final long BYTES_PER_CALL = 1 << 20;
+
+  /// A node that is silent must not fill our memory.
+  private static final long BYTES_WAITING_MAX = 24 << 20;
+
+  private record Waiting(Ask ask, long bytes, Consumer<Reply> then) {}
+
+  private final String storeId;
+  private final Transport transport;
+  private final Executor loop;
+  private final Deque<Waiting> waiting = new ArrayDeque<>();
+  private final List<Gossip.Message> gossip = new ArrayList<>();
+  private long bytesWaiting;
+  private int calls;
+
+  Link(String storeId, Transport transport, Executor loop) {
+    this.storeId = storeId;
+    this.transport = transport;
+    this.loop = loop;
+  }
+
+  void ask(Ask ask, Consumer<Reply> then) {
+    var one = new Waiting(ask, ask.request().bytes(), then);
+    if (bytesWaiting > BYTES_WAITING_MAX) {
+      fail(List.of(one));
+    } else {
+      waiting.add(one);
+      bytesWaiting += one.bytes();
+    }
+  }
+
+  void tell(Gossip.Message message) {
+    gossip.add(message);
+  }
+
+  void flush() {
+    while (calls < CALLS_MAX && !(waiting.isEmpty() && gossip.isEmpty())) {
+      List<Waiting> sent = take(ASKS_PER_CALL, BYTES_PER_CALL);
+      calls++;
+      var _ =
+          transport
+              .send(storeId, sent.stream().map(Waiting::ask).toList(), List.copyOf(gossip))
+              .whenCompleteAsync((replies, _) -> ended(sent, replies), loop);
+      gossip.clear();
+    }
+  }
+
+  private List<Waiting> take(int countMax, long bytesMax) {
+    List<Waiting> taken = new ArrayList<>();
+    long bytesBefore = bytesWaiting;
+    while (!waiting.isEmpty() && taken.size() < countMax && bytesBefore - bytesWaiting < bytesMax) {
+      taken.add(waiting.remove());
+      bytesWaiting -= taken.getLast().bytes();
+    }
+    return taken;
+  }
+
+  /// @param replies null when the call has failed
+  private void ended(List<Waiting> sent, @Nullable List<Reply> replies) {
+    calls--;
+    if (replies == null) {
+      fail(sent);
+      // Otherwise they would wait for one timeout after the other.
+      fail(take(Integer.MAX_VALUE, Long.MAX_VALUE));
+      return;
+    }
+    for (Waiting leftOut : sent.subList(replies.size(), sent.size()).reversed()) {
+      waiting.addFirst(leftOut);
+      bytesWaiting += leftOut.bytes();
+    }
+    for (int i = 0; i < replies.size(); i++) {
+      deliver(sent.get(i), replies.get(i));
+    }
+  }
+
+  private void fail(List<Waiting> asks) {
+    asks.forEach(one -> deliver(one, new Reply.Unknown()));
+  }
+
+  /// As a task of its own: if it throws, the others still get their replies.
+  private void deliver(Waiting one, Reply reply) {
+    loop.execute(() -> one.then().accept(reply));
+  }
+}

@@ -1,0 +1,214 @@
+package io.ringhold.server.available;
+
+import io.ringhold.available.Actor;
+import io.ringhold.available.Peers;
+import io.ringhold.available.Replica;
+import io.ringhold.available.ReplicaSet;
+import io.ringhold.available.Reply;
+import io.ringhold.server.cluster.Available;
+import io.ringhold.server.cluster.AvailablePlans;
+import io.ringhold.server.cluster.ClusterState;
+import io.ringhold.server.cluster.Keyspace;
+import io.ringhold.server.raft.Deadline;
+import io.ringhold.storage.Bytes;
+import io.ringhold.storage.Direction;
+import io.ringhold.storage.KeyRange;
+import io.ringhold.storage.StorageException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// The replicas that this node holds: opens and deletes them as the cluster's document says, and
+/// opens them again after an error of the disk.
+final class Replicas {
+  private static final Logger LOG = System.getLogger(Replicas.class.getName());
+
+  /// 4,096 leaves for each shard. Disks and other nodes depend on it.
+  private static final int TREE_DEPTH = 3;
+
+  private static final int DELETES_AT_ONCE = 2_000;
+  private static final Duration PAUSE_AFTER_ERROR = Duration.ofSeconds(2);
+
+  private static final class Open {
+    final String keyspace;
+    final Bytes prefix;
+    final Replica replica;
+    ReplicaSet set;
+    long comparedAtNanos = System.nanoTime();
+
+    Open(String keyspace, Bytes prefix, Replica replica, ReplicaSet set) {
+      this.keyspace = keyspace;
+      this.prefix = prefix;
+      this.replica = replica;
+      this.set = set;
+    }
+  }
+
+  private final String self;
+  private final Disk disk;
+  private final Function<ShardId, Peers> peers;
+  private final Room room;
+  private final Map<ShardId, Open> open = new LinkedHashMap<>();
+  private @Nullable ClusterState followed;
+  private Deadline pause = Deadline.in(Duration.ZERO);
+  private long epoch;
+  private boolean hasLost;
+
+  /// Keys from here on may belong to replicas that have gone; null if none do.
+  private @Nullable Bytes unswept;
+
+  Replicas(String self, Disk disk, Function<ShardId, Peers> peers, Room room) {
+    this.self = self;
+    this.disk = disk;
+    this.peers = peers;
+    this.room = room;
+  }
+
+  /// @param state is on the disk: a replica must never fall back to an older epoch
+  void follow(ClusterState state) {
+    epoch = state.epoch();
+    if ((followed != null && followed.epoch() == epoch) || !pause.isOver()) {
+      return;
+    }
+    if (!disk.isOpen() && disk.isMissing()) {
+      disk.giveUp(epoch, "their files are gone");
+    }
+    if (!disk.isOpen() && disk.wasCreated()) {
+      disk.open();
+    }
+    hasLost = false;
+    Set<ShardId> held = new HashSet<>();
+    for (Keyspace keyspace : state.keyspaces()) {
+      if (keyspace.available() instanceof Available available) {
+        for (int shard = 0; shard < available.shards().size(); shard++) {
+          var id = new ShardId(keyspace.id(), shard);
+          Actor actor = available.shards().get(shard).actorOn(self).orElse(null);
+          if (actor != null && actor.incarnation() <= disk.lostThrough()) {
+            hasLost = true;
+          } else if (actor != null) {
+            held.add(id);
+            hold(id, actor, keyspace.name(), available);
+          }
+        }
+      }
+    }
+    List.copyOf(open.keySet()).stream().filter(id -> !held.contains(id)).forEach(this::stop);
+    unswept = disk.isOpen() ? Bytes.EMPTY : null;
+    followed = state;
+  }
+
+  private void hold(ShardId id, Actor actor, String keyspace, Available available) {
+    ReplicaSet set = available.shards().get(id.shard());
+    Bytes prefix = Rows.prefix(id, actor);
+    if (open.get(id) instanceof Open known && known.prefix.equals(prefix)) {
+      known.set = set;
+      known.replica.adopt(set);
+      return;
+    }
+    stop(id);
+    if (!disk.isOpen()) {
+      disk.open();
+    }
+    var rows = new Rows(disk, prefix, bytes -> room.saw(id.keyspaceId(), bytes));
+    long firstTicket = ThreadLocalRandom.current().nextLong();
+    var replica =
+        new Replica(actor, available.policy(), set, peers.apply(id), rows, TREE_DEPTH, firstTicket);
+    open.put(id, new Open(keyspace, prefix, replica, set));
+  }
+
+  private void stop(ShardId id) {
+    if (open.remove(id) instanceof Open gone) {
+      gone.replica.stop();
+    }
+  }
+
+  /// The reply may leave only after the next sync.
+  Reply answer(Ask ask) {
+    return open.get(ask.shard()) instanceof Open here
+        ? here.replica.answer(ask.epoch(), ask.request())
+        : new Reply.WrongEpoch(0);
+  }
+
+  void heal() {
+    for (Open one : open.values()) {
+      one.replica.heal();
+      if (one.replica.takeRound()) {
+        one.comparedAtNanos = System.nanoTime();
+      }
+    }
+  }
+
+  /// May leave only after the next sync.
+  List<AvailablePlans.Settled> settled() {
+    List<AvailablePlans.Settled> settled = new ArrayList<>();
+    open.forEach((id, one) -> {
+      if (one.set.isChanging() && one.replica.isSettled()) {
+        settled.add(new AvailablePlans.Settled(id.keyspaceId(), id.shard(), one.set.epoch()));
+      }
+    });
+    return settled;
+  }
+
+  /// Whether the document still counts on a replica that the disk has lost.
+  boolean hasLost() {
+    return hasLost;
+  }
+
+  /// Deletes some keys of a replica that has gone, or skips one that is still here.
+  void sweep() {
+    if (!(unswept instanceof Bytes from) || followed == null || followed.epoch() != epoch) {
+      return;
+    }
+    Set<Bytes> held = open.values().stream().map(one -> one.prefix).collect(Collectors.toSet());
+    List<Bytes> gone = new ArrayList<>();
+    unswept = null;
+    disk.scan(
+        new KeyRange(from, null),
+        Direction.FORWARD,
+        (key, _) -> {
+          Bytes prefix = key.slice(0, Rows.PREFIX_BYTES);
+          if (held.contains(prefix)) {
+            unswept = prefix.successorOfPrefix();
+            return false;
+          }
+          gone.add(key);
+          unswept = key.next();
+          return gone.size() < DELETES_AT_ONCE;
+        });
+    gone.forEach(disk::delete);
+  }
+
+  /// Their memory may be ahead of the disk, so all replicas are closed, and opened again later.
+  void failed(RuntimeException cause) {
+    List.copyOf(open.keySet()).forEach(this::stop);
+    disk.close();
+    followed = null;
+    pause = Deadline.in(PAUSE_AFTER_ERROR);
+    if (cause instanceof StorageException.Corruption && epoch > disk.lostThrough()) {
+      disk.giveUp(epoch, String.valueOf(cause.getMessage()));
+    } else {
+      LOG.log(
+          Level.ERROR,
+          "the AVAILABLE replicas of this node are closed, and opened again soon; nothing acknowledged is lost",
+          cause);
+    }
+  }
+
+  List<Report.Held> report() {
+    List<Report.Held> copies = new ArrayList<>();
+    open.forEach((id, one) ->
+        copies.add(
+            new Report.Held(one.keyspace, id.shard(), one.replica.digest(), one.comparedAtNanos)));
+    return copies;
+  }
+}

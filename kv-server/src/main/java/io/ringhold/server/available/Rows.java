@@ -1,0 +1,134 @@
+package io.ringhold.server.available;
+
+import io.ringhold.available.Actor;
+import io.ringhold.available.Blob;
+import io.ringhold.available.Codec;
+import io.ringhold.available.Range;
+import io.ringhold.available.Siblings;
+import io.ringhold.available.Store;
+import io.ringhold.available.VersionVector;
+import io.ringhold.storage.Bytes;
+import io.ringhold.storage.Direction;
+import io.ringhold.storage.KeyRange;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiPredicate;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// One replica's part of the [Disk]. docs/formats.md shows its keys.
+///
+/// @param prefix begins all its keys
+/// @param sizes is told how large each row is that is written or scanned
+record Rows(Disk disk, Bytes prefix, LongConsumer sizes) implements Store {
+  static final int PREFIX_BYTES = 2 * Integer.BYTES + Long.BYTES;
+
+  private static final byte COUNTER = 0;
+  private static final byte SEEN = 1;
+  private static final byte SIBLINGS = 2;
+  private static final byte INDEX = 3;
+  private static final Bytes PRESENT = Bytes.wrap(new byte[1]);
+
+  /// With the incarnation, so that a disk that gets a shard again begins empty.
+  static Bytes prefix(ShardId id, Actor actor) {
+    return Bytes.wrap(
+        ByteBuffer.allocate(PREFIX_BYTES)
+            .putInt(id.keyspaceId())
+            .putInt(id.shard())
+            .putLong(actor.incarnation())
+            .array());
+  }
+
+  private Bytes key(byte kind, Blob key) {
+    return Bytes.wrap(
+        ByteBuffer.allocate(PREFIX_BYTES + 1 + key.length())
+            .put(prefix.array())
+            .put(kind)
+            .put(key.array())
+            .array());
+  }
+
+  private Bytes indexKey(int leaf, Blob key) {
+    return key(
+        INDEX,
+        Blob.wrap(
+            ByteBuffer.allocate(Integer.BYTES + key.length())
+                .putInt(leaf)
+                .put(key.array())
+                .array()));
+  }
+
+  private static Blob tail(Bytes key, int from) {
+    return Blob.wrap(key.slice(from, key.length()).array());
+  }
+
+  @Override
+  public @Nullable Siblings get(Blob key) {
+    return disk.get(key(SIBLINGS, key)) instanceof Bytes row
+        ? Codec.decode(key, row.array())
+        : null;
+  }
+
+  @Override
+  public void put(int leaf, Blob key, Siblings siblings) {
+    byte[] row = Codec.encode(key, siblings);
+    sizes.accept(row.length);
+    disk.put(key(SIBLINGS, key), Bytes.wrap(row));
+    disk.put(indexKey(leaf, key), PRESENT);
+  }
+
+  @Override
+  public void remove(int leaf, Blob key) {
+    disk.delete(key(SIBLINGS, key));
+    disk.delete(indexKey(leaf, key));
+  }
+
+  @Override
+  public List<Blob> keys(int leaf) {
+    Bytes start = indexKey(leaf, Blob.EMPTY);
+    List<Blob> keys = new ArrayList<>();
+    disk.scan(
+        KeyRange.prefix(start), Direction.FORWARD, (key, _) -> keys.add(tail(key, start.length())));
+    return keys;
+  }
+
+  @Override
+  public void scan(Range range, BiPredicate<Blob, Siblings> visitor) {
+    Bytes end = range.to() instanceof Blob to ? key(SIBLINGS, to) : key(INDEX, Blob.EMPTY);
+    disk.scan(
+        new KeyRange(key(SIBLINGS, range.from()), end),
+        range.reverse() ? Direction.REVERSE : Direction.FORWARD,
+        (stored, row) -> {
+          Blob key = tail(stored, PREFIX_BYTES + 1);
+          sizes.accept(row.length());
+          return visitor.test(key, Codec.decode(key, row.array()));
+        });
+  }
+
+  @Override
+  public long counter() {
+    return disk.get(key(COUNTER, Blob.EMPTY)) instanceof Bytes row
+        ? ByteBuffer.wrap(row.array()).getLong()
+        : 0;
+  }
+
+  @Override
+  public void saveCounter(long counter) {
+    disk.put(
+        key(COUNTER, Blob.EMPTY),
+        Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(counter).array()));
+  }
+
+  @Override
+  public VersionVector seen() {
+    return disk.get(key(SEEN, Blob.EMPTY)) instanceof Bytes row
+        ? Codec.decodeVector(row.array())
+        : VersionVector.EMPTY;
+  }
+
+  @Override
+  public void saveSeen(VersionVector seen) {
+    disk.put(key(SEEN, Blob.EMPTY), Bytes.wrap(Codec.encode(seen)));
+  }
+}

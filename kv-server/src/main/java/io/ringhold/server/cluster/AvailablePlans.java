@@ -1,0 +1,146 @@
+package io.ringhold.server.cluster;
+
+import io.ringhold.available.Actor;
+import io.ringhold.available.ReplicaSet;
+import io.ringhold.ring.Node;
+import io.ringhold.ring.Placement;
+import io.ringhold.ring.PlacementPlanner;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+
+/// Decides which disks hold the shards of AVAILABLE keyspaces.
+///
+/// There are no moves to carry out. A new replica fills itself by anti-entropy, and the change ends
+/// when a replica reports that all have everything.
+public final class AvailablePlans {
+  private AvailablePlans() {}
+
+  /// A replica has found that the change which a shard's set began in `epoch` can end.
+  public record Settled(int keyspaceId, int shard, long epoch) {}
+
+  /// Fits the replicas to the members, within the same epoch. Every new document passes through it.
+  public static ClusterState follow(ClusterState state) {
+    return state.withKeyspacesInPlace(changed(state, (_, available) -> follow(state, available)));
+  }
+
+  private static List<ReplicaSet> follow(ClusterState state, Available available) {
+    List<ReplicaSet> sets =
+        available.shards().stream().map(set -> withoutRemoved(state, set)).toList();
+    List<List<String>> wanted = plan(state, available.withShards(sets));
+    List<ReplicaSet> next = new ArrayList<>();
+    for (int shard = 0; shard < sets.size(); shard++) {
+      ReplicaSet set = sets.get(shard);
+      List<String> has = stores(set);
+      List<String> shall = wanted.get(shard);
+      boolean onlyAdds = shall.containsAll(has);
+      boolean waits = !onlyAdds && (set.isChanging() || state.moves().paused());
+      next.add(
+          waits || has.containsAll(shall) && onlyAdds ? set : set.moveTo(state.epoch(), shall));
+    }
+    return next;
+  }
+
+  private static ReplicaSet withoutRemoved(ClusterState state, ReplicaSet set) {
+    ReplicaSet rest = set;
+    for (Actor actor : set.members()) {
+      if (state.store(actor.store()).filter(Member::belongs).isEmpty()) {
+        rest = rest.without(state.epoch(), actor.store());
+      }
+    }
+    return rest;
+  }
+
+  /// The shards of a keyspace that the document after `state` creates.
+  static List<ReplicaSet> first(ClusterState state, int n) {
+    List<List<String>> nowhere = Collections.nCopies(Available.SHARDING.shards(), List.of());
+    return place(nowhere, state.active(), n).stream()
+        .map(stores -> ReplicaSet.first(state.epoch() + 1, stores))
+        .toList();
+  }
+
+  /// A node that has just joined gets nothing before a rebalance gives it STRONG shards, unless it
+  /// is needed to reach N.
+  private static List<List<String>> plan(ClusterState state, Available available) {
+    List<Member> inUse =
+        state.active().stream()
+            .filter(member ->
+                available.isOn(member.storeId())
+                    || !Plans.projectedShardsOf(state, member.storeId()).isEmpty())
+            .toList();
+    int n = available.quorums().n();
+    return place(
+        available.shards().stream().map(AvailablePlans::stores).toList(),
+        inUse.size() >= n ? inUse : state.active(),
+        n);
+  }
+
+  private static List<List<String>> place(List<List<String>> before, List<Member> members, int n) {
+    if (members.isEmpty()) {
+      return before;
+    }
+    List<Node> nodes =
+        members.stream().map(member -> new Node(member.storeId(), member.zone())).toList();
+    return PlacementPlanner.replan(new Placement(0, before), nodes, Math.min(n, nodes.size()))
+        .replicas();
+  }
+
+  private static List<String> stores(ReplicaSet set) {
+    return set.to().stream().map(Actor::store).toList();
+  }
+
+  /// Ends the changes that are settled, and gives up the replicas that a disk has lost.
+  ///
+  /// @param lostThrough the disk has lost the replicas that it got in this epoch or earlier
+  public static Decision reported(
+      ClusterState state, String storeId, long lostThrough, List<Settled> settled) {
+    long epoch = state.epoch() + 1;
+    List<Keyspace> next =
+        changed(
+            state,
+            (id, available) ->
+                IntStream.range(0, available.shards().size())
+                    .mapToObj(shard -> {
+                      ReplicaSet set = available.shards().get(shard);
+                      if (isToGiveUp(set, storeId, lostThrough)) {
+                        return set.without(epoch, storeId);
+                      }
+                      return set.isChanging()
+                              && settled.contains(new Settled(id, shard, set.epoch()))
+                          ? set.finish(epoch)
+                          : set;
+                    })
+                    .toList());
+    return new Decision.Accepted(
+        next.equals(state.keyspaces()) ? state : state.withKeyspaces(next, state.nextId()));
+  }
+
+  /// The last complete replica is never given up: the shard would come back empty, and nobody would
+  /// notice.
+  private static boolean isToGiveUp(ReplicaSet set, String storeId, long lostThrough) {
+    return set.actorOn(storeId)
+        .filter(actor -> actor.incarnation() <= lostThrough && !set.from().equals(List.of(actor)))
+        .isPresent();
+  }
+
+  private static List<Keyspace> changed(
+      ClusterState state, BiFunction<Integer, Available, List<ReplicaSet>> shards) {
+    return state.keyspaces().stream()
+        .map(keyspace ->
+            keyspace.available() instanceof Available available
+                ? keyspace.with(available.withShards(shards.apply(keyspace.id(), available)))
+                : keyspace)
+        .toList();
+  }
+
+  /// Names of the AVAILABLE keyspaces that meet a condition.
+  public static List<String> where(ClusterState state, Predicate<Available> condition) {
+    return state.keyspaces().stream()
+        .filter(keyspace -> keyspace.available() instanceof Available one && condition.test(one))
+        .map(Keyspace::name)
+        .toList();
+  }
+}

@@ -1,0 +1,246 @@
+package io.ringhold.server.wire;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.ringhold.api.peer.v1.GossipMessage;
+import io.ringhold.api.peer.v1.KeySiblings;
+import io.ringhold.api.peer.v1.ReplicaReply;
+import io.ringhold.api.peer.v1.ReplicaRequest;
+import io.ringhold.api.peer.v1.ShardEpoch;
+import io.ringhold.api.v1.UpdateRequest;
+import io.ringhold.available.Blob;
+import io.ringhold.available.Change;
+import io.ringhold.available.Codec;
+import io.ringhold.available.Gossip;
+import io.ringhold.available.Range;
+import io.ringhold.available.Refusal;
+import io.ringhold.available.Reply;
+import io.ringhold.available.Request;
+import io.ringhold.available.Siblings;
+import io.ringhold.available.VersionVector;
+import io.ringhold.server.available.Ask;
+import io.ringhold.server.available.ShardId;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/// What the replicas of AVAILABLE keyspaces say to each other, as gRPC messages, and back. Reading
+/// throws an [IllegalArgumentException] when a message makes no sense.
+public final class ReplicaMessages {
+  private ReplicaMessages() {}
+
+  public static ShardEpoch shard(int keyspaceId, int shard, long epoch) {
+    return ShardEpoch.newBuilder()
+        .setKeyspaceId(keyspaceId)
+        .setShard(shard)
+        .setEpoch(epoch)
+        .build();
+  }
+
+  public static ReplicaRequest request(Ask ask) {
+    var wire =
+        ReplicaRequest.newBuilder()
+            .setShard(shard(ask.shard().keyspaceId(), ask.shard().shard(), ask.epoch()));
+    switch (ask.request()) {
+      case Request.Reserve _ -> wire.setReserve(true);
+      case Request.Issue(long ticket, var key, var change, long nowMs) ->
+          wire.getIssueBuilder()
+              .setTicket(ticket)
+              .setNowAtMs(nowMs)
+              .setUpdate(update(change).setKey(bytes(key)))
+              .setContext(bytes(change.context()));
+      case Request.Merge(var key, var siblings) -> wire.setMerge(row(key, siblings));
+      case Request.Get(var key) -> wire.setGet(bytes(key));
+      case Request.GetDigest(var key) -> wire.setGetDigest(bytes(key));
+      case Request.GetStatus _ -> wire.setGetStatus(true);
+      case Request.GetHashes(int node) -> wire.setGetHashes(node);
+      case Request.GetPage(int leaf, var from, var digests) -> {
+        var page = wire.getGetPageBuilder().setLeaf(leaf).setFrom(bytes(from));
+        digests.forEach((key, digest) -> page.addKeys(bytes(key)).addDigests(digest));
+      }
+      case Request.GetRange(var range, int keysMax) ->
+          wire.getGetRangeBuilder()
+              .setStart(bytes(range.from()))
+              .setEnd(bytes(Objects.requireNonNullElse(range.to(), Blob.EMPTY)))
+              .setReverse(range.reverse())
+              .setLimit(keysMax);
+    }
+    return wire.build();
+  }
+
+  public static Ask ask(ReplicaRequest wire) {
+    Request request =
+        switch (wire.getKindCase()) {
+          case RESERVE -> new Request.Reserve();
+          case ISSUE -> {
+            var issue = wire.getIssue();
+            yield new Request.Issue(
+                issue.getTicket(),
+                blob(issue.getUpdate().getKey()),
+                change(issue.getUpdate(), vector(issue.getContext())),
+                issue.getNowAtMs());
+          }
+          case MERGE ->
+              new Request.Merge(
+                  blob(wire.getMerge().getKey()), siblings(wire.getMerge().getSiblings()));
+          case GET -> new Request.Get(blob(wire.getGet()));
+          case GET_DIGEST -> new Request.GetDigest(blob(wire.getGetDigest()));
+          case GET_STATUS -> new Request.GetStatus();
+          case GET_HASHES -> new Request.GetHashes(wire.getGetHashes());
+          case GET_PAGE -> {
+            var page = wire.getGetPage();
+            Map<Blob, Long> digests = new HashMap<>();
+            for (int i = 0; i < page.getKeysCount(); i++) {
+              digests.put(blob(page.getKeys(i)), page.getDigests(i));
+            }
+            yield new Request.GetPage(page.getLeaf(), blob(page.getFrom()), digests);
+          }
+          case GET_RANGE -> {
+            var range = wire.getGetRange();
+            Blob to = range.getEnd().isEmpty() ? null : blob(range.getEnd());
+            yield new Request.GetRange(
+                new Range(blob(range.getStart()), to, range.getReverse()), (int) range.getLimit());
+          }
+          case KIND_NOT_SET -> throw new IllegalArgumentException("a request of an unknown kind");
+        };
+    ShardEpoch shard = wire.getShard();
+    return new Ask(new ShardId(shard.getKeyspaceId(), shard.getShard()), shard.getEpoch(), request);
+  }
+
+  private static UpdateRequest.Builder update(Change change) {
+    var wire = UpdateRequest.newBuilder();
+    return switch (change) {
+      case Change.Put(var value, _) -> wire.setPut(bytes(value));
+      case Change.Delete _ -> wire.setDelete(true);
+      case Change.Increment(long by) -> wire.setIncrement(by);
+      case Change.Add(var element) -> wire.setAdd(bytes(element));
+      case Change.Remove(var element, _) -> wire.setRemove(bytes(element));
+    };
+  }
+
+  public static Change change(UpdateRequest wire, VersionVector context) {
+    return switch (wire.getChangeCase()) {
+      case PUT -> new Change.Put(blob(wire.getPut()), context);
+      case DELETE -> new Change.Delete(context);
+      case INCREMENT -> new Change.Increment(wire.getIncrement());
+      case ADD -> new Change.Add(blob(wire.getAdd()));
+      case REMOVE -> new Change.Remove(blob(wire.getRemove()), context);
+      case CHANGE_NOT_SET ->
+          throw Errors.invalid(
+              "EMPTY_OPERATION", "the update needs one of put, delete, increment, add and remove");
+    };
+  }
+
+  public static ReplicaReply reply(Reply reply) {
+    var wire = ReplicaReply.newBuilder();
+    switch (reply) {
+      case Reply.Ticket(long number) -> wire.setTicket(number);
+      case Reply.State(var siblings) -> wire.setState(bytes(siblings));
+      case Reply.Merged _ -> wire.setMerged(true);
+      case Reply.Digest(long hash, var vector) ->
+          wire.getDigestBuilder().setHash(hash).setVector(bytes(vector));
+      case Reply.Status(long counter, var seen, long root) ->
+          wire.getStatusBuilder().setCounter(counter).setVector(bytes(seen)).setHash(root);
+      case Reply.Hashes(var children) -> wire.getHashesBuilder().addAllChildren(children);
+      case Reply.Page(var keys, var next) -> {
+        var page = wire.getPageBuilder();
+        keys.forEach((key, siblings) -> page.addKeys(row(key, siblings)));
+        if (next != null) {
+          page.setNext(bytes(next));
+        }
+      }
+      case Reply.Refused(var refusal) ->
+          wire.getOverLimitBuilder().setReason(refusal.reason()).setRemedy(refusal.remedy());
+      case Reply.WrongEpoch(long epoch) -> wire.setWrongEpoch(epoch);
+      case Reply.Unknown _ -> {}
+    }
+    return wire.build();
+  }
+
+  public static Reply reply(ReplicaReply wire) {
+    return switch (wire.getKindCase()) {
+      case TICKET -> new Reply.Ticket(wire.getTicket());
+      case STATE -> new Reply.State(siblings(wire.getState()));
+      case MERGED -> new Reply.Merged();
+      case DIGEST ->
+          new Reply.Digest(wire.getDigest().getHash(), vector(wire.getDigest().getVector()));
+      case STATUS ->
+          new Reply.Status(
+              wire.getStatus().getCounter(),
+              vector(wire.getStatus().getVector()),
+              wire.getStatus().getHash());
+      case HASHES -> new Reply.Hashes(wire.getHashes().getChildrenList());
+      case PAGE -> {
+        Map<Blob, Siblings> keys = new LinkedHashMap<>();
+        wire.getPage()
+            .getKeysList()
+            .forEach(row -> keys.put(blob(row.getKey()), siblings(row.getSiblings())));
+        yield new Reply.Page(
+            keys, wire.getPage().hasNext() ? blob(wire.getPage().getNext()) : null);
+      }
+      case OVER_LIMIT ->
+          new Reply.Refused(
+              new Refusal(
+                  Refusal.Kind.LIMIT_EXCEEDED,
+                  wire.getOverLimit().getReason(),
+                  wire.getOverLimit().getRemedy()));
+      case WRONG_EPOCH -> new Reply.WrongEpoch(wire.getWrongEpoch());
+      case KIND_NOT_SET -> new Reply.Unknown();
+    };
+  }
+
+  public static GossipMessage gossip(Gossip.Message message) {
+    var wire =
+        GossipMessage.newBuilder()
+            .setProber(message.prober())
+            .setTarget(message.target())
+            .setAck(message.isAck());
+    for (Gossip.Rumour rumour : message.rumours()) {
+      wire.addRumoursBuilder()
+          .setStoreId(rumour.member())
+          .setIncarnation(rumour.incarnation())
+          .setSuspected(rumour.suspected());
+    }
+    return wire.build();
+  }
+
+  public static Gossip.Message gossip(String from, GossipMessage wire) {
+    List<Gossip.Rumour> rumours =
+        wire.getRumoursList().stream()
+            .map(rumour ->
+                new Gossip.Rumour(
+                    rumour.getStoreId(), rumour.getIncarnation(), rumour.getSuspected()))
+            .toList();
+    return new Gossip.Message(from, wire.getProber(), wire.getTarget(), wire.getAck(), rumours);
+  }
+
+  private static KeySiblings row(Blob key, Siblings siblings) {
+    return KeySiblings.newBuilder().setKey(bytes(key)).setSiblings(bytes(siblings)).build();
+  }
+
+  public static ByteString bytes(Blob blob) {
+    return UnsafeByteOperations.unsafeWrap(blob.array());
+  }
+
+  private static ByteString bytes(Siblings siblings) {
+    return UnsafeByteOperations.unsafeWrap(Codec.encode(Blob.EMPTY, siblings));
+  }
+
+  private static ByteString bytes(VersionVector vector) {
+    return UnsafeByteOperations.unsafeWrap(Codec.encode(vector));
+  }
+
+  private static Blob blob(ByteString bytes) {
+    return Blob.wrap(bytes.toByteArray());
+  }
+
+  private static Siblings siblings(ByteString bytes) {
+    return Codec.decode(Blob.EMPTY, bytes.toByteArray());
+  }
+
+  private static VersionVector vector(ByteString bytes) {
+    return Codec.decodeVector(bytes.toByteArray());
+  }
+}

@@ -1,0 +1,135 @@
+package io.ringhold.server.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringhold.available.Policy;
+import io.ringhold.available.Quorums;
+import io.ringhold.available.ReplicaSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class AvailablePlansTest {
+  private static final KeyspaceVerbs.Ceiling CEILING = new KeyspaceVerbs.Ceiling(100, 100);
+
+  private ClusterState state =
+      States.of(
+              3,
+              List.of("a", "b", "c", "d"),
+              List.of(List.of("a", "b", "c"), List.of("b", "c", "d")))
+          .withFeatureLevel(7);
+
+  private KeyspaceVerbs verbs() {
+    return KeyspaceVerbs.on(state, CEILING);
+  }
+
+  private Decision create(int n, int r, int w) {
+    return verbs().available(verbs().create("carts", 0, 0), Policy.SIBLINGS, n, r, w, "00");
+  }
+
+  /// As the meta group does.
+  private void write(Decision decision) {
+    ClusterState next = ((Decision.Accepted) decision).next();
+    state = AvailablePlans.follow(next);
+    assertThat(state.epoch()).isEqualTo(next.epoch());
+    assertThat(ClusterStateCodec.decode(ClusterStateCodec.encode(state))).isEqualTo(state);
+  }
+
+  private void become(String node, Member.State next) {
+    write(new Decision.Accepted(state.with(state.node(node).orElseThrow().in(next))));
+  }
+
+  private Available carts() {
+    return Objects.requireNonNull(state.keyspace("carts").orElseThrow().available());
+  }
+
+  private void settle() {
+    int id = state.keyspace("carts").orElseThrow().id();
+    List<ReplicaSet> sets = carts().shards();
+    var settled =
+        IntStream.range(0, sets.size())
+            .mapToObj(shard -> new AvailablePlans.Settled(id, shard, sets.get(shard).epoch()));
+    write(AvailablePlans.reported(state, "", 0, settled.toList()));
+  }
+
+  private String store(String node) {
+    return state.node(node).orElseThrow().storeId();
+  }
+
+  private void assertAtRest(int n) {
+    assertThat(carts().shards()).allMatch(set -> !set.isChanging() && set.to().size() == n);
+  }
+
+  private static String reason(Decision decision) {
+    return ((Decision.Refused) decision).reason();
+  }
+
+  @Test
+  void whatCannotBeKeptIsRefused() {
+    assertThat(reason(create(5, 0, 0))).isEqualTo("TOO_FEW_NODES");
+    assertThat(reason(create(3, 4, 0))).isEqualTo("LIMIT_EXCEEDED");
+    assertThat(reason(create(-1, 0, 0))).isEqualTo("LIMIT_EXCEEDED");
+    assertThat(reason(verbs().setQuorums("default", 0, 1, 1))).isEqualTo("WRONG_MODE");
+    write(create(0, 0, 0));
+    assertThat(carts().quorums()).isEqualTo(new Quorums(3, 2, 2));
+    assertThat(reason(verbs().setQuota("carts", new KeyspaceSize(1, 1)))).isEqualTo("WRONG_MODE");
+  }
+
+  @Test
+  void aDrainedNodeKeepsItsReplicasUntilTheChangeIsSettled() {
+    write(create(3, 2, 2));
+    assertAtRest(3);
+
+    become("a", Member.State.DRAINING);
+    assertThat(carts().isOn(store("a"))).isTrue();
+    settle();
+
+    assertThat(carts().isOn(store("a"))).isFalse();
+    assertAtRest(3);
+  }
+
+  @Test
+  void aRemovedDiskIsGivenUpAtOnce() {
+    write(create(3, 2, 2));
+    String lost = store("a");
+
+    become("a", Member.State.REMOVED);
+
+    assertThat(carts().isOn(lost)).isFalse();
+    settle();
+    assertAtRest(3);
+  }
+
+  @Test
+  void nCanGoUpAndDown() {
+    write(create(3, 1, 1));
+    for (int n : List.of(4, 1, 2)) {
+      write(verbs().setQuorums("carts", n, 0, 0));
+      settle();
+      settle();
+      assertAtRest(n);
+    }
+  }
+
+  @Test
+  void aDamagedReplicaComesBackAsAnotherActor() {
+    write(create(4, 1, 1));
+    long lostThrough = state.epoch();
+
+    write(AvailablePlans.reported(state, store("a"), lostThrough, List.of()));
+
+    assertThat(carts().shards())
+        .allMatch(set -> set.actorOn(store("a")).orElseThrow().incarnation() > lostThrough);
+  }
+
+  @Test
+  void theLastReplicaIsNeverGivenUp() {
+    write(create(1, 1, 1));
+    ClusterState before = state;
+
+    write(AvailablePlans.reported(state, store("a"), state.epoch(), List.of()));
+
+    assertThat(state).isEqualTo(before);
+  }
+}

@@ -1,0 +1,120 @@
+package io.ringhold.verify.available;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.ringhold.client.AvailableKeyspace;
+import io.ringhold.client.KvException;
+import io.ringhold.client.Siblings;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+
+/// Groups of four clients fight over a few keys, and then move on, so that old keys come to rest.
+/// Every other key is read and written with quorums of 2, the others with quorums of 1.
+public final class Clients {
+  private static final int RIVALS = 4;
+  private static final int KEYS_AT_ONCE = 8;
+  private static final int STEPS_PER_KEY = 60;
+  private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(50);
+
+  private record Known(List<Long> values, String context) {
+    static final Known NOTHING = new Known(List.of(), "");
+  }
+
+  private final List<AvailableKeyspace> keyspaces;
+  private final Consumer<Step> history;
+  private final AtomicLong ids = new AtomicLong();
+  private final List<Thread> threads = new ArrayList<>();
+  private volatile boolean stopped;
+
+  /// @param keyspaces the same one through several connections, so that rivals use different nodes
+  public Clients(List<AvailableKeyspace> keyspaces, Consumer<Step> history) {
+    this.keyspaces = keyspaces;
+    this.history = history;
+  }
+
+  public void start(int clients, long seed) {
+    for (int client = 0; client < clients; client += RIVALS) {
+      var steps = new AtomicLong();
+      for (int rival = client; rival < Math.min(clients, client + RIVALS); rival++) {
+        int number = rival;
+        threads.add(
+            Thread.startVirtualThread(
+                () -> run(number, steps, new SplittableRandom(seed + number))));
+      }
+    }
+  }
+
+  private void run(int client, AtomicLong steps, SplittableRandom random) {
+    Map<Long, Known> known = new HashMap<>();
+    while (!stopped) {
+      long first = steps.get() / STEPS_PER_KEY;
+      known.keySet().removeIf(number -> number < first);
+      long number = first + random.nextInt(KEYS_AT_ONCE);
+      Known before = known.getOrDefault(number, Known.NOTHING);
+      int choice = random.nextInt(10);
+      Step.Kind kind =
+          choice < 5
+              ? Step.Kind.GET
+              : choice < 8 || before.context().isEmpty() ? Step.Kind.PUT : Step.Kind.DELETE;
+      Optional<Known> after =
+          step(client, client / RIVALS + "/" + number, kind, before, 1 + (int) (number % 2));
+      if (after.isPresent()) {
+        known.put(number, after.get());
+        steps.incrementAndGet();
+      } else {
+        LockSupport.parkNanos(PAUSE_AFTER_FAILURE.toNanos());
+      }
+    }
+  }
+
+  private Optional<Known> step(int client, String key, Step.Kind kind, Known before, int quorum) {
+    AvailableKeyspace keyspace =
+        keyspaces.get(client % keyspaces.size()).withQuorums(quorum, quorum);
+    long id = ids.incrementAndGet();
+    byte[] bytes = key.getBytes(UTF_8);
+    long start = System.nanoTime();
+    Known after = Known.NOTHING;
+    Step.Result result = Step.Result.OK;
+    try {
+      Siblings answer =
+          switch (kind) {
+            case GET -> keyspace.get(bytes);
+            case PUT -> keyspace.put(bytes, Long.toString(id).getBytes(UTF_8), before.context());
+            case DELETE -> keyspace.delete(bytes, before.context());
+          };
+      after =
+          new Known(
+              answer.values().stream()
+                  .map(value -> Long.valueOf(new String(value, UTF_8)))
+                  .toList(),
+              answer.context());
+    } catch (KvException e) {
+      result = e.kind() == KvException.Kind.INDETERMINATE ? Step.Result.UNKNOWN : Step.Result.FAIL;
+    }
+    List<Long> saw = kind == Step.Kind.GET ? List.of() : before.values();
+    history.accept(
+        new Step(
+            id, client, key, kind, saw, quorum, start, System.nanoTime(), result, after.values()));
+    return result == Step.Result.OK ? Optional.of(after) : Optional.empty();
+  }
+
+  public void stop() throws InterruptedException {
+    stopped = true;
+    for (Thread thread : threads) {
+      thread.join();
+    }
+  }
+
+  /// Reads a key from all its replicas; false if they do not answer.
+  public boolean readAll(String key) {
+    return step(0, key, Step.Kind.GET, Known.NOTHING, KeyCheck.N).isPresent();
+  }
+}

@@ -1,0 +1,254 @@
+package io.ringhold.verify.run;
+
+import static org.awaitility.Awaitility.await;
+
+import io.ringhold.cli.console.Json;
+import io.ringhold.cli.console.Units;
+import io.ringhold.client.ClusterState;
+import io.ringhold.client.Keyspace;
+import io.ringhold.client.KvAdmin;
+import io.ringhold.client.KvClient;
+import io.ringhold.client.KvException;
+import io.ringhold.client.NodeStatus.AvailableReplica;
+import io.ringhold.verify.ProcessCluster;
+import io.ringhold.verify.available.Clients;
+import io.ringhold.verify.available.KeyCheck;
+import io.ringhold.verify.available.Step;
+import io.ringhold.verify.nemesis.FaultLog;
+import io.ringhold.verify.nemesis.Kind;
+import io.ringhold.verify.report.Verdict;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.awaitility.core.ConditionTimeoutException;
+
+/// One run on an AVAILABLE keyspace: load and faults, then the replicas must become equal by
+/// themselves, then every key is read and judged.
+final class AvailableRun {
+  private static final String KEYSPACE = "available";
+  private static final Duration HEALING_MAX = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final int CONNECTIONS = 7;
+  private static final int READERS = 64;
+
+  /// @param healing how long the replicas took to become equal
+  /// @param mishaps why the run does not show all that it should
+  record Result(
+      long operations,
+      long unknown,
+      int keys,
+      int siblingsMax,
+      Duration healing,
+      Map<String, Long> faults,
+      List<String> violations,
+      List<String> mishaps) {
+    Verdict verdict() {
+      if (!violations.isEmpty()) {
+        return Verdict.VIOLATED;
+      }
+      return mishaps.isEmpty() && operations > 0 ? Verdict.OK : Verdict.VOID;
+    }
+
+    List<String> lines(int violationsShown) {
+      List<String> lines = new ArrayList<>(violations.stream().limit(violationsShown).toList());
+      mishaps.forEach(mishap -> lines.add("void: " + mishap));
+      lines.add(
+          "%s operations answered, %s unknown, on %s keys; at most %d siblings; replicas equal after %s"
+              .formatted(
+                  Units.count(operations),
+                  Units.count(unknown),
+                  Units.count(keys),
+                  siblingsMax,
+                  Units.duration(healing)));
+      lines.add("faults: " + faults);
+      lines.add("%s: %s violations".formatted(verdict(), Units.count(violations.size())));
+      return lines;
+    }
+
+    Json json() {
+      Json.Struct counts = Json.object();
+      faults.forEach(counts::with);
+      return Json.object()
+          .with("verdict", verdict().name())
+          .with("operations", operations)
+          .with("unknown", unknown)
+          .with("keys", keys)
+          .with("siblings_max", siblingsMax)
+          .with("healing_ms", healing.toMillis())
+          .with("faults", counts)
+          .with(
+              "violations", new Json.Array(violations.stream().<Json>map(Json.Text::new).toList()))
+          .with("void", new Json.Array(mishaps.stream().<Json>map(Json.Text::new).toList()));
+    }
+  }
+
+  private final Run.Plan plan;
+  private final RunProgress progress;
+  private final Queue<Step> history = new ConcurrentLinkedQueue<>();
+  private final List<String> violations = new ArrayList<>();
+  private final List<String> mishaps = new ArrayList<>();
+
+  AvailableRun(Run.Plan plan, RunProgress progress) {
+    this.plan = plan;
+    this.progress = progress;
+  }
+
+  Result carryOut() throws IOException, InterruptedException {
+    return Stage.with(plan, progress::phase, this::on);
+  }
+
+  private Result on(Stage stage) throws IOException, InterruptedException {
+    ProcessCluster cluster = stage.cluster();
+    progress.phase("starting %d servers".formatted(plan.nodes()));
+    cluster.start();
+    List<KvClient> connections = Stream.generate(cluster::client).limit(CONNECTIONS).toList();
+    var clients =
+        new Clients(
+            connections.stream().map(one -> one.available(KEYSPACE)).toList(), this::record);
+    try (var faults = FaultLog.create(plan.out().resolve("faults.jsonl"));
+        var nemesis = stage.nemesis(plan, faults, _ -> {})) {
+      KvAdmin admin = connections.getFirst().admin();
+      create(admin);
+      clients.start(plan.clients(), plan.seed());
+      progress.phase("letting things go wrong");
+      nemesis.start();
+      Thread.sleep(plan.length());
+      progress.phase("healing everything");
+      nemesis.stop();
+      mishaps.addAll(nemesis.failures());
+      clients.stop();
+      Duration healing = awaitEqualReplicas(admin);
+      readEverything(clients);
+      cluster
+          .nodes()
+          .forEach(
+              node -> node.deaths().forEach(death -> violations.add(node.name() + ": " + death)));
+      return judge(faults.events(), healing);
+    } finally {
+      connections.forEach(KvClient::close);
+      clients.stop();
+    }
+  }
+
+  private void record(Step step) {
+    history.add(step);
+    progress.ended(step.result().name().toLowerCase(Locale.ROOT));
+  }
+
+  private static void create(KvAdmin admin) {
+    var quorums = new Keyspace.Quorums(KeyCheck.N, 2, 2);
+    await("the keyspace")
+        .atMost(TIMEOUT)
+        .ignoreExceptionsInstanceOf(KvException.class)
+        .until(() -> {
+          ClusterState state = admin.cluster().known();
+          return available(state).isPresent()
+              || admin.createAvailableKeyspace(
+                      KEYSPACE,
+                      Keyspace.Limits.UNCHANGED,
+                      Keyspace.Policy.SIBLINGS,
+                      quorums,
+                      state.epoch())
+                  != null;
+        });
+  }
+
+  private static Optional<Keyspace.Available> available(ClusterState state) {
+    return state.keyspaces().stream()
+        .flatMap(keyspace -> Stream.ofNullable(keyspace.available()))
+        .findFirst();
+  }
+
+  /// Nobody reads meanwhile, so read repair does not help.
+  private Duration awaitEqualReplicas(KvAdmin admin) {
+    long began = System.nanoTime();
+    try {
+      await()
+          .atMost(HEALING_MAX)
+          .ignoreExceptionsInstanceOf(KvException.class)
+          .until(() -> areEqual(admin));
+    } catch (ConditionTimeoutException _) {
+      violations.add(
+          "the replicas are not equal %d s after the last fault"
+              .formatted(HEALING_MAX.toSeconds()));
+    }
+    return Duration.ofNanos(System.nanoTime() - began);
+  }
+
+  private static boolean areEqual(KvAdmin admin) {
+    ClusterState state = admin.cluster().known();
+    Keyspace.Available keyspace = available(state).orElseThrow();
+    Map<Integer, List<Long>> digests =
+        state.members().stream()
+            .filter(ClusterState.Member::isIn)
+            .flatMap(member -> admin.status(member.grpcAddress()).available().stream())
+            .collect(
+                Collectors.groupingBy(
+                    AvailableReplica::shard,
+                    Collectors.mapping(AvailableReplica::digest, Collectors.toList())));
+    return !keyspace.changing()
+        && digests.size() == keyspace.shards().size()
+        && digests.values().stream()
+            .allMatch(all -> all.size() == KeyCheck.N && Set.copyOf(all).size() == 1);
+  }
+
+  private void readEverything(Clients clients) {
+    progress.phase("reading everything");
+    var unread = new AtomicLong();
+    try (var readers = Executors.newFixedThreadPool(READERS, Thread.ofVirtual().factory())) {
+      for (String key : history.stream().map(Step::key).distinct().toList()) {
+        readers.execute(() -> {
+          if (unread.get() >= READERS || !clients.readAll(key)) {
+            unread.incrementAndGet();
+          }
+        });
+      }
+    }
+    if (unread.get() > 0) {
+      mishaps.add("%d keys could not be read at the end".formatted(unread.get()));
+    }
+  }
+
+  private Result judge(List<FaultLog.Event> faults, Duration healing) throws IOException {
+    progress.phase("judging %,d operations".formatted(history.size()));
+    Iterable<String> lines = () -> history.stream().map(step -> step.json().toString()).iterator();
+    Files.write(plan.out().resolve("history.jsonl"), lines);
+    // A write with W = 1 is promised to survive no loss of a disk.
+    long lastWipeNanos =
+        faults.stream()
+            .filter(fault -> fault.kind().equals(Kind.WIPE.word()))
+            .mapToLong(FaultLog.Event::endNanos)
+            .max()
+            .orElse(Long.MIN_VALUE);
+    Map<String, List<Step>> byKey = history.stream().collect(Collectors.groupingBy(Step::key));
+    for (List<Step> steps : byKey.values()) {
+      KeyCheck.violation(steps, write -> write.quorum() == 1 && write.startNanos() < lastWipeNanos)
+          .ifPresent(violations::add);
+    }
+    return new Result(
+        history.stream().filter(step -> step.result() == Step.Result.OK).count(),
+        history.stream().filter(step -> step.result() == Step.Result.UNKNOWN).count(),
+        byKey.size(),
+        history.stream().mapToInt(step -> step.shown().size()).max().orElse(0),
+        healing,
+        faults.stream()
+            .filter(fault -> !fault.failed())
+            .collect(
+                Collectors.groupingBy(FaultLog.Event::kind, TreeMap::new, Collectors.counting())),
+        violations,
+        mishaps);
+  }
+}
