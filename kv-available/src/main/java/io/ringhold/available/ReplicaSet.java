@@ -58,8 +58,10 @@ public record ReplicaSet(long epoch, List<Actor> from, List<Actor> to) {
     return members().stream().filter(actor -> actor.store().equals(store)).findFirst();
   }
 
+  /// While N is lowered, more of the old replicas are needed: older writes had the larger quorum.
   public boolean isQuorum(Collection<Actor> answered, int needed) {
-    return count(to, answered) >= needed && count(from, answered) >= Math.min(needed, from.size());
+    int ofTheOld = Math.min(from.size(), needed + Math.max(0, from.size() - to.size()));
+    return count(to, answered) >= needed && count(from, answered) >= ofTheOld;
   }
 
   private static long count(List<Actor> replicas, Collection<Actor> answered) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ContractTest {
@@ -40,5 +41,15 @@ class ContractTest {
     assertThatIllegalArgumentException().isThrownBy(() -> new Quorums(3, 2, 4));
     assertThat(new Quorums(3, 2, 2).overlap()).isTrue();
     assertThat(new Quorums(3, 1, 2).overlap()).isFalse();
+  }
+
+  @Test
+  void whileNIsLoweredAReadMeetsTheOldWrites() {
+    var five = ReplicaSet.first(1, List.of("a", "b", "c", "d", "e"));
+    var lowering = five.moveTo(2, List.of("a", "b", "c"));
+
+    // A write with W = 3 may be on c, d and e alone.
+    assertThat(lowering.isQuorum(five.to().subList(0, 2), 2)).isFalse();
+    assertThat(lowering.isQuorum(five.to().subList(0, 4), 2)).isTrue();
   }
 }

@@ -85,7 +85,9 @@ final class MetaCalls {
           case UNREACHABLE, STRANGER -> mapCache.silent(target.address());
           case LOST, IN_DOUBT -> {
             if (effect == Effect.ONCE) {
-              mapCache.silent(target.address());
+              if (staysWithOneNode) {
+                mapCache.silent(target.address());
+              }
               throw failure.reason().equals("PARTIALLY_APPLIED")
                   ? failure.as(Kind.INDETERMINATE, failure.message())
                   : indeterminate(failure);

@@ -153,8 +153,8 @@ public class FuzzTest {
     }
 
     @Override
-    public Optional<Entry> get(Bytes key) {
-      return Optional.of(ROW);
+    public List<Entry> get(Bytes key) {
+      return List.of(ROW);
     }
 
     @Override

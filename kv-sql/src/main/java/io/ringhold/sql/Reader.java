@@ -17,7 +17,7 @@ final class Reader {
   private final Deque<Store.Entry> page = new ArrayDeque<>();
   private Store.@Nullable Pages pages;
   private Bytes position;
-  private @Nullable Bytes lastKey;
+  private Bytes lastKey = Bytes.EMPTY;
   private boolean hasAdvanced;
 
   /// @param position from an earlier reader; empty at the beginning

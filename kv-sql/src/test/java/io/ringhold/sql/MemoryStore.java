@@ -62,7 +62,8 @@ class MemoryStore implements Store {
 
   boolean holds(Change change) {
     return change.ifVersion() == Change.ANY
-        || change.ifVersion() == get(change.key()).map(Entry::version).orElse(Change.ABSENT);
+        || change.ifVersion()
+            == get(change.key()).stream().findFirst().map(Entry::version).orElse(Change.ABSENT);
   }
 
   /// Follows the cursors to the end. A statement that writes gives the number of changed rows.

@@ -216,7 +216,7 @@ class AvailableIT extends WithUsers {
       List<ThrowingCallable> denied =
           List.of(
               () -> writer.available("carts").get(KEY),
-              () -> writer.available("carts").delete(KEY, ""),
+              () -> writer.available("carts").delete(KEY, context),
               () -> writer.available("carts").put(bytes("other"), KEY, ""),
               () -> reader.available("carts").put(KEY, KEY, ""),
               () -> reader.available("carts").get(bytes("other")),

@@ -142,7 +142,7 @@ class HttpIT extends WithUsers {
     expect(400, "PUT kv/k x", "If-Match", "");
     expect(403, "PUT kv/k x", "Origin", "https://other.example");
     expect(404, "PUT kv/k?keyspace=none x");
-    expect(405, "POST kv/k x");
+    expect(405, "GET sql");
     expect(409, "PATCH kv/k {}");
     expect(400, sql("SELECT * FROM default WHERE key = ''; DELETE FROM default WHERE TRUE"));
     try (var client = admin()) {

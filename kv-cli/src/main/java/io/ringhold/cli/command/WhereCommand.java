@@ -10,6 +10,7 @@ import io.ringhold.client.ClusterMap.Node;
 import io.ringhold.client.ClusterMap.Shard;
 import io.ringhold.client.Keyspace;
 import io.ringhold.client.KvClient;
+import io.ringhold.client.KvException;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -66,7 +67,16 @@ public final class WhereCommand implements Callable<Integer> {
   }
 
   private Keyspace.@Nullable Available availability(KvClient client) {
-    return client.admin().cluster().known().keyspaces().stream()
+    List<Keyspace> keyspaces;
+    try {
+      keyspaces = client.admin().cluster().known().keyspaces();
+    } catch (KvException e) {
+      console.say(
+          "kv: this holds only if the keyspace is STRONG; its mode cannot be looked up: "
+              + e.reason());
+      return null;
+    }
+    return keyspaces.stream()
         .filter(one -> one.name().equals(keyspace.name()))
         .findFirst()
         .orElseThrow(() -> Failure.refused("there is no keyspace " + keyspace.name()))

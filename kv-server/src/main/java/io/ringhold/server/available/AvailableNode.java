@@ -34,8 +34,6 @@ import java.util.function.Function;
 /// Reads and writes AVAILABLE keyspaces, with this node as the coordinator. Its methods block, and
 /// are for any thread. They check no permissions: `edge.kv.AvailableCalls` does.
 public final class AvailableNode implements AutoCloseable {
-  /// What a page of a scan can take on its way.
-  private static final long PAGE_BYTES = 1 << 20;
 
   private final String name;
   private final Room room = new Room();
@@ -85,7 +83,7 @@ public final class AvailableNode implements AutoCloseable {
     return this.<Optional<Reply.Page>>coordinate(
         call,
         call.quorums().r(),
-        PAGE_BYTES,
+        Room.PAGE_BYTES,
         (coordinator, then) -> coordinator.scan(page, call.quorums(), then),
         _ -> Optional.empty(),
         Optional.empty());
@@ -123,10 +121,10 @@ public final class AvailableNode implements AutoCloseable {
       return refused.apply("node %s has too many operations under way".formatted(name));
     }
     var answer = new CompletableFuture<T>();
-    loop.execute(
-        () -> operation.accept(loop.coordinator(call.id(), call.available()), answer::complete));
+    Runnable task =
+        () -> operation.accept(loop.coordinator(call.id(), call.available()), answer::complete);
     try {
-      return await(answer, call.deadline()).orElse(late);
+      return await(task, answer, call.deadline()).orElse(late);
     } finally {
       giveBack.run();
     }
@@ -149,15 +147,16 @@ public final class AvailableNode implements AutoCloseable {
       return Optional.empty();
     }
     var answer = new CompletableFuture<List<Reply>>();
-    loop.execute(() -> loop.serve(asks, gossip, answer));
-    return await(answer, deadline);
+    return await(() -> loop.serve(asks, gossip, answer), answer, deadline);
   }
 
-  private static <T> Optional<T> await(CompletableFuture<T> answer, Deadline deadline)
+  private <T> Optional<T> await(Runnable task, CompletableFuture<T> answer, Deadline deadline)
       throws InterruptedException {
+    loop.execute(task);
     try {
       return Optional.of(answer.get(deadline.remainingNanos(), TimeUnit.NANOSECONDS));
     } catch (TimeoutException | ExecutionException _) {
+      loop.cancel(task); // while the loop stands still, tasks must not pile up
       return Optional.empty();
     }
   }

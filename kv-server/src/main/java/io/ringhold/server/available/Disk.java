@@ -21,6 +21,7 @@ import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -30,6 +31,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The one store that holds all AVAILABLE replicas of this node. It opens when the first is needed.
@@ -72,7 +74,7 @@ final class Disk implements AutoCloseable {
 
   /// Outside of the store's directory, so that we notice if that is gone.
   private Path marker() {
-    return root.resolve("available-store");
+    return root.resolve("has-available");
   }
 
   private Path directory() {
@@ -91,8 +93,17 @@ final class Disk implements AutoCloseable {
   /// Whether there was a store, and its files are gone.
   boolean isMissing() {
     return wasCreated
-        && !(Files.isDirectory(directory().resolve("store"))
-            && Files.isDirectory(directory().resolve("wal")));
+        && (isEmpty(directory().resolve("store")) || isEmpty(directory().resolve("wal")));
+  }
+
+  private static boolean isEmpty(Path directory) {
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.findAny().isEmpty();
+    } catch (NoSuchFileException _) {
+      return true;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   boolean wasCreated() {

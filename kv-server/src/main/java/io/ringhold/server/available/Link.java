@@ -17,16 +17,18 @@ final class Link {
   private static final long BYTES_PER_CALL = 1 << 20;
 
   /// A node that is silent must not fill our memory.
-  private static final long BYTES_WAITING_MAX = 24 << 20;
+  private static final long BYTES_HELD_MAX = 48 << 20;
 
-  private record Waiting(Ask ask, long bytes, Consumer<Reply> then) {}
+  /// @param bytes of the request
+  /// @param heldBytes of the request, and of all that its callback keeps in memory
+  private record Waiting(Ask ask, long bytes, long heldBytes, Consumer<Reply> then) {}
 
   private final String storeId;
   private final Transport transport;
   private final Executor loop;
   private final Deque<Waiting> waiting = new ArrayDeque<>();
   private final List<Gossip.Message> gossip = new ArrayList<>();
-  private long bytesWaiting;
+  private long bytesHeld;
   private int calls;
 
   Link(String storeId, Transport transport, Executor loop) {
@@ -35,13 +37,15 @@ final class Link {
     this.loop = loop;
   }
 
-  void ask(Ask ask, Consumer<Reply> then) {
-    var one = new Waiting(ask, ask.request().bytes(), then);
-    if (bytesWaiting > BYTES_WAITING_MAX) {
+  /// @param callbackBytes what the callback may keep in memory until the reply comes
+  void ask(Ask ask, long callbackBytes, Consumer<Reply> then) {
+    long bytes = ask.request().bytes();
+    var one = new Waiting(ask, bytes, bytes + callbackBytes, then);
+    bytesHeld += one.heldBytes();
+    if (bytesHeld > BYTES_HELD_MAX) {
       fail(List.of(one));
     } else {
       waiting.add(one);
-      bytesWaiting += one.bytes();
     }
   }
 
@@ -63,10 +67,10 @@ final class Link {
 
   private List<Waiting> take(int countMax, long bytesMax) {
     List<Waiting> taken = new ArrayList<>();
-    long bytesBefore = bytesWaiting;
-    while (!waiting.isEmpty() && taken.size() < countMax && bytesBefore - bytesWaiting < bytesMax) {
+    long bytes = 0;
+    while (!waiting.isEmpty() && taken.size() < countMax && bytes < bytesMax) {
       taken.add(waiting.remove());
-      bytesWaiting -= taken.getLast().bytes();
+      bytes += taken.getLast().bytes();
     }
     return taken;
   }
@@ -80,10 +84,7 @@ final class Link {
       fail(take(Integer.MAX_VALUE, Long.MAX_VALUE));
       return;
     }
-    for (Waiting leftOut : sent.subList(replies.size(), sent.size()).reversed()) {
-      waiting.addFirst(leftOut);
-      bytesWaiting += leftOut.bytes();
-    }
+    sent.subList(replies.size(), sent.size()).reversed().forEach(waiting::addFirst);
     for (int i = 0; i < replies.size(); i++) {
       deliver(sent.get(i), replies.get(i));
     }
@@ -95,6 +96,7 @@ final class Link {
 
   /// As a task of its own: if it throws, the others still get their replies.
   private void deliver(Waiting one, Reply reply) {
+    bytesHeld -= one.heldBytes();
     loop.execute(() -> one.then().accept(reply));
   }
 }

@@ -57,6 +57,7 @@ final class Loop implements Executor, AutoCloseable {
   private final ClusterView view;
   private final DiskGuard guard;
   private final Transport transport;
+  private final Room room;
   private final Disk disk;
   private final Replicas replicas;
   private final Coordinators coordinators = new Coordinators(ShardPeers::new);
@@ -79,6 +80,7 @@ final class Loop implements Executor, AutoCloseable {
     this.view = view;
     this.guard = guard;
     this.transport = transport;
+    this.room = room;
     disk = new Disk(root, cause -> execute(() -> fail(cause)));
     replicas = new Replicas(self.storeId(), disk, ShardPeers::new, room);
     gossip =
@@ -105,6 +107,11 @@ final class Loop implements Executor, AutoCloseable {
   @Override
   public void execute(Runnable task) {
     tasks.add(task);
+  }
+
+  /// From any thread; does nothing if the task has begun.
+  void cancel(Runnable task) {
+    tasks.remove(task);
   }
 
   private void run() {
@@ -186,9 +193,7 @@ final class Loop implements Executor, AutoCloseable {
     replicas.sweep();
     if (++ticks % TICKS_PER_HEALING == 0) {
       coordinators.handOff(state, System.currentTimeMillis());
-      if (hasRoom()) {
-        replicas.heal();
-      }
+      replicas.heal(hasRoom());
       tellMetaGroup();
     }
     report =
@@ -255,19 +260,26 @@ final class Loop implements Executor, AutoCloseable {
     return links.computeIfAbsent(storeId, _ -> new Link(storeId, transport, this));
   }
 
-  /// Delays a page of anti-entropy, so that all of them keep to the speed of moves.
-  private void throttle(Reply reply, Consumer<Reply> then) {
-    keysPulled += reply instanceof Reply.Page page ? page.keys().size() : 0;
+  /// Delays the request for a page of anti-entropy, so that all pages keep to the speed of moves.
+  private void askForPage(Link link, Ask ask, Consumer<Reply> then) {
+    Consumer<Reply> counted =
+        reply -> {
+          keysPulled += reply instanceof Reply.Page page ? page.keys().size() : 0;
+          var _ = charge(reply.bytes());
+          then.accept(reply);
+        };
+    CompletableFuture.delayedExecutor(charge(PAGE_COST_BYTES), TimeUnit.NANOSECONDS, this)
+        .execute(() -> link.ask(ask, 0, counted));
+  }
+
+  /// Returns the nanoseconds until the earlier charges are paid.
+  private long charge(long bytes) {
     long bytesPerSecond = view.state().moves().bytesPerSecond();
     long now = System.nanoTime();
     long wait = Math.max(0, nextPageAtNanos - now);
-    long cost =
-        bytesPerSecond == 0
-            ? 0
-            : (PAGE_COST_BYTES + reply.bytes()) * 1_000_000_000 / bytesPerSecond;
-    nextPageAtNanos = now + wait + cost;
-    CompletableFuture.delayedExecutor(wait, TimeUnit.NANOSECONDS, this)
-        .execute(() -> then.accept(reply));
+    nextPageAtNanos =
+        now + wait + (bytesPerSecond == 0 ? 0 : bytes * 1_000_000_000 / bytesPerSecond);
+    return wait;
   }
 
   private final class ShardPeers implements Peers {
@@ -281,8 +293,14 @@ final class Loop implements Executor, AutoCloseable {
     public void ask(Actor replica, long epoch, Request request, Consumer<Reply> then) {
       var ask = new Ask(shard, epoch, request);
       if (!replica.store().equals(self.storeId())) {
-        link(replica.store())
-            .ask(ask, request instanceof Request.GetPage ? page -> throttle(page, then) : then);
+        Link link = link(replica.store());
+        switch (request) {
+          case Request.GetPage _ -> askForPage(link, ask, then);
+          case Request.GetRange _ -> link.ask(ask, Room.PAGE_BYTES, then);
+          case Request.Get _, Request.GetDigest _, Request.Reserve _ ->
+              link.ask(ask, room.largest(shard.keyspaceId()), then);
+          default -> link.ask(ask, 0, then);
+        }
         return;
       }
       Reply reply = answer(ask);

@@ -36,7 +36,8 @@ final class Replicas {
   /// 4,096 leaves for each shard. Disks and other nodes depend on it.
   private static final int TREE_DEPTH = 3;
 
-  private static final int DELETES_AT_ONCE = 2_000;
+  private static final long BYTES_PER_SWEEP = 2 << 20;
+  private static final int DELETES_PER_SWEEP = 2_000;
   private static final Duration PAUSE_AFTER_ERROR = Duration.ofSeconds(2);
 
   private static final class Open {
@@ -139,9 +140,12 @@ final class Replicas {
         : new Reply.WrongEpoch(0);
   }
 
-  void heal() {
+  /// On a full disk only replicas that leave go on: they cannot leave without it.
+  void heal(boolean hasRoom) {
     for (Open one : open.values()) {
-      one.replica.heal();
+      if (hasRoom || one.set.to().stream().noneMatch(actor -> actor.store().equals(self))) {
+        one.replica.heal();
+      }
       if (one.replica.takeRound()) {
         one.comparedAtNanos = System.nanoTime();
       }
@@ -171,11 +175,12 @@ final class Replicas {
     }
     Set<Bytes> held = open.values().stream().map(one -> one.prefix).collect(Collectors.toSet());
     List<Bytes> gone = new ArrayList<>();
+    long[] bytes = {0};
     unswept = null;
     disk.scan(
         new KeyRange(from, null),
         Direction.FORWARD,
-        (key, _) -> {
+        (key, value) -> {
           Bytes prefix = key.slice(0, Rows.PREFIX_BYTES);
           if (held.contains(prefix)) {
             unswept = prefix.successorOfPrefix();
@@ -183,7 +188,8 @@ final class Replicas {
           }
           gone.add(key);
           unswept = key.next();
-          return gone.size() < DELETES_AT_ONCE;
+          bytes[0] += value.length();
+          return gone.size() < DELETES_PER_SWEEP && bytes[0] < BYTES_PER_SWEEP;
         });
     gone.forEach(disk::delete);
   }

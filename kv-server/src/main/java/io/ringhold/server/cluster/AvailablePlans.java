@@ -37,9 +37,11 @@ public final class AvailablePlans {
       List<String> has = stores(set);
       List<String> shall = wanted.get(shard);
       boolean onlyAdds = shall.containsAll(has);
-      boolean waits = !onlyAdds && (set.isChanging() || state.moves().paused());
-      next.add(
-          waits || has.containsAll(shall) && onlyAdds ? set : set.moveTo(state.epoch(), shall));
+      // A lower N is never paused: R and W fit only the smaller set.
+      boolean isPaused = state.moves().paused() && has.size() <= shall.size();
+      boolean waits = !onlyAdds && (set.isChanging() || isPaused);
+      boolean stays = onlyAdds && has.size() == shall.size();
+      next.add(waits || stays ? set : set.moveTo(state.epoch(), shall));
     }
     return next;
   }

@@ -5,6 +5,7 @@ import static io.ringhold.server.cluster.Decision.refused;
 import io.ringhold.available.Mode;
 import io.ringhold.available.Policy;
 import io.ringhold.available.Quorums;
+import io.ringhold.available.ReplicaSet;
 import io.ringhold.available.Verb;
 import java.util.ArrayList;
 import java.util.List;
@@ -108,6 +109,12 @@ public final class KeyspaceVerbs {
     }
     if (!(old.available() instanceof Available(var policy, var before, var secret, var shards))) {
       return wrongMode(old, Verb.CHOSEN_QUORUM);
+    }
+    if (n != 0 && n < before.n() && shards.stream().anyMatch(ReplicaSet::isChanging)) {
+      return refused(
+          "MOVE_RUNNING",
+          "replicas of keyspace %s are being added or removed; lower N when that has ended: kv info",
+          name);
     }
     return withQuorums(
         n == 0 ? before.n() : n,

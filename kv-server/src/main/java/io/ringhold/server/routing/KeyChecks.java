@@ -29,7 +29,7 @@ public final class KeyChecks {
     usage.charge(who, 1, Keyspace.userKey(key)::length);
   }
 
-  /// @param reads whether the write begins with a read
+  /// @param reads true for writes that need the permission to read as well, such as deletes
   public void beforeWrite(Bytes key, int valueBytes, boolean reads) {
     access.requireWrite(who, List.of(new Operation.Put(key, Bytes.EMPTY, new Condition.None())));
     if (reads) {

@@ -31,7 +31,6 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
-import org.jspecify.annotations.Nullable;
 
 /// What this node shows to others, and whom it believes. It comes from a directory that has the
 /// form of a Kubernetes TLS Secret: `tls.crt`, `tls.key` and `ca.crt`, all PEM. The files may be
@@ -65,8 +64,9 @@ public final class Certificates {
           Thread.ofPlatform().daemon().name("certificates").factory());
   private volatile Credentials current;
   private String complaint = "";
-  private @Nullable Runnable onChange;
+  private Runnable onChange = () -> {};
   private boolean isChangeUntold;
+  private final Credentials first;
 
   /// @param cluster its name
   /// @throws StartRefused when the files cannot be used
@@ -82,6 +82,7 @@ public final class Certificates {
               AdvancedTlsX509TrustManager.newBuilder()
                   .setSslSocketAndEnginePeerVerifier(new NodesOnly()));
       current = read();
+      first = current;
       use(current);
     } catch (Unusable e) {
       throw refused(e);
@@ -145,6 +146,7 @@ public final class Certificates {
   /// For the ports that read the files themselves. If the action throws, it is retried.
   public synchronized void onChange(Runnable action) {
     onChange = action;
+    isChangeUntold |= !current.equals(first); // the ports may have read the files before a change
   }
 
   /// Looks whether the files have changed.
@@ -156,11 +158,11 @@ public final class Certificates {
         // Before the action, which may fail or hang: a revocation must not wait for it.
         current = read;
         isChangeUntold = true;
-        LOG.log(Level.INFO, "new connections use the {0}", read);
       }
-      if (isChangeUntold && onChange != null) {
+      if (isChangeUntold) {
         onChange.run();
         isChangeUntold = false;
+        LOG.log(Level.INFO, "new connections use the {0}", current);
       }
       complaint = "";
     } catch (Unusable | GeneralSecurityException | IOException | RuntimeException e) {

@@ -18,7 +18,7 @@ class KeyCheckTest {
       int quorum,
       Step.Result result,
       List<Long> shown) {
-    long id = history.size() + 1;
+    long id = history.size() + 1L;
     history.add(new Step(id, client, "k", kind, saw, quorum, 2 * id, 2 * id + 1, result, shown));
   }
 

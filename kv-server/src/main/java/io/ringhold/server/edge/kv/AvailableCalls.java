@@ -100,11 +100,12 @@ public final class AvailableCalls {
       throw Errors.invalid("INVALID_CONTEXT", "give either a context or replace, not both");
     }
     Quorums quorums = quorums(0, request.getW());
+    boolean removes = request.hasDelete() || request.hasRemove();
     boolean readsFirst =
         request.getContext().isEmpty()
-            && (request.getReplace() || request.hasDelete() || request.hasRemove())
+            && (request.getReplace() || removes)
             && available.policy() != Policy.LAST_WRITE_WINS_MAY_LOSE_DATA;
-    checks.beforeWrite(keyspace.storageKey(key), valueBytes, readsFirst);
+    checks.beforeWrite(keyspace.storageKey(key), valueBytes, request.getReplace() || removes);
 
     VersionVector context =
         readsFirst ? current(key, request.getW()) : open(key, request.getContext());
@@ -211,7 +212,7 @@ public final class AvailableCalls {
     var range =
         new Range(
             blob(Keyspace.userKey(query.range().from())),
-            end.equals(keyspace.range().to()) ? null : blob(Keyspace.userKey(end)),
+            Objects.equals(end, keyspace.range().to()) ? null : blob(Keyspace.userKey(end)),
             query.direction() == Direction.REVERSE);
     var call =
         new AvailableNode.Call(
