@@ -31,7 +31,7 @@ test:
 # The packages whose tests need no nodes, no disk and no waiting, without the tests that are long for all that. A JVM that lives for a second or
 # two spends half of its time on compiling well: so it does not.
 PURE := ring|available|cluster|shard|routing|health|entry|memtable|sstable|manifest|compaction|client|console|command|bench|plan|objects|observe|report|check|history|workload
-LONG := Architecture|AtScale|Properties|Sequences|Simulation|Determinism|EveryStep|Memtable|ShardMachine|ScatterScan|CheckOfTheChecker|IndependentJudges|Transport|Retries|PeerClients|ClusterReader|Nodes
+LONG := Architecture|AtScale|Properties|Sequences|Simulation|Gossip|Determinism|EveryStep|Memtable|ShardMachine|ScatterScan|CheckOfTheChecker|IndependentJudges|Transport|Retries|PeerClients|ClusterReader|Nodes
 quick:
 	@$(MVN) -q test -Dtest='%regex[.*/($(PURE))/\w+Test.class],!%regex[.*($(LONG))Test.class]' -Dsurefire.failIfNoSpecifiedTests=false \
 	  -Dtest.jvm='-XX:TieredStopAtLevel=1 -XX:+UseSerialGC'

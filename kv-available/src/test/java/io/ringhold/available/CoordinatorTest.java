@@ -1,4 +1,5 @@
 package io.ringhold.available;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import static io.ringhold.available.Trio.A;
 import static io.ringhold.available.Trio.B;
@@ -99,5 +100,28 @@ class CoordinatorTest {
     trio.heal();
     toC.then().accept(trio.answer(toC));
     assertThat(siblings(outcomes.getFirst()).values()).isEmpty();
+  }
+
+  @Test
+  void aScanMergesReplicasThatHaveDifferentKeysPageByPage() {
+    List.of("a", "c", "e", "f").forEach(key -> trio.issue(A, blob(key), put("of A"), 0));
+    List.of("b", "c", "d", "g").forEach(key -> trio.issue(B, blob(key), put("of B"), 0));
+    List<String> all = List.of("a1", "b1", "c2", "d1", "e1", "f1", "g1");
+
+    assertThat(scan(new Range(Blob.EMPTY, null, false))).isEqualTo(all);
+    assertThat(scan(new Range(blob("b"), blob("g"), true))).isEqualTo(all.subList(1, 6).reversed());
+  }
+
+  /// Each key with the number of its values.
+  private List<String> scan(Range range) {
+    var pages = new ArrayList<Reply.Page>();
+    trio.coordinator.scan(new Request.GetRange(range, 2), new Quorums(3, 2, 2), page -> pages.add(page.orElseThrow()));
+    trio.deliverAll();
+    var found = new ArrayList<String>();
+    pages.getFirst().keys().forEach((key, siblings) -> found.add(new String(key.array(), UTF_8) + siblings.values().size()));
+    if (pages.getFirst().next() instanceof Blob next) {
+      found.addAll(scan(range.startingAt(next)));
+    }
+    return found;
   }
 }

@@ -1,4 +1,5 @@
 package io.ringhold.verify;
+import java.util.concurrent.Callable;
 
 import static io.ringhold.verify.WatchIT.bytes;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -46,6 +47,13 @@ class AvailableIT extends WithUsers {
                 .admin()
                 .createAvailableKeyspace(name, Keyspace.Limits.UNCHANGED, policy, quorums, epoch));
     awaitEqual(client);
+  }
+
+  /// A cold node can answer its peers too late. Equal values show once, so a retry does no harm.
+  private static Siblings repeated(Callable<Siblings> write) {
+    return await().atMost(TIMEOUT).pollDelay(Duration.ZERO)
+        .ignoreExceptionsMatching(e -> e instanceof KvException kv && kv.kind() == KvException.Kind.INDETERMINATE)
+        .until(write, _ -> true);
   }
 
   private static List<String> text(List<byte[]> values) {
@@ -102,18 +110,18 @@ class AvailableIT extends WithUsers {
   @Test
   void writesGoOnWithoutAMajorityAndReplicasHealByThemselves() throws Exception {
     cluster = clusters.three(1);
-    try (var client = cluster.client(TIMEOUT);
+    try (var client = KvClient.connect(cluster.options().withDeadline(TIMEOUT).withAttemptTimeout(Duration.ofSeconds(20)));
         var hasty = cluster.client(Duration.ofSeconds(5))) {
       create(client, "carts", Keyspace.Policy.SIBLINGS, 3);
       create(client, "views", Keyspace.Policy.COUNTER, 3);
       AvailableKeyspace carts = client.available("carts");
       AvailableKeyspace alone = carts.withQuorums(1, 1);
-      String context = carts.withQuorums(3, 3).put(KEY, bytes("first"), "").context();
-      IntStream.range(0, KEYS).parallel().forEach(i -> carts.put(bytes("n" + i), bytes(i), ""));
+      String context = repeated(() -> carts.withQuorums(3, 3).put(KEY, bytes("first"), "")).context();
+      IntStream.range(0, KEYS).parallel().forEach(i -> repeated(() -> carts.put(bytes("n" + i), bytes(i), "")));
 
       cluster.node(2).kill();
       awaitDown(client, cluster.node(0), cluster.node(2));
-      IntStream.range(0, KEYS / 2).parallel().forEach(i -> carts.delete(bytes("n" + 2 * i), ""));
+      IntStream.range(0, KEYS / 2).parallel().forEach(i -> repeated(() -> carts.delete(bytes("n" + 2 * i), "")));
       cluster.node(1).kill();
       awaitDown(client, cluster.node(0), cluster.node(1), cluster.node(2));
       assertRefused(
@@ -134,7 +142,7 @@ class AvailableIT extends WithUsers {
       Siblings both = carts.get(KEY);
       assertThat(text(both.values())).containsExactlyInAnyOrder("left", "right");
       assertThat(client.sql("SELECT value FROM carts WHERE key < 'n'", "").rows()).hasSize(2);
-      assertThat(text(carts.put(KEY, bytes("merged"), both.context()).values()))
+      assertThat(text(repeated(() -> carts.put(KEY, bytes("merged"), both.context())).values()))
           .containsExactly("merged");
       assertHasTheOddKeys(client);
 

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// An AVAILABLE keyspace has no batches. Each record is added there to what its key holds.
 final class Loader {
+  private static final int ATTEMPTS = 5;
   private static final int BATCH_RECORDS_MAX = 250;
   private static final int BATCH_BYTES_MAX = 1 << 20;
   private static final int LANE_RECORDS_MAX = 2 * BATCH_RECORDS_MAX;
@@ -204,11 +205,18 @@ final class Loader {
     }
 
     private void storeAvailable(Numbered numbered) {
-      try {
-        client.available(keyspace).put(numbered.put().key(), numbered.put().value(), "");
-        stored.add(1);
-      } catch (KvException e) {
-        report(e.kind() == KvException.Kind.REFUSED ? numbered.line() : 0, e);
+      for (int attempt = 1; ; attempt++) {
+        try {
+          client.available(keyspace).put(numbered.put().key(), numbered.put().value(), "");
+          stored.add(1);
+          return;
+        } catch (KvException e) {
+          // A retry does no harm: equal values show once.
+          if (e.kind() != KvException.Kind.INDETERMINATE || attempt == ATTEMPTS) {
+            report(e.kind() == KvException.Kind.REFUSED ? numbered.line() : 0, e);
+            return;
+          }
+        }
       }
     }
 
