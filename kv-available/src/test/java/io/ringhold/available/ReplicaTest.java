@@ -66,11 +66,11 @@ class ReplicaTest {
   @Test
   void aPageOfAnOldEpochIsIgnored() {
     trio.issue(C, put("v"));
-    for (int step = 0; step < 2; step++) {
-      trio.replica(A).heal();
-      trio.deliverAll();
-    }
     trio.replica(A).heal();
+    while (!(trio.calls.getFirst().request() instanceof Request.GetPage)) {
+      var call = trio.calls.remove();
+      call.then().accept(trio.answer(call));
+    }
     trio.replica(A).adopt(trio.set.without(2, "c"));
     trio.deliverAll();
     assertThat(trio.delivered).last().isInstanceOf(Request.GetPage.class);

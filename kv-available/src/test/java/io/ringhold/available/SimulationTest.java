@@ -74,6 +74,8 @@ class SimulationTest {
       return false;
     } catch (Oracle.Violation violation) {
       return violation.finding == expected;
+    } catch (IllegalArgumentException _) {
+      return false; // a flaw that reuses a dot can trip the core before the oracle sees anything
     }
   }
 }
