@@ -109,6 +109,26 @@ def test_hostile_keys_and_values_stay_data(cluster, page):
     assert page.request.get(binary).body() == b"\xff\r\n"
 
 
+def test_siblings_are_shown_and_replaced(cluster, page):
+    cluster.run("kv keyspace create carts --mode available")
+    page.goto(cluster.url + "/#keys")
+    page.get_by_label("Keyspace").fill("carts")
+    click(page, "Search")
+    click(page, "New key")
+    page.get_by_label("Key in carts").fill("ada")
+    page.get_by_label("Value").fill("milk")
+    click(page, "Save")
+    shows(page, "Saved.")
+    cluster.run("kv put ada eggs --keyspace carts")
+    click(page, "ada")
+    shows(page, "2 concurrent values")
+    assert {page.get_by_label(f"Sibling {n}").input_value() for n in (1, 2)} == {"milk", "eggs"}
+    page.get_by_label("Value", exact=True).fill("both")
+    click(page, "Save")
+    shows(page, "Saved.")
+    assert cluster.run("kv get ada --keyspace carts && kv keyspace drop carts").startswith("both")
+
+
 def test_sql(cluster, page):
     page.goto(cluster.url + "/#sql")
     sql(page, "SELECT section, COUNT(*) AS packages, SUM(size) / 1000000 AS mb\nFROM default WHERE key LIKE 'pkg/%'\n"

@@ -127,6 +127,9 @@ class AvailableIT extends WithUsers {
       assertRefused(
           "TOO_FEW_REPLICAS", () -> hasty.available("carts").put(KEY, bytes("never"), ""));
       alone.put(KEY, bytes("left"), context);
+      try (var rescue = client.scan("carts", ScanRange.key(KEY), ReadLevel.STALE)) {
+        assertThat(text(rescue.next().values())).containsExactly("left");
+      }
       client.available("views").withQuorums(1, 1).increment(KEY, 2);
 
       // The other side of a partition. The hints die with their node.

@@ -206,7 +206,10 @@ public final class AvailableCalls {
   }
 
   /// One page of one shard. The value of each row holds all values of its key: see [#entry].
-  Answer.Page scan(int shard, Query.Scan query) throws InterruptedException {
+  ///
+  /// @param stale one replica is enough
+  Answer.Page scan(int shard, Query.Scan query, boolean stale) throws InterruptedException {
+    Quorums quorums = quorums(stale ? 1 : 0, 0);
     checks.beforeScan(query.range());
     Bytes end = Objects.requireNonNull(query.range().to());
     var range =
@@ -216,7 +219,7 @@ public final class AvailableCalls {
             query.direction() == Direction.REVERSE);
     var call =
         new AvailableNode.Call(
-            new ShardId(keyspace.id(), shard), available, available.quorums(), caller.deadline());
+            new ShardId(keyspace.id(), shard), available, quorums, caller.deadline());
     List<Answer.Row> rows = new ArrayList<>();
     while (true) {
       Reply.Page page =
@@ -224,8 +227,8 @@ public final class AvailableCalls {
               .scan(call, new Request.GetRange(range, query.rows()))
               .orElseThrow(() ->
                   Errors.tooFewReplicas(
-                      "fewer than R = %d replicas of shard %d of keyspace %s answer; try again, or lower R: kv keyspace quorums"
-                          .formatted(available.quorums().r(), shard, keyspace.name())));
+                      "fewer than R = %d replicas of shard %d of keyspace %s answer; try again, or ask for a stale scan"
+                          .formatted(quorums.r(), shard, keyspace.name())));
       page.keys().forEach((key, siblings) -> add(rows, key, available.policy().values(siblings)));
       if (!rows.isEmpty() || !(page.next() instanceof Blob next)) {
         return new Answer.Page(NO_RECEIPT, rows, page.next() != null);
