@@ -31,7 +31,9 @@ public enum Verb {
       no(
           "a retry is another write",
           "call Update (in Java: KvClient.available), or use a STRONG keyspace")),
-  SCAN(yes("each key once"), yes("each key once, from R replicas, or from one if it is stale; also SELECT")),
+  SCAN(
+      yes("each key once"),
+      yes("each key once, from R replicas, or from one if it is stale; also SELECT")),
   SQL_WRITE(yes("row by row, each under a condition"), strongOnly("it needs conditions")),
   QUOTA_OF_A_KEYSPACE(
       yes("counted in the background"), no("nobody counts its keys", "limit its users")),

@@ -1,5 +1,4 @@
 package io.ringhold.available;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import static io.ringhold.available.Trio.A;
 import static io.ringhold.available.Trio.B;
@@ -8,6 +7,7 @@ import static io.ringhold.available.Trio.KEY;
 import static io.ringhold.available.Trio.blob;
 import static io.ringhold.available.Trio.put;
 import static io.ringhold.available.Trio.siblings;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
@@ -115,10 +115,17 @@ class CoordinatorTest {
   /// Each key with the number of its values.
   private List<String> scan(Range range) {
     var pages = new ArrayList<Reply.Page>();
-    trio.coordinator.scan(new Request.GetRange(range, 2), new Quorums(3, 2, 2), page -> pages.add(page.orElseThrow()));
+    trio.coordinator.scan(
+        new Request.GetRange(range, 2),
+        new Quorums(3, 2, 2),
+        page -> pages.add(page.orElseThrow()));
     trio.deliverAll();
     var found = new ArrayList<String>();
-    pages.getFirst().keys().forEach((key, siblings) -> found.add(new String(key.array(), UTF_8) + siblings.values().size()));
+    pages
+        .getFirst()
+        .keys()
+        .forEach((key, siblings) ->
+            found.add(new String(key.array(), UTF_8) + siblings.values().size()));
     if (pages.getFirst().next() instanceof Blob next) {
       found.addAll(scan(range.startingAt(next)));
     }

@@ -1,5 +1,4 @@
 package io.ringhold.verify;
-import java.util.concurrent.Callable;
 
 import static io.ringhold.verify.WatchIT.bytes;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -27,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -51,8 +51,11 @@ class AvailableIT extends WithUsers {
 
   /// A cold node can answer its peers too late. Equal values show once, so a retry does no harm.
   private static Siblings repeated(Callable<Siblings> write) {
-    return await().atMost(TIMEOUT).pollDelay(Duration.ZERO)
-        .ignoreExceptionsMatching(e -> e instanceof KvException kv && kv.kind() == KvException.Kind.INDETERMINATE)
+    return await()
+        .atMost(TIMEOUT)
+        .pollDelay(Duration.ZERO)
+        .ignoreExceptionsMatching(
+            e -> e instanceof KvException kv && kv.kind() == KvException.Kind.INDETERMINATE)
         .until(write, _ -> true);
   }
 
@@ -110,18 +113,28 @@ class AvailableIT extends WithUsers {
   @Test
   void writesGoOnWithoutAMajorityAndReplicasHealByThemselves() throws Exception {
     cluster = clusters.three(1);
-    try (var client = KvClient.connect(cluster.options().withDeadline(TIMEOUT).withAttemptTimeout(Duration.ofSeconds(20)));
+    try (var client =
+            KvClient.connect(
+                cluster
+                    .options()
+                    .withDeadline(TIMEOUT)
+                    .withAttemptTimeout(Duration.ofSeconds(20)));
         var hasty = cluster.client(Duration.ofSeconds(5))) {
       create(client, "carts", Keyspace.Policy.SIBLINGS, 3);
       create(client, "views", Keyspace.Policy.COUNTER, 3);
       AvailableKeyspace carts = client.available("carts");
       AvailableKeyspace alone = carts.withQuorums(1, 1);
-      String context = repeated(() -> carts.withQuorums(3, 3).put(KEY, bytes("first"), "")).context();
-      IntStream.range(0, KEYS).parallel().forEach(i -> repeated(() -> carts.put(bytes("n" + i), bytes(i), "")));
+      String context =
+          repeated(() -> carts.withQuorums(3, 3).put(KEY, bytes("first"), "")).context();
+      IntStream.range(0, KEYS)
+          .parallel()
+          .forEach(i -> repeated(() -> carts.put(bytes("n" + i), bytes(i), "")));
 
       cluster.node(2).kill();
       awaitDown(client, cluster.node(0), cluster.node(2));
-      IntStream.range(0, KEYS / 2).parallel().forEach(i -> repeated(() -> carts.delete(bytes("n" + 2 * i), "")));
+      IntStream.range(0, KEYS / 2)
+          .parallel()
+          .forEach(i -> repeated(() -> carts.delete(bytes("n" + 2 * i), "")));
       cluster.node(1).kill();
       awaitDown(client, cluster.node(0), cluster.node(1), cluster.node(2));
       assertRefused(

@@ -1,17 +1,18 @@
 package io.ringhold.server.available;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.concurrent.CompletableFuture;
-import java.util.List;
-import org.junit.jupiter.api.Test;
-import java.util.concurrent.TimeoutException;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ringhold.available.Blob;
 import io.ringhold.available.Gossip;
 import io.ringhold.available.Reply;
 import io.ringhold.available.Request;
 import io.ringhold.server.cluster.AvailablePlans;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Test;
 
 class LinkTest {
   private static final Ask ASK = new Ask(new ShardId(1, 0), 1, new Request.Get(Blob.EMPTY));
@@ -25,7 +26,8 @@ class LinkTest {
           "peer",
           new Transport() {
             @Override
-            public CompletableFuture<List<Reply>> send(String storeId, List<Ask> asks, List<Gossip.Message> gossip) {
+            public CompletableFuture<List<Reply>> send(
+                String storeId, List<Ask> asks, List<Gossip.Message> gossip) {
               calls.add(new Call(asks.size(), new CompletableFuture<>()));
               return calls.getLast().replies();
             }

@@ -42,8 +42,10 @@ public final class Scan {
 
   public Scan(ServingNode node, ScanRequest request) throws InterruptedException {
     this.node = node;
-    boolean isOrdered = request.getLevel().getSerializedSize() > 0 && !request.getLevel().hasStale();
-    keyspace = Keyspaces.named(node, request.getKeyspace(), isOrdered ? Verb.READ_LEVEL : Verb.SCAN);
+    boolean isOrdered =
+        request.getLevel().getSerializedSize() > 0 && !request.getLevel().hasStale();
+    keyspace =
+        Keyspaces.named(node, request.getKeyspace(), isOrdered ? Verb.READ_LEVEL : Verb.SCAN);
     KeyRange range = Requests.range(keyspace, request.getStart(), request.getEnd());
     direction = request.getReverse() ? Direction.REVERSE : Direction.FORWARD;
     ReadLevel level = Requests.level(request.getLevel());
@@ -130,7 +132,8 @@ public final class Scan {
     Context before = call.attach();
     try {
       if (keyspace.mode() == Mode.AVAILABLE) {
-        return new AvailableCalls(node, keyspace).scan(shard, query, level instanceof ReadLevel.Stale);
+        return new AvailableCalls(node, keyspace)
+            .scan(shard, query, level instanceof ReadLevel.Stale);
       }
       return switch (node.calls().scan(shard, query, level, Calls.caller(false).admitted())) {
         case Answer.Page page -> page;
