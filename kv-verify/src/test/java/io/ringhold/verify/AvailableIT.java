@@ -3,6 +3,7 @@ package io.ringhold.verify;
 import static io.ringhold.verify.WatchIT.bytes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
@@ -14,14 +15,17 @@ import io.ringhold.client.ClusterState;
 import io.ringhold.client.Condition;
 import io.ringhold.client.Keyspace;
 import io.ringhold.client.KvAccess;
+import io.ringhold.client.KvAdmin;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.KvException;
+import io.ringhold.client.NodeStatus;
 import io.ringhold.client.Operation;
 import io.ringhold.client.ReadLevel;
 import io.ringhold.client.ScanRange;
 import io.ringhold.client.Scope;
 import io.ringhold.client.Siblings;
 import io.ringhold.client.Watch;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,19 +72,21 @@ class AvailableIT extends WithUsers {
         .isInstanceOfSatisfying(KvException.class, e -> assertThat(e.reason()).isEqualTo(reason));
   }
 
-  /// Every shard has N replicas with the same digest.
+  /// Every shard has N replicas with the same digest, and all nodes know that.
   private static void awaitEqual(KvClient client) {
     await()
         .atMost(TIMEOUT)
         .ignoreExceptionsInstanceOf(KvException.class)
         .untilAsserted(() -> {
           ClusterState state = client.admin().cluster().known();
-          var replicas =
+          List<NodeStatus> nodes =
               state.members().stream()
                   .filter(ClusterState.Member::isIn)
-                  .flatMap(
-                      member -> client.admin().status(member.grpcAddress()).available().stream())
+                  .map(member -> client.admin().status(member.grpcAddress()))
                   .toList();
+          // A node that has not heard of the end of a change still waits for its old replicas.
+          assertThat(nodes).allMatch(node -> node.epoch() >= state.epoch());
+          var replicas = nodes.stream().flatMap(node -> node.available().stream()).toList();
           for (Keyspace keyspace : state.keyspaces()) {
             if (keyspace.available()
                 instanceof Keyspace.Available(_, var quorums, var shards, var changing)) {
@@ -163,7 +169,32 @@ class AvailableIT extends WithUsers {
       assertHasTheOddKeys(client);
 
       aNodeThatLostItsFilesGetsNewReplicas(client);
+      aDroppedNameIsFreeOnceAllNodesKnow(client);
     }
+  }
+
+  /// The node comes back with a damaged marker, which must not keep it from starting.
+  private void aDroppedNameIsFreeOnceAllNodesKnow(KvClient client) throws Exception {
+    KvAdmin admin = client.admin();
+    cluster.node(2).kill();
+    change(admin.access(), epoch -> admin.dropKeyspace("views", epoch));
+    ThrowingCallable again =
+        () ->
+            change(
+                admin.access(),
+                epoch -> admin.createKeyspace("views", Keyspace.Limits.UNCHANGED, epoch));
+    assertRefused("NAME_IN_USE", again);
+
+    Files.writeString(cluster.node(2).dataDirectory().resolve("has-available"), "?");
+    cluster.start();
+    await()
+        .atMost(TIMEOUT)
+        .until(() ->
+            cluster.node(2).output().stream()
+                .anyMatch(line -> line.contains("has a wrong checksum")));
+    awaitEqual(client);
+    assertThatCode(again).doesNotThrowAnyException();
+    assertHasTheOddKeys(client);
   }
 
   private void aNodeThatLostItsFilesGetsNewReplicas(KvClient client) throws Exception {

@@ -17,8 +17,8 @@ import picocli.CommandLine.Parameters;
     name = "create",
     header = "Creates a keyspace.",
     description = {
-      "An AVAILABLE one takes writes without a majority: see docs/available.md. Its N is that of the",
-      "cluster by default, and R and W are a majority. You can never change the mode or the policy."
+      "An AVAILABLE one takes writes without a majority: see docs/available.md. By default N is the",
+      "replication of the cluster, and R and W are a majority of N. The mode and the policy never change."
     })
 final class KeyspaceCreateCommand extends ChangeCommand<Keyspace> {
   @Parameters(paramLabel = "NAME", description = "The keyspace.")

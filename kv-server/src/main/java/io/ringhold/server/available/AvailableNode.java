@@ -14,7 +14,6 @@ import io.ringhold.available.Request;
 import io.ringhold.server.cluster.Available;
 import io.ringhold.server.cluster.Member;
 import io.ringhold.server.disk.DiskGuard;
-import io.ringhold.server.disk.StartRefused;
 import io.ringhold.server.membership.ClusterView;
 import io.ringhold.server.raft.Deadline;
 import java.io.IOException;
@@ -32,7 +31,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /// Reads and writes AVAILABLE keyspaces, with this node as the coordinator. Its methods block, and
-/// are for any thread. They check no permissions: `edge.kv.AvailableCalls` does.
+/// are for any thread. They throw [Overloaded] if too many are under way. They check no
+/// permissions: `edge.kv.AvailableCalls` does.
 public final class AvailableNode implements AutoCloseable {
 
   private final String name;
@@ -42,7 +42,7 @@ public final class AvailableNode implements AutoCloseable {
   /// @param root the node's data directory
   public AvailableNode(
       Member self, Path root, ClusterView view, DiskGuard guard, Transport transport)
-      throws IOException, StartRefused {
+      throws IOException {
     name = self.name();
     loop = new Loop(self, root, view, guard, transport, room);
   }
@@ -116,10 +116,9 @@ public final class AvailableNode implements AutoCloseable {
     if (!seemsPossible(call, needed)) {
       return refused.apply("gossip says that fewer than %d replicas are up".formatted(needed));
     }
-    Runnable giveBack = room.take(call.id().keyspaceId(), bytes, call.deadline()).orElse(null);
-    if (giveBack == null) {
-      return refused.apply("node %s has too many operations under way".formatted(name));
-    }
+    Runnable giveBack =
+        room.take(call.id().keyspaceId(), bytes, call.deadline())
+            .orElseThrow(() -> new Overloaded(name));
     var answer = new CompletableFuture<T>();
     Runnable task =
         () -> operation.accept(loop.coordinator(call.id(), call.available()), answer::complete);

@@ -43,12 +43,12 @@ final class Coordinators {
 
   void handOff(ClusterState state, long nowMs) {
     for (Keyspace keyspace : state.keyspaces()) {
-      if (keyspace.available() instanceof Available available) {
+      if (keyspace.dropped()) {
+        all.keySet().removeIf(id -> id.keyspaceId() == keyspace.id());
+      } else if (keyspace.available() instanceof Available available) {
         for (int shard = 0; shard < available.shards().size(); shard++) {
           of(new ShardId(keyspace.id(), shard), available).handOff(nowMs);
         }
-      } else if (keyspace.dropped()) {
-        all.keySet().removeIf(id -> id.keyspaceId() == keyspace.id());
       }
     }
   }

@@ -29,6 +29,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -60,15 +61,20 @@ final class Disk implements AutoCloseable {
   private long unsyncedBytes;
   private long lostThrough;
   private boolean wasCreated;
+  private boolean isMarkerDamaged;
 
   /// @param root the node's data directory
-  Disk(Path root, Consumer<StorageException> onBackgroundFailure) throws IOException, StartRefused {
+  Disk(Path root, Consumer<StorageException> onBackgroundFailure) throws IOException {
     this.root = root;
     this.onBackgroundFailure = onBackgroundFailure;
     if (Files.exists(marker())) {
-      List<String> lines = ChecksummedFile.read(marker());
-      lostThrough = Long.parseLong(lines.getFirst());
-      wasCreated = Boolean.parseBoolean(lines.getLast());
+      try {
+        List<String> lines = ChecksummedFile.read(marker());
+        lostThrough = Long.parseLong(lines.getFirst());
+        wasCreated = Boolean.parseBoolean(lines.getLast());
+      } catch (StartRefused _) {
+        isMarkerDamaged = true;
+      }
     }
   }
 
@@ -90,10 +96,15 @@ final class Disk implements AutoCloseable {
     return store != null;
   }
 
-  /// Whether there was a store, and its files are gone.
-  boolean isMissing() {
-    return wasCreated
-        && (isEmpty(directory().resolve("store")) || isEmpty(directory().resolve("wal")));
+  /// Why a store that was there cannot be opened again; empty if it can, or if there was none.
+  Optional<String> loss() {
+    if (isMarkerDamaged) {
+      return Optional.of(marker() + " has a wrong checksum");
+    }
+    boolean isMissing =
+        wasCreated
+            && (isEmpty(directory().resolve("store")) || isEmpty(directory().resolve("wal")));
+    return isMissing ? Optional.of("their files are gone") : Optional.empty();
   }
 
   private static boolean isEmpty(Path directory) {
@@ -130,13 +141,14 @@ final class Disk implements AutoCloseable {
 
   /// @param epoch of the newest document whose replicas may have been on it
   void giveUp(long epoch, String why) {
-    Path damaged = directory();
+
     mark(epoch, false);
     LOG.log(
         Level.ERROR,
-        "the AVAILABLE replicas of this node are damaged ({0}). They are rebuilt from other nodes; writes that only this node had are lost. Delete {1} when kv health shows no risk",
+        "the AVAILABLE replicas of this node are damaged ({0}). They are rebuilt from other nodes; writes that only this node had are lost. When kv health shows no risk, delete all directories available-* in {1} except {2}",
         why,
-        damaged);
+        root,
+        directory().getFileName());
   }
 
   private void mark(long lost, boolean created) {
@@ -147,6 +159,7 @@ final class Disk implements AutoCloseable {
     }
     lostThrough = lost;
     wasCreated = created;
+    isMarkerDamaged = false;
   }
 
   private LocalStore store() {

@@ -11,7 +11,6 @@ import io.ringhold.server.cluster.AvailablePlans;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Member;
 import io.ringhold.server.disk.DiskGuard;
-import io.ringhold.server.disk.StartRefused;
 import io.ringhold.server.membership.ClusterView;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -75,7 +74,7 @@ final class Loop implements Executor, AutoCloseable {
   private long keysPulled;
 
   Loop(Member self, Path root, ClusterView view, DiskGuard guard, Transport transport, Room room)
-      throws IOException, StartRefused {
+      throws IOException {
     this.self = self;
     this.view = view;
     this.guard = guard;

@@ -60,9 +60,13 @@ final class Replicas {
   private final Function<ShardId, Peers> peers;
   private final Room room;
   private final Map<ShardId, Open> open = new LinkedHashMap<>();
-  private @Nullable ClusterState followed;
+
   private Deadline pause = Deadline.in(Duration.ZERO);
   private long epoch;
+
+  /// The open replicas are those of this epoch; 0 after a failure.
+  private long followedEpoch;
+
   private boolean hasLost;
 
   /// Keys from here on may belong to replicas that have gone; null if none do.
@@ -78,11 +82,11 @@ final class Replicas {
   /// @param state is on the disk: a replica must never fall back to an older epoch
   void follow(ClusterState state) {
     epoch = state.epoch();
-    if ((followed != null && followed.epoch() == epoch) || !pause.isOver()) {
+    if (followedEpoch == epoch || !pause.isOver()) {
       return;
     }
-    if (!disk.isOpen() && disk.isMissing()) {
-      disk.giveUp(epoch, "their files are gone");
+    if (!disk.isOpen()) {
+      disk.loss().ifPresent(why -> disk.giveUp(epoch, why));
     }
     if (!disk.isOpen() && disk.wasCreated()) {
       disk.open();
@@ -105,7 +109,7 @@ final class Replicas {
     }
     List.copyOf(open.keySet()).stream().filter(id -> !held.contains(id)).forEach(this::stop);
     unswept = disk.isOpen() ? Bytes.EMPTY : null;
-    followed = state;
+    followedEpoch = epoch;
   }
 
   private void hold(ShardId id, Actor actor, String keyspace, Available available) {
@@ -170,7 +174,7 @@ final class Replicas {
 
   /// Deletes some keys of a replica that has gone, or skips one that is still here.
   void sweep() {
-    if (!(unswept instanceof Bytes from) || followed == null || followed.epoch() != epoch) {
+    if (!(unswept instanceof Bytes from) || followedEpoch != epoch) {
       return;
     }
     Set<Bytes> held = open.values().stream().map(one -> one.prefix).collect(Collectors.toSet());
@@ -198,7 +202,7 @@ final class Replicas {
   void failed(RuntimeException cause) {
     List.copyOf(open.keySet()).forEach(this::stop);
     disk.close();
-    followed = null;
+    followedEpoch = 0;
     pause = Deadline.in(PAUSE_AFTER_ERROR);
     if (cause instanceof StorageException.Corruption && epoch > disk.lostThrough()) {
       disk.giveUp(epoch, String.valueOf(cause.getMessage()));

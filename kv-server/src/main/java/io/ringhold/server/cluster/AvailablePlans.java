@@ -132,7 +132,7 @@ public final class AvailablePlans {
       ClusterState state, BiFunction<Integer, Available, List<ReplicaSet>> shards) {
     return state.keyspaces().stream()
         .map(keyspace ->
-            keyspace.available() instanceof Available available
+            keyspace.available() instanceof Available available && !keyspace.dropped()
                 ? keyspace.with(available.withShards(shards.apply(keyspace.id(), available)))
                 : keyspace)
         .toList();
@@ -141,6 +141,7 @@ public final class AvailablePlans {
   /// Names of the AVAILABLE keyspaces that meet a condition.
   public static List<String> where(ClusterState state, Predicate<Available> condition) {
     return state.keyspaces().stream()
+        .filter(keyspace -> !keyspace.dropped())
         .filter(keyspace -> keyspace.available() instanceof Available one && condition.test(one))
         .map(Keyspace::name)
         .toList();

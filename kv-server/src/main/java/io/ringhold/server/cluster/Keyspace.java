@@ -5,6 +5,7 @@ import io.ringhold.available.Verb;
 import io.ringhold.server.shard.StorageKeys;
 import io.ringhold.storage.Bytes;
 import io.ringhold.storage.KeyRange;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param dropped its name is free, its keys are still being deleted
 /// @param full it had reached its quota when it was last counted, and takes no puts
-/// @param available null for a STRONG keyspace, and for a dropped one
+/// @param available null for a STRONG keyspace; has no shards for a dropped one
 public record Keyspace(
     String name,
     int id,
@@ -36,6 +37,11 @@ public record Keyspace(
 
   Keyspace withQuota(KeyspaceSize next, boolean isFull) {
     return new Keyspace(name, id, keyBytesMax, valueBytesMax, dropped, next, isFull, available);
+  }
+
+  Keyspace asDropped() {
+    var gone = new Keyspace(name, id, keyBytesMax, valueBytesMax, true);
+    return available == null ? gone : gone.with(available.withShards(List.of()));
   }
 
   Keyspace with(Available next) {

@@ -67,6 +67,13 @@ public final class KeyspaceVerbs {
     return within(created, add(created), state.nextId() + 1);
   }
 
+  /// Whether a node that has missed a drop could still serve this name, without a majority.
+  public static boolean wasAvailable(ClusterState state, String name) {
+    return state.keyspace(name).isEmpty()
+        && state.keyspaces().stream()
+            .anyMatch(old -> old.name().equals(name) && old.mode() == Mode.AVAILABLE);
+  }
+
   /// Makes a keyspace AVAILABLE in the change that creates it.
   ///
   /// @param created what [#create] has decided
@@ -149,13 +156,7 @@ public final class KeyspaceVerbs {
         .<Decision>map(old ->
             new Decision.Accepted(
                 state
-                    .withKeyspaces(
-                        change(
-                            state,
-                            old,
-                            new Keyspace(
-                                name, old.id(), old.keyBytesMax(), old.valueBytesMax(), true)),
-                        state.nextId())
+                    .withKeyspaces(change(state, old, old.asDropped()), state.nextId())
                     .withAccess(AccessVerbs.withoutKeyspace(state.access(), name))
                     .asOneChangeOf(state)))
         .orElseGet(() -> unknown(name));

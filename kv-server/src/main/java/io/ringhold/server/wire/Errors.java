@@ -207,6 +207,10 @@ public final class Errors {
     };
   }
 
+  public static StatusRuntimeException overloaded(String message) {
+    return error(Code.RESOURCE_EXHAUSTED, "OVERLOADED", message, Map.of(), LATER);
+  }
+
   /// The requests and answers under way take all that they may.
   public static StatusRuntimeException noMemory(long limit) {
     return error(

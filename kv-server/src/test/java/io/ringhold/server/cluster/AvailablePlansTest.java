@@ -132,4 +132,19 @@ class AvailablePlansTest {
 
     assertThat(state).isEqualTo(before);
   }
+
+  @Test
+  void aDroppedKeyspaceHasNoReplicasAndIsRemembered() {
+    write(create(3, 2, 2));
+    assertThat(KeyspaceVerbs.wasAvailable(state, "carts")).isFalse();
+
+    write(verbs().drop("carts"));
+    become("a", Member.State.DRAINING);
+
+    assertThat(AvailablePlans.where(state, _ -> true)).isEmpty();
+    assertThat(state.keyspaces().getLast().available())
+        .extracting(Available::shards)
+        .isEqualTo(List.of());
+    assertThat(KeyspaceVerbs.wasAvailable(state, "carts")).isTrue();
+  }
 }

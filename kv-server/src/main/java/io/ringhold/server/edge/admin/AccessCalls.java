@@ -174,8 +174,7 @@ final class AccessCalls {
 
   /// Waits until the others go by the document, so that a new user is let in, and an old one is
   /// not, wherever it comes next.
-  private static List<String> notTold(ServingNode node, ClusterState state)
-      throws InterruptedException {
+  static List<String> notTold(ServingNode node, ClusterState state) throws InterruptedException {
     // The change is made: the answer must reach the caller before its deadline.
     long nanos = Math.min(TELLING_MAX.toNanos(), Calls.deadline().remainingNanos() / 2);
     Deadline deadline = Deadline.in(Duration.ofNanos(nanos));

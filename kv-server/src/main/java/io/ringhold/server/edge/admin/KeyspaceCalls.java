@@ -14,11 +14,13 @@ import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Decision;
 import io.ringhold.server.cluster.KeyspaceSize;
 import io.ringhold.server.cluster.KeyspaceVerbs;
+import io.ringhold.server.edge.calls.Calls;
 import io.ringhold.server.edge.calls.MetaLeader;
 import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.wire.Limits;
 import java.security.SecureRandom;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.function.Function;
 
 /// The verbs on keyspaces, on the node that leads the meta group.
@@ -33,8 +35,26 @@ final class KeyspaceCalls {
 
   static KeyspaceResponse create(ServingNode node, CreateKeyspaceRequest request)
       throws InterruptedException {
-    return answer(
-        changed(node, request.getEpoch(), verbs -> create(verbs, request)), request.getName());
+    String name = request.getName();
+    List<String> behind = mayServeDropped(node, name);
+    Function<KeyspaceVerbs, Decision> verb =
+        verbs -> behind.isEmpty() ? create(verbs, request) : nameInUse(name, behind);
+    return answer(changed(node, request.getEpoch(), verb), name);
+  }
+
+  /// The nodes that may still serve a dropped keyspace of this name. They would acknowledge writes
+  /// for the new keyspace, and lose them.
+  private static List<String> mayServeDropped(ServingNode node, String name)
+      throws InterruptedException {
+    ClusterState state = MetaLeader.done(node.meta().confirmed(Calls.deadline()));
+    return KeyspaceVerbs.wasAvailable(state, name) ? AccessCalls.notTold(node, state) : List.of();
+  }
+
+  private static Decision nameInUse(String name, List<String> nodes) {
+    return new Decision.Refused(
+        "NAME_IN_USE",
+        "nodes %s do not answer, and may still serve the dropped AVAILABLE keyspace %s. Nothing was created; start or replace them, or choose another name"
+            .formatted(nodes, name));
   }
 
   private static Decision create(KeyspaceVerbs verbs, CreateKeyspaceRequest request) {

@@ -8,6 +8,7 @@ import io.grpc.stub.StreamObserver;
 import io.ringhold.server.access.AuditLog;
 import io.ringhold.server.access.Denied;
 import io.ringhold.server.access.OverQuota;
+import io.ringhold.server.available.Overloaded;
 import io.ringhold.server.node.NotServing;
 import io.ringhold.server.raft.Deadline;
 import io.ringhold.server.routing.BuildTooOld;
@@ -110,6 +111,7 @@ public final class Calls {
         yield Errors.denied(why);
       }
       case OverQuota e -> Errors.overQuota(why, e.retryAfter());
+      case Overloaded _ -> Errors.overloaded(why);
       case BuildTooOld _ -> Errors.notReady(why);
       case KeyspaceFull _ -> Errors.keyspaceFull(why);
       case NotServing e -> Errors.notReady(e.why());

@@ -52,12 +52,14 @@ public final class AvailableCalls {
   private final Available available;
   private final Caller caller = Calls.caller();
   private final KeyChecks checks;
+  private final Contexts contexts;
 
   AvailableCalls(ServingNode node, Keyspace keyspace) {
     this.node = node;
     this.keyspace = keyspace;
     available = Objects.requireNonNull(keyspace.available());
     checks = node.calls().checks(caller);
+    contexts = new Contexts(HexFormat.of().parseHex(available.secret()));
   }
 
   public static Siblings get(ServingNode node, GetSiblingsRequest request)
@@ -128,7 +130,7 @@ public final class AvailableCalls {
     }
     Optional<VersionVector> opened;
     try {
-      opened = contexts().open(blob(key), Base64.getUrlDecoder().decode(context));
+      opened = contexts.open(blob(key), Base64.getUrlDecoder().decode(context));
     } catch (IllegalArgumentException _) {
       opened = Optional.empty();
     }
@@ -137,10 +139,6 @@ public final class AvailableCalls {
             "INVALID_CONTEXT",
             "the context is damaged, or not that of key '%s' in keyspace %s; nothing was changed. Read the key again"
                 .formatted(key, keyspace.name())));
-  }
-
-  private Contexts contexts() {
-    return new Contexts(HexFormat.of().parseHex(available.secret()));
   }
 
   /// @param r 0 for that of the keyspace; the same for `w`
@@ -169,7 +167,7 @@ public final class AvailableCalls {
       answer.setContext(
           Base64.getUrlEncoder()
               .withoutPadding()
-              .encodeToString(contexts().seal(blob(key), siblings.vector())));
+              .encodeToString(contexts.seal(blob(key), siblings.vector())));
     }
     String result =
         switch (outcome) {
