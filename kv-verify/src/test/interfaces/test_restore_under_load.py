@@ -1,6 +1,9 @@
 """Backs up a large cluster under the load of `kv verify`, destroys it, and compares what comes back with the history.
 
-It runs only on demand: RESTORE_GB=5 DATA=FILE tools/interfaces -s -k restore_under_load
+These tests run only on demand:
+
+    RESTORE_GB=5 DATA=FILE tools/interfaces -s -k test_restore_under_load
+    RESTORE_GB=0.3 tools/interfaces -s -k throughput
 """
 import base64
 import json
@@ -20,6 +23,7 @@ GB = float(os.environ.get("RESTORE_GB", 0))
 VALUE_BYTES = 16_000
 BALLAST_KEYS = int(GB * 1e9 / VALUE_BYTES)
 WINDOW_SECONDS = 10 + 10 * GB
+WARM_UP_SECONDS, PAUSE_SECONDS, BACKUPS = 150, 20, 4
 
 # The history has the times of the monotonic clock; a backup has those of the wall clock.
 WALL_NANOS = time.time_ns() - time.monotonic_ns()
@@ -106,8 +110,8 @@ def test_restore_under_load(tmp_path):
         for process in (verify, follow):
             cleanup.callback(process.kill)
         until(history.exists)
-        window(), window()  # the JVMs warm up
-        before, full, after = window(), timed("full backup", lambda: run("create")), window()
+        window()
+        full, after = timed("full backup", lambda: run("create")), window()
         load(cluster, range(BALLAST_KEYS, keys))
         incremental = timed("incremental backup", lambda: run("create"))
         window()
@@ -121,9 +125,7 @@ def test_restore_under_load(tmp_path):
         cluster.attempt(down)
         shutil.rmtree(tmp_path / "data")
 
-        writes, ends = read_history(history)
-        for name, (began, ended, _) in {"before": before, "during": full, "after": after}.items():
-            print(f"{name} the full backup: {sum(began < end < ended for end in ends) * 1e9 / (ended - began):.0f} operations/s")
+        writes, _ = read_history(history)
 
         cluster.run(f"{up} 4")
         _, _, restored = timed("restore", lambda: run("restore"))
@@ -145,3 +147,29 @@ def test_restore_under_load(tmp_path):
             assert wrong_keys(then, writes, moment) == []
             print(f"{len(then)} keys are as they were at {to}")
             assert wrong_keys(then, writes, moment + 1_000 * MILLISECOND), "the check must notice a second"
+
+
+@pytest.mark.skipif(not GB, reason="RESTORE_GB is not set")
+def test_throughput_during_backups(tmp_path):
+    """Prints figures, and asserts none. Full backups alternate with pauses, because the speed of the load drifts."""
+    cluster = Cluster(tmp_path)
+    cluster.env["RINGHOLD_BACKUP_KEY"] = "k" * 32
+    history = tmp_path / "verify/history.jsonl"
+    with ExitStack() as cleanup:
+        cleanup.callback(shutil.rmtree, tmp_path)
+        cleanup.callback(cluster.attempt, f"kv local down --data {tmp_path}/data")
+        cluster.run(f"kv local up --detach --base-port {cluster.port} --data {tmp_path}/data && kv keyspace create ballast")
+        load(cluster, range(BALLAST_KEYS))
+        verify = start(cluster, f"kv verify --endpoints 127.0.0.1:{cluster.port} --minutes 600 --clients 64 --out {history.parent}", stderr=subprocess.DEVNULL)
+        cleanup.callback(verify.kill)
+        time.sleep(WARM_UP_SECONDS)
+        windows = [timed("load alone", lambda: time.sleep(PAUSE_SECONDS))]
+        for number in range(BACKUPS):
+            windows.append(timed("backup", lambda: cluster.run(f"kv backup create {tmp_path}/backups-{number} --timeout 5m").strip()))
+            windows.append(timed("load alone", lambda: time.sleep(PAUSE_SECONDS)))
+        size = history.stat().st_size
+        until(lambda: history.stat().st_size > size + 1_000_000)
+        _, ends = read_history(history)
+        rates = [sum(began < end < ended for end in ends) * 1e9 / (ended - began) for began, ended, _ in windows]
+        for before, during, after in zip(rates[::2], rates[1::2], rates[2::2]):
+            print(f"{before:.0f}, {during:.0f} during the backup, {after:.0f} operations/s: {200 * during / (before + after):.0f} %")

@@ -1,5 +1,6 @@
 package io.ringhold.backup;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
 import io.ringhold.api.admin.v1.AccessRequest;
@@ -12,9 +13,16 @@ import io.ringhold.api.admin.v1.OpenBackupResponse;
 import io.ringhold.api.admin.v1.ReadBackupFileRequest;
 import io.ringhold.api.admin.v1.ShardArc;
 import io.ringhold.api.admin.v1.ShardCheckpoint;
+import io.ringhold.api.backup.v1.AvailableScan;
 import io.ringhold.api.backup.v1.Manifest;
+import io.ringhold.api.backup.v1.ScanPart;
 import io.ringhold.api.backup.v1.Segment;
+import io.ringhold.client.Entry;
+import io.ringhold.client.KvClient;
 import io.ringhold.client.KvClientOptions;
+import io.ringhold.client.KvException;
+import io.ringhold.client.Scan;
+import io.ringhold.client.ScanRange;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -37,6 +45,7 @@ public final class Backup {
   private static final DateTimeFormatter ID =
       DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss-", Locale.ROOT).withZone(ZoneOffset.UTC);
   private static final int ATTEMPTS = 3;
+  private static final int PART_BYTES = 4 << 20;
 
   /// The shards record their changes while the checkpoints are made.
   private static final Duration RECORD = Duration.ofSeconds(30);
@@ -95,13 +104,14 @@ public final class Backup {
 
   private Repository.Summary run() throws IOException, InterruptedException {
     ClusterResponse cluster = nodes.cluster();
-    cluster.getKeyspacesList().stream()
-        .filter(Keyspace::hasAvailable)
-        .forEach(keyspace ->
-            progress.accept(
-                "keyspace %s is AVAILABLE, so it is not in the backup; use kv export"
-                    .formatted(keyspace.getName())));
     repository.claimFor(cluster.getClusterId());
+    // First, so that nothing in the backup is newer than its moment.
+    for (Keyspace keyspace : cluster.getKeyspacesList()) {
+      if (keyspace.hasAvailable()) {
+        markAsRunning();
+        manifest.addScans(scan(keyspace));
+      }
+    }
     var history =
         new HistoryReader(
             nodes, RECORD.plus(RECORD_PER_SHARD.multipliedBy(cluster.getShardsCount())).toMillis());
@@ -114,10 +124,10 @@ public final class Backup {
           .addCheckpoints(shard.checkpoint())
           .setTakenAtMs(Math.max(manifest.getTakenAtMs(), shard.checkpoint().getDigestAtMs()));
     }
-    manifest.addAllKeyspaces(Nodes.strongKeyspaces(nodes.cluster()));
+    manifest.addAllKeyspaces(nodes.cluster().getKeyspacesList());
     manifest.setAccess(
         nodes.<AccessResponse>ask(admin -> admin.access(AccessRequest.getDefaultInstance())));
-    repository.write(Repository.RUNNING + manifest.getId(), manifest.build().toByteArray());
+    markAsRunning();
     align(history);
 
     Retention.awaitEnd(repository, progress);
@@ -133,6 +143,58 @@ public final class Backup {
       }
     }
     return commit(manifest.build());
+  }
+
+  /// Keeps [Retention] from deleting what this backup uploads or reuses.
+  private void markAsRunning() throws IOException {
+    Manifest marker =
+        manifest
+            .clone()
+            .setTakenAtMs(
+                manifest.getCheckpointsCount() == 0
+                    ? System.currentTimeMillis()
+                    : manifest.getTakenAtMs())
+            .build();
+    repository.write(Repository.RUNNING + manifest.getId(), marker.toByteArray());
+  }
+
+  /// No single replica of an AVAILABLE keyspace has all writes, so this reads as a client does.
+  private AvailableScan scan(Keyspace keyspace) throws IOException, InterruptedException {
+    var saved = AvailableScan.newBuilder().setKeyspaceId(keyspace.getId());
+    try (var client = KvClient.connect(nodes.options);
+        Scan scan = client.scan(keyspace.getName(), ScanRange.all())) {
+      for (long began = System.nanoTime(); scan.hasNext(); began = System.nanoTime()) {
+        progress.accept(
+            "keyspace %s: copying part %d"
+                .formatted(keyspace.getName(), saved.getPartsCount() + 1));
+        byte[] part = nextPart(scan).toByteArray();
+        String name =
+            "%s%s.keyspace-%d-%d"
+                .formatted(
+                    Repository.PARTS, manifest.getId(), keyspace.getId(), saved.getPartsCount());
+        write(name, part);
+        saved.addParts(name).setBytes(saved.getBytes() + part.length);
+        throttle(part.length, began);
+      }
+    } catch (KvException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+    return saved.build();
+  }
+
+  private static ScanPart nextPart(Scan scan) {
+    var part = ScanPart.newBuilder();
+    for (long bytes = 0; bytes < PART_BYTES && scan.hasNext(); ) {
+      Entry entry = scan.next();
+      var saved =
+          ScanPart.Entry.newBuilder()
+              .setKey(ByteString.copyFrom(entry.key()))
+              .addAllValues(entry.values().stream().map(ByteString::copyFrom).toList())
+              .build();
+      part.addEntries(saved);
+      bytes += saved.getSerializedSize();
+    }
+    return part.build();
   }
 
   /// Tries the preferred leader last. Replicas share no tables, so each backup must try them in the
@@ -211,13 +273,17 @@ public final class Backup {
               "node %s sent only a part of %s".formatted(shard.address(), file.getName()));
         }
         write(name, content.array());
-        if (bytesPerSecond > 0) {
-          Thread.sleep(
-              Duration.ofSeconds(file.getBytes())
-                  .dividedBy(bytesPerSecond)
-                  .minusNanos(System.nanoTime() - began));
-        }
+        throttle(file.getBytes(), began);
       }
+    }
+  }
+
+  private void throttle(long bytes, long beganAtNanos) throws InterruptedException {
+    if (bytesPerSecond > 0) {
+      Thread.sleep(
+          Duration.ofSeconds(bytes)
+              .dividedBy(bytesPerSecond)
+              .minusNanos(System.nanoTime() - beganAtNanos));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.ringhold.backup;
 
+import io.ringhold.api.admin.v1.Keyspace;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.KvException;
 import io.ringhold.client.Operation;
@@ -12,16 +13,19 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
-/// Sends operations on different keys in batches, several at a time.
+/// Sends operations in batches, several at a time. An AVAILABLE keyspace has no batches, so it gets
+/// a few single operations at a time.
 final class BatchWriter implements AutoCloseable {
   private static final int OPERATIONS_MAX = 1_000;
+  private static final int AVAILABLE_OPERATIONS_MAX = 32;
   private static final int BYTES = 512 * 1024;
   private static final int AT_ONCE = 4;
 
   private final KvClient client;
-  private final String keyspace;
+  private final Keyspace keyspace;
   private final LongConsumer progress;
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final Deque<Future<Integer>> sent = new ArrayDeque<>();
@@ -29,7 +33,7 @@ final class BatchWriter implements AutoCloseable {
   private long bytes;
   private long applied;
 
-  BatchWriter(KvClient client, String keyspace, LongConsumer progress) {
+  BatchWriter(KvClient client, Keyspace keyspace, LongConsumer progress) {
     this.client = client;
     this.keyspace = keyspace;
     this.progress = progress;
@@ -39,7 +43,8 @@ final class BatchWriter implements AutoCloseable {
     batch.add(operation);
     bytes +=
         operation.key().length + (operation instanceof Operation.Put put ? put.value().length : 0);
-    if (batch.size() == OPERATIONS_MAX || bytes >= BYTES) {
+    int operationsMax = keyspace.hasAvailable() ? AVAILABLE_OPERATIONS_MAX : OPERATIONS_MAX;
+    if (batch.size() == operationsMax || bytes >= BYTES) {
       send(AT_ONCE - 1);
     }
   }
@@ -65,19 +70,28 @@ final class BatchWriter implements AutoCloseable {
 
   /// An earlier attempt of the restore may have written some of the keys. They stay as they are.
   private int apply(List<Operation> operations) throws InterruptedException {
-    if (!isApplied(operations)) {
-      List<Future<Boolean>> singly =
-          operations.stream().map(one -> threads.submit(() -> isApplied(List.of(one)))).toList();
-      for (Future<Boolean> one : singly) {
-        var _ = result(one);
-      }
+    if (keyspace.hasAvailable()) {
+      singly(
+          operations,
+          new AvailableWriter(client.available(keyspace.getName()), keyspace.getAvailable())
+              ::apply);
+    } else if (!isApplied(operations)) {
+      singly(operations, one -> isApplied(List.of(one)));
     }
     return operations.size();
   }
 
+  private void singly(List<Operation> operations, Consumer<Operation> apply)
+      throws InterruptedException {
+    for (var one :
+        operations.stream().map(one -> threads.submit(() -> apply.accept(one))).toList()) {
+      var _ = result(one);
+    }
+  }
+
   private boolean isApplied(List<Operation> operations) {
     try {
-      client.batch(keyspace, operations, Scope.PER_SHARD);
+      client.batch(keyspace.getName(), operations, Scope.PER_SHARD);
       return true;
     } catch (KvException e) {
       if (!e.metadata().getOrDefault("part_reason", e.reason()).equals("CONDITION_FAILED")) {

@@ -11,6 +11,8 @@ import io.ringhold.api.admin.v1.DropKeyspaceRequest;
 import io.ringhold.api.admin.v1.Keyspace;
 import io.ringhold.api.admin.v1.LimitKeyspaceRequest;
 import io.ringhold.api.admin.v1.LimitUserRequest;
+import io.ringhold.api.admin.v1.Member;
+import io.ringhold.api.admin.v1.Quorums;
 import io.ringhold.api.admin.v1.Role;
 import io.ringhold.api.admin.v1.SetKeyspaceQuotaRequest;
 import io.ringhold.api.admin.v1.SetRoleRequest;
@@ -34,12 +36,37 @@ record Catalog(Nodes nodes) {
     return cluster.getKeyspacesList().stream().map(Keyspace::getName).collect(Collectors.toSet());
   }
 
-  void create(String name) throws IOException, InterruptedException {
+  /// Creates a keyspace with the name and the mode of this one, unless the name exists. Returns the
+  /// keyspace that the cluster has then.
+  Keyspace create(Keyspace like) throws IOException, InterruptedException {
     change((admin, now) ->
-        names(now).contains(name)
-            ? now
-            : admin.createKeyspace(
-                CreateKeyspaceRequest.newBuilder().setName(name).setEpoch(now.getEpoch()).build()));
+        names(now).contains(like.getName()) ? now : admin.createKeyspace(creation(like, now)));
+    if (keyspaces().get(like.getName()) instanceof Keyspace created) {
+      return created;
+    }
+    throw new IOException("keyspace %s was dropped meanwhile".formatted(like.getName()));
+  }
+
+  /// In a cluster with fewer than N nodes, N, R and W are lowered to the number of nodes.
+  private static CreateKeyspaceRequest creation(Keyspace like, ClusterResponse cluster) {
+    var request =
+        CreateKeyspaceRequest.newBuilder().setName(like.getName()).setEpoch(cluster.getEpoch());
+    if (like.hasAvailable()) {
+      int nodes =
+          (int)
+              cluster.getMembersList().stream()
+                  .filter(member -> member.getState() == Member.State.ACTIVE)
+                  .count();
+      Quorums saved = like.getAvailable().getQuorums();
+      request
+          .getAvailableBuilder()
+          .setPolicy(like.getAvailable().getPolicy())
+          .getQuorumsBuilder()
+          .setN(Math.min(saved.getN(), nodes))
+          .setR(Math.min(saved.getR(), nodes))
+          .setW(Math.min(saved.getW(), nodes));
+    }
+    return request.build();
   }
 
   void drop(String name) throws IOException, InterruptedException {
@@ -57,6 +84,9 @@ record Catalog(Nodes nodes) {
             .setKeyBytesMax(keyspace.getKeyBytesMax())
             .setValueBytesMax(keyspace.getValueBytesMax());
     change((admin, now) -> admin.limitKeyspace(limits.setEpoch(now.getEpoch()).build()));
+    if (keyspace.hasAvailable()) {
+      return; // it has no quota
+    }
     var quota =
         SetKeyspaceQuotaRequest.newBuilder()
             .setName(keyspace.getName())

@@ -58,7 +58,7 @@ public final class LogShipper implements AutoCloseable {
           "another cluster answers at this address now; it needs its own repository");
     }
     Segment segment =
-        read.addAllKeyspaces(Nodes.strongKeyspaces(cluster))
+        read.addAllKeyspaces(cluster.getKeyspacesList())
             .setKeyspacesAtMs(System.currentTimeMillis())
             .build();
     var name =

@@ -8,7 +8,6 @@ import io.grpc.StatusRuntimeException;
 import io.ringhold.api.admin.v1.AdminGrpc;
 import io.ringhold.api.admin.v1.ClusterRequest;
 import io.ringhold.api.admin.v1.ClusterResponse;
-import io.ringhold.api.admin.v1.Keyspace;
 import io.ringhold.api.admin.v1.Member;
 import io.ringhold.api.admin.v1.ShardArc;
 import io.ringhold.api.v1.ClusterMapRequest;
@@ -40,7 +39,7 @@ final class Nodes implements AutoCloseable {
           Status.Code.UNAUTHENTICATED,
           Status.Code.UNIMPLEMENTED);
 
-  private final KvClientOptions options;
+  final KvClientOptions options;
   private final Map<String, ManagedChannel> channels = new HashMap<>();
   private final Deque<String> addresses;
 
@@ -107,13 +106,6 @@ final class Nodes implements AutoCloseable {
         .filter(address -> !addresses.contains(address))
         .forEach(addresses::add);
     return cluster;
-  }
-
-  /// A backup leaves AVAILABLE keyspaces out. They must not come back as empty STRONG ones.
-  static List<Keyspace> strongKeyspaces(ClusterResponse cluster) {
-    return cluster.getKeyspacesList().stream()
-        .filter(keyspace -> !keyspace.hasAvailable())
-        .toList();
   }
 
   /// The shards as this node knows them.

@@ -1,8 +1,11 @@
 package io.ringhold.backup;
 
+import com.google.protobuf.ByteString;
 import io.ringhold.api.admin.v1.Keyspace;
 import io.ringhold.api.admin.v1.ShardCheckpoint;
+import io.ringhold.api.backup.v1.AvailableScan;
 import io.ringhold.api.backup.v1.Manifest;
+import io.ringhold.api.backup.v1.ScanPart;
 import io.ringhold.api.backup.v1.Segment;
 import io.ringhold.client.Condition;
 import io.ringhold.client.Operation;
@@ -20,6 +23,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -92,12 +96,31 @@ public final class Replay implements AutoCloseable {
     return backup.getId();
   }
 
+  /// When the backup was taken. AVAILABLE keyspaces are as they were just before.
+  public Instant backupAt() {
+    return Instant.ofEpochMilli(backup.getTakenAtMs());
+  }
+
+  /// The names of the AVAILABLE keyspaces.
+  public List<String> available() {
+    return keyspaces.values().stream()
+        .filter(Keyspace::hasAvailable)
+        .map(Keyspace::getName)
+        .toList();
+  }
+
   public Instant at() {
     return Instant.ofEpochMilli(atMs);
   }
 
   private void openBackup() throws IOException {
     backup.getKeyspacesList().forEach(this::add);
+    for (AvailableScan scan : backup.getScansList()) {
+      for (String part : scan.getPartsList()) {
+        progress.accept("fetching " + part);
+        Files.write(local(part), repository.read(part));
+      }
+    }
     for (ShardCheckpoint checkpoint : backup.getCheckpointsList()) {
       shards.add(new RebuiltShard(download(checkpoint), checkpoint));
     }
@@ -116,6 +139,10 @@ public final class Replay implements AutoCloseable {
     for (String name : backup.getSegmentsList()) {
       var _ = apply(name);
     }
+  }
+
+  private Path local(String part) {
+    return scratch.directory.resolve(Path.of(part).getFileName());
   }
 
   private Shard download(ShardCheckpoint checkpoint) throws IOException {
@@ -160,8 +187,17 @@ public final class Replay implements AutoCloseable {
     }
   }
 
+  /// An AVAILABLE keyspace that is newer than the backup must not come back empty.
   private void add(Keyspace keyspace) {
-    keyspaces.put(keyspace.getName(), keyspace);
+    if (!keyspace.hasAvailable() || scanOf(keyspace).isPresent()) {
+      keyspaces.put(keyspace.getName(), keyspace);
+    }
+  }
+
+  private Optional<AvailableScan> scanOf(Keyspace keyspace) {
+    return backup.getScansList().stream()
+        .filter(scan -> scan.getKeyspaceId() == keyspace.getId())
+        .findFirst();
   }
 
   private boolean hasKeys(Keyspace keyspace) {
@@ -183,8 +219,38 @@ public final class Replay implements AutoCloseable {
     void add(Operation.Put put) throws InterruptedException;
   }
 
-  /// Makes the puts that restore the keys with a prefix. They overwrite nothing.
-  void forEach(Keyspace keyspace, String prefix, Puts puts) throws InterruptedException {
+  /// Makes the puts that restore the keys with a prefix: one for each value.
+  void forEach(Keyspace keyspace, String prefix, Puts puts)
+      throws IOException, InterruptedException {
+    if (keyspace.hasAvailable()) {
+      forEachScanned(keyspace, ByteString.copyFromUtf8(prefix), puts);
+    } else {
+      forEachInShards(keyspace, prefix, puts);
+    }
+  }
+
+  /// The log has no changes of AVAILABLE keyspaces, so they are as they were at the backup.
+  private void forEachScanned(Keyspace keyspace, ByteString prefix, Puts puts)
+      throws IOException, InterruptedException {
+    for (String part : scanOf(keyspace).orElseThrow().getPartsList()) {
+      for (var entry : ScanPart.parseFrom(Files.readAllBytes(local(part))).getEntriesList()) {
+        if (entry.getKey().startsWith(prefix)) {
+          for (ByteString value : entry.getValuesList()) {
+            puts.add(
+                new Operation.Put(
+                    entry.getKey().toByteArray(),
+                    value.toByteArray(),
+                    Condition.NONE,
+                    Duration.ZERO));
+          }
+        }
+      }
+    }
+  }
+
+  /// These puts overwrite nothing.
+  private void forEachInShards(Keyspace keyspace, String prefix, Puts puts)
+      throws InterruptedException {
     for (RebuiltShard shard : shards) {
       try (Cursor cursor = shard.scan(range(keyspace, prefix), atMs)) {
         while (cursor.next()) {

@@ -3,6 +3,7 @@ package io.ringhold.backup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ringhold.api.admin.v1.ShardCheckpoint;
+import io.ringhold.api.backup.v1.AvailableScan;
 import io.ringhold.api.backup.v1.Manifest;
 import java.io.IOException;
 import java.time.Instant;
@@ -37,9 +38,10 @@ public final class Repository implements AutoCloseable {
     static Summary of(Manifest manifest) {
       long bytes =
           manifest.getCheckpointsList().stream()
-              .flatMap(shard -> shard.getFilesList().stream())
-              .mapToLong(ShardCheckpoint.File::getBytes)
-              .sum();
+                  .flatMap(shard -> shard.getFilesList().stream())
+                  .mapToLong(ShardCheckpoint.File::getBytes)
+                  .sum()
+              + manifest.getScansList().stream().mapToLong(AvailableScan::getBytes).sum();
       return new Summary(
           manifest.getId(),
           Instant.ofEpochMilli(manifest.getTakenAtMs()),
@@ -125,6 +127,7 @@ public final class Repository implements AutoCloseable {
   /// The names of all objects that a backup needs.
   static Set<String> objectsOf(Manifest manifest) {
     Set<String> names = new TreeSet<>(manifest.getSegmentsList());
+    manifest.getScansList().forEach(scan -> names.addAll(scan.getPartsList()));
     manifest
         .getCheckpointsList()
         .forEach(shard ->

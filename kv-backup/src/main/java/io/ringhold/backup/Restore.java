@@ -39,6 +39,10 @@ public final class Restore {
   public record Selection(
       @Nullable String keyspace, @Nullable String into, String prefix, boolean replaces) {
     public static final Selection ALL = new Selection(null, null, "", false);
+
+    boolean isWhole() {
+      return keyspace == null && prefix.isEmpty();
+    }
   }
 
   private Restore(
@@ -54,7 +58,7 @@ public final class Restore {
     this.progress = progress;
   }
 
-  /// Returns how many keys it has written.
+  /// Returns how many keys it has written. Each sibling counts as a key.
   public static long run(
       Replay replay, Selection selection, KvClient client, Consumer<String> progress)
       throws IOException, InterruptedException {
@@ -66,52 +70,10 @@ public final class Restore {
   private long run() throws IOException, InterruptedException {
     List<Keyspace> keyspaces = selected();
     String marker = marker(selection.replaces());
-    boolean isWhole = selection.keyspace() == null && selection.prefix().isEmpty();
-    Map<String, Keyspace> existing = catalog.keyspaces();
-    if (isWhole && !selection.replaces() && !existing.containsKey(marker)) {
-      // A cluster that is in use would get dropped keyspaces and users back.
-      existing
-          .keySet()
-          .forEach(name ->
-              requireEmpty(
-                  name, "Restore into a new cluster, or choose one keyspace with --keyspace"));
-    }
-    for (Keyspace keyspace : keyspaces) {
-      if (existing.get(keyspace.getName()) instanceof Keyspace target) {
-        if (target.hasAvailable()) {
-          throw new BackupException(
-              "keyspace %s is AVAILABLE, so nothing was changed. Restore with --into NEW"
-                  .formatted(target.getName()));
-        } else if (selection.replaces()) {
-          requireRoom(keyspace, target);
-        } else if (!(existing.get(marker) instanceof Keyspace unlimited)) {
-          requireEmpty(
-              target.getName(),
-              "Restore elsewhere with --keyspace OLD --into NEW, or add --replace to delete the existing keys first");
-        } else if (isWhole) {
-          // The interrupted attempt may have set limits that the data exceeds.
-          catalog.limit(unlimited.toBuilder().setName(target.getName()).build());
-        }
-      }
-    }
-
-    catalog.create(marker);
+    prepare(keyspaces, marker);
+    var _ = catalog.create(Keyspace.newBuilder().setName(marker).build());
     try {
-      long written = 0;
-      for (Keyspace keyspace : keyspaces) {
-        catalog.create(keyspace.getName());
-        if (selection.replaces()) {
-          clear(keyspace.getName());
-        }
-        written += copy(keyspace);
-      }
-      if (isWhole) {
-        // Last, because the data may be older than its limits.
-        for (Keyspace keyspace : keyspaces) {
-          catalog.limit(keyspace);
-        }
-        catalog.addMissing(replay.backup.getAccess());
-      }
+      long written = write(keyspaces);
       // An interrupted restore may be finished with or without --replace.
       catalog.drop(marker(!selection.replaces()));
       catalog.drop(marker);
@@ -125,6 +87,72 @@ public final class Restore {
           Map.of(),
           e);
     }
+  }
+
+  /// Refuses a restore that would harm the keys of the cluster.
+  private void prepare(List<Keyspace> keyspaces, String marker)
+      throws IOException, InterruptedException {
+    Map<String, Keyspace> existing = catalog.keyspaces();
+    if (selection.isWhole() && !selection.replaces() && !existing.containsKey(marker)) {
+      // A cluster that is in use would get dropped keyspaces and users back.
+      for (String name : existing.keySet()) {
+        requireEmpty(name, "Restore into a new cluster, or choose one keyspace with --keyspace");
+      }
+    }
+    for (Keyspace keyspace : keyspaces) {
+      if (!(existing.get(keyspace.getName()) instanceof Keyspace target)) {
+        continue;
+      }
+      requireSameKind(keyspace, target);
+      if (selection.replaces()) {
+        requireRoom(keyspace, target);
+      } else if (!(existing.get(marker) instanceof Keyspace unlimited)) {
+        requireEmpty(
+            target.getName(),
+            "Restore elsewhere with --keyspace OLD --into NEW, or add --replace to delete the existing keys first");
+      } else if (selection.isWhole()) {
+        // The interrupted attempt may have set limits that the data exceeds.
+        catalog.limit(
+            target.toBuilder()
+                .setKeyBytesMax(unlimited.getKeyBytesMax())
+                .setValueBytesMax(unlimited.getValueBytesMax())
+                .clearQuota()
+                .build());
+      }
+    }
+  }
+
+  private long write(List<Keyspace> keyspaces) throws IOException, InterruptedException {
+    long written = 0;
+    for (Keyspace keyspace : keyspaces) {
+      Keyspace target = catalog.create(keyspace);
+      if (selection.replaces()) {
+        clear(target);
+      }
+      written += copy(keyspace, target);
+    }
+    if (selection.isWhole()) {
+      // Last, because the data may be older than its limits.
+      for (Keyspace keyspace : keyspaces) {
+        catalog.limit(keyspace);
+      }
+      catalog.addMissing(replay.backup.getAccess());
+    }
+    return written;
+  }
+
+  private static void requireSameKind(Keyspace saved, Keyspace target) {
+    if (!kind(saved).equals(kind(target))) {
+      throw new BackupException(
+          "keyspace %s is %s, but the saved one was %s, so nothing was changed. Restore with --keyspace OLD --into NEW"
+              .formatted(target.getName(), kind(target), kind(saved)));
+    }
+  }
+
+  private static String kind(Keyspace keyspace) {
+    return keyspace.hasAvailable()
+        ? "AVAILABLE with the policy " + keyspace.getAvailable().getPolicy()
+        : "STRONG";
   }
 
   private String marker(boolean replaces) {
@@ -165,7 +193,8 @@ public final class Restore {
   }
 
   /// Nothing is deleted for keys that would then be refused.
-  private void requireRoom(Keyspace keyspace, Keyspace target) throws InterruptedException {
+  private void requireRoom(Keyspace keyspace, Keyspace target)
+      throws IOException, InterruptedException {
     var size = new LongSummaryStatistics();
     KeyspaceSize quota = target.getQuota();
     replay.forEach(
@@ -185,14 +214,15 @@ public final class Restore {
         });
   }
 
-  private void clear(String keyspace) throws InterruptedException {
+  private void clear(Keyspace target) throws InterruptedException {
     try (var writer =
             new BatchWriter(
                 client,
-                keyspace,
+                target,
                 count ->
-                    progress.accept("keyspace %s: %,d keys deleted".formatted(keyspace, count)));
-        Scan scan = current(keyspace)) {
+                    progress.accept(
+                        "keyspace %s: %,d keys deleted".formatted(target.getName(), count)));
+        Scan scan = current(target.getName())) {
       while (scan.hasNext()) {
         writer.add(Operation.delete(scan.next().key()));
       }
@@ -200,11 +230,11 @@ public final class Restore {
     }
   }
 
-  private long copy(Keyspace keyspace) throws InterruptedException {
+  private long copy(Keyspace keyspace, Keyspace target) throws IOException, InterruptedException {
     try (var writer =
         new BatchWriter(
             client,
-            keyspace.getName(),
+            target,
             count ->
                 progress.accept(
                     "keyspace %s: %,d keys written".formatted(keyspace.getName(), count)))) {

@@ -42,7 +42,7 @@ class AvailableIT extends WithUsers {
   private static final byte[] KEY = bytes("k");
   private static final int KEYS = 300;
 
-  private static void create(KvClient client, String name, Keyspace.Policy policy, int n) {
+  static void create(KvClient client, String name, Keyspace.Policy policy, int n) {
     var quorums = new Keyspace.Quorums(n, 0, 0);
     change(
         client.admin().access(),
@@ -54,7 +54,7 @@ class AvailableIT extends WithUsers {
   }
 
   /// A cold node can answer its peers too late. Equal values show once, so a retry does no harm.
-  private static Siblings repeated(Callable<Siblings> write) {
+  static Siblings repeated(Callable<Siblings> write) {
     return await()
         .atMost(TIMEOUT)
         .pollDelay(Duration.ZERO)
@@ -73,7 +73,7 @@ class AvailableIT extends WithUsers {
   }
 
   /// Every shard has N replicas with the same digest, and all nodes know that.
-  private static void awaitEqual(KvClient client) {
+  static void awaitEqual(KvClient client) {
     await()
         .atMost(TIMEOUT)
         .ignoreExceptionsInstanceOf(KvException.class)

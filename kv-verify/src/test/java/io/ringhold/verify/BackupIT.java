@@ -117,7 +117,8 @@ class BackupIT extends WithUsers {
       assertThat(state(client, "")).isEqualTo(stateAfter(steps.get()));
       assertThat(client.admin().cluster().known().keyspaces())
           .map(Keyspace::name)
-          .containsExactly("default");
+          .containsExactlyInAnyOrder("default", "carts", "views", "tags");
+      availableKeyspacesAreBack(repository, client);
       assertThat(client.admin().access().list().users()).hasSize(1);
       assertThatThrownBy(
               () -> restore(repository, Replay.Moment.LATEST, Restore.Selection.ALL, client))
@@ -154,6 +155,42 @@ class BackupIT extends WithUsers {
               () -> restore(repository, Replay.Moment.LATEST, Restore.Selection.ALL, client))
           .hasMessageContaining("has a gap");
     }
+  }
+
+  private static void fillAvailable(KvClient client) {
+    AvailableIT.create(client, "carts", Keyspace.Policy.SIBLINGS, 3);
+    AvailableIT.create(client, "views", Keyspace.Policy.COUNTER, 3);
+    AvailableIT.create(client, "tags", Keyspace.Policy.ADD_WINS_SET, 3);
+    for (String value : List.of("eggs", "milk")) {
+      AvailableIT.repeated(() -> client.available("carts").put(bytes("ada"), bytes(value), ""));
+      AvailableIT.repeated(() -> client.available("tags").add(bytes("ada"), bytes(value)));
+    }
+    // With W = 1 its answer depends on no other node, so it needs no retry.
+    client.available("views").withQuorums(1, 1).increment(bytes("ada"), -7);
+    AvailableIT.awaitEqual(client);
+  }
+
+  private void availableKeyspacesAreBack(Repository repository, KvClient client) throws Exception {
+    byte[] key = bytes("ada");
+    for (String name : List.of("carts", "tags")) {
+      assertThat(client.available(name).get(key).values())
+          .containsExactlyInAnyOrder(bytes("eggs"), bytes("milk"));
+    }
+    assertThat(client.available("views").get(key).count()).isEqualTo(-7);
+
+    client.available("carts").put(key, bytes("mistake"), "");
+    restore(
+        repository, Replay.Moment.LATEST, new Restore.Selection("carts", null, "a", true), client);
+    assertThat(client.available("carts").get(key).values()).hasSize(2);
+
+    var twice = new Restore.Selection("views", "twice", "", false);
+    interrupt(repository, twice, client);
+    restore(repository, Replay.Moment.LATEST, twice, client);
+    assertThat(client.available("twice").get(key).count()).isEqualTo(-7);
+
+    var intoStrong = new Restore.Selection("tags", "default", "", true);
+    assertThatThrownBy(() -> restore(repository, Replay.Moment.LATEST, intoStrong, client))
+        .hasMessageContaining("is STRONG, but");
   }
 
   private void aClusterInUseIsRefused(Repository repository, KvClient client) {
@@ -223,9 +260,9 @@ class BackupIT extends WithUsers {
               client.batch("", List.of(step(steps.get())), Scope.ATOMIC);
             }
           });
+      fillAvailable(client);
       ship(client, repository);
       marks.add(backUp(client, repository));
-
       client.acquire("", "in the log", bytes(""), Duration.ofHours(1));
       EpochRetry.change(
           admin, epoch -> admin.createKeyspace("dropped", Keyspace.Limits.UNCHANGED, epoch));

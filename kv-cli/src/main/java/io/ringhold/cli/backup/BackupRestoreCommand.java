@@ -1,5 +1,6 @@
 package io.ringhold.cli.backup;
 
+import io.ringhold.backup.Replay;
 import io.ringhold.backup.Restore;
 import io.ringhold.cli.command.Connection;
 import io.ringhold.cli.console.Console;
@@ -8,6 +9,7 @@ import io.ringhold.cli.console.Failure;
 import io.ringhold.cli.console.Interruption;
 import io.ringhold.cli.console.Units;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -70,6 +72,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
         long keys =
             Restore.run(
                 replay, new Restore.Selection(keyspace, into, prefix, replaces), client, steps);
+        warnOfOlderKeyspaces(replay);
         console.line(
             connection.json()
                 ? BackupCommand.json(replay).with("keys", keys).toString()
@@ -78,5 +81,17 @@ final class BackupRestoreCommand implements Callable<Integer> {
       }
     }
     return ExitCode.OK;
+  }
+
+  private void warnOfOlderKeyspaces(Replay replay) {
+    List<String> older =
+        replay.available().stream()
+            .filter(name -> keyspace == null || keyspace.equals(name))
+            .toList();
+    if (!older.isEmpty() && replay.at().isAfter(replay.backupAt())) {
+      console.say(
+          "kv: the log does not cover AVAILABLE keyspaces, so %s are as they were at the backup, before %s"
+              .formatted(older, replay.backupAt()));
+    }
   }
 }

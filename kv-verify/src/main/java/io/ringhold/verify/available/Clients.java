@@ -17,7 +17,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /// Groups of four clients fight over a few keys, and then move on, so that old keys come to rest.
-/// Every other key is read and written with quorums of 2, the others with quorums of 1.
+/// Every other group uses quorums of 1, and goes on while those with quorums of 2 wait.
 public final class Clients {
   private static final int RIVALS = 4;
   private static final int KEYS_AT_ONCE = 8;
@@ -53,6 +53,7 @@ public final class Clients {
   }
 
   private void run(int client, AtomicLong steps, SplittableRandom random) {
+    AvailableKeyspace keyspace = keyspaces.get(client % keyspaces.size());
     Map<Long, Known> known = new HashMap<>();
     while (!stopped) {
       long first = steps.get() / STEPS_PER_KEY;
@@ -65,7 +66,13 @@ public final class Clients {
               ? Step.Kind.GET
               : choice < 8 || before.context().isEmpty() ? Step.Kind.PUT : Step.Kind.DELETE;
       Optional<Known> after =
-          step(client, client / RIVALS + "/" + number, kind, before, 1 + (int) (number % 2));
+          step(
+              keyspace,
+              client,
+              client / RIVALS + "/" + number,
+              kind,
+              before,
+              1 + client / RIVALS % 2);
       if (after.isPresent()) {
         known.put(number, after.get());
         steps.incrementAndGet();
@@ -75,9 +82,9 @@ public final class Clients {
     }
   }
 
-  private Optional<Known> step(int client, String key, Step.Kind kind, Known before, int quorum) {
-    AvailableKeyspace keyspace =
-        keyspaces.get(client % keyspaces.size()).withQuorums(quorum, quorum);
+  private Optional<Known> step(
+      AvailableKeyspace through, int client, String key, Step.Kind kind, Known before, int quorum) {
+    AvailableKeyspace keyspace = through.withQuorums(quorum, quorum);
     long id = ids.incrementAndGet();
     byte[] bytes = key.getBytes(UTF_8);
     long start = System.nanoTime();
@@ -114,7 +121,7 @@ public final class Clients {
   }
 
   /// Reads a key from all its replicas; false if they do not answer.
-  public boolean readAll(String key) {
-    return step(0, key, Step.Kind.GET, Known.NOTHING, KeyCheck.N).isPresent();
+  public boolean readAll(AvailableKeyspace keyspace, String key) {
+    return step(keyspace, 0, key, Step.Kind.GET, Known.NOTHING, KeyCheck.N).isPresent();
   }
 }

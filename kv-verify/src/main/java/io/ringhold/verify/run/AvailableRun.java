@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ringhold.cli.console.Json;
 import io.ringhold.cli.console.Units;
+import io.ringhold.client.AvailableKeyspace;
 import io.ringhold.client.ClusterState;
 import io.ringhold.client.Keyspace;
 import io.ringhold.client.KvAdmin;
@@ -41,6 +42,11 @@ final class AvailableRun {
   private static final String KEYSPACE = "available";
   private static final Duration HEALING_MAX = Duration.ofSeconds(60);
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  /// Short, so that one shard without a quorum does not hold up all clients.
+  private static final Duration DEADLINE = Duration.ofSeconds(2);
+
+  private static final Duration ATTEMPT = Duration.ofMillis(1_500);
   private static final int CONNECTIONS = 7;
   private static final int READERS = 64;
 
@@ -114,13 +120,19 @@ final class AvailableRun {
     ProcessCluster cluster = stage.cluster();
     progress.phase("starting %d servers".formatted(plan.nodes()));
     cluster.start();
-    List<KvClient> connections = Stream.generate(cluster::client).limit(CONNECTIONS).toList();
+    List<KvClient> connections =
+        Stream.generate(() ->
+                KvClient.connect(
+                    cluster.options().withDeadline(DEADLINE).withAttemptTimeout(ATTEMPT)))
+            .limit(CONNECTIONS)
+            .toList();
     var clients =
         new Clients(
             connections.stream().map(one -> one.available(KEYSPACE)).toList(), this::record);
     try (var faults = FaultLog.create(plan.out().resolve("faults.jsonl"));
+        var patient = cluster.client();
         var nemesis = stage.nemesis(plan, faults, _ -> {})) {
-      KvAdmin admin = connections.getFirst().admin();
+      KvAdmin admin = patient.admin();
       create(admin);
       clients.start(plan.clients(), plan.seed());
       progress.phase("letting things go wrong");
@@ -131,7 +143,7 @@ final class AvailableRun {
       mishaps.addAll(nemesis.failures());
       clients.stop();
       Duration healing = awaitEqualReplicas(admin);
-      readEverything(clients);
+      readEverything(clients, patient.available(KEYSPACE));
       cluster
           .nodes()
           .forEach(
@@ -205,13 +217,13 @@ final class AvailableRun {
             .allMatch(all -> all.size() == KeyCheck.N && Set.copyOf(all).size() == 1);
   }
 
-  private void readEverything(Clients clients) {
+  private void readEverything(Clients clients, AvailableKeyspace keyspace) {
     progress.phase("reading everything");
     var unread = new AtomicLong();
     try (var readers = Executors.newFixedThreadPool(READERS, Thread.ofVirtual().factory())) {
       for (String key : history.stream().map(Step::key).distinct().toList()) {
         readers.execute(() -> {
-          if (unread.get() >= READERS || !clients.readAll(key)) {
+          if (unread.get() >= READERS || !clients.readAll(keyspace, key)) {
             unread.incrementAndGet();
           }
         });
