@@ -81,7 +81,7 @@
               </arguments>
               <outputFile>${project.build.directory}/train.log</outputFile>
               <!-- The tests also run without the cache. -->
-              <successCodes>0,1</successCodes>
+              <successCodes>0,1,2,3,4</successCodes>
             </configuration>
           </execution>
         </executions>

@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 /// still defeats the values that it deleted, however late a message or a hint brings them.
 final class Contents {
   private static final long PAGE_BYTES = 256 << 10;
-  private static final int LEAVES_PER_SWEEP = 16;
+  private static final int KEYS_PER_SWEEP = 500;
 
   private final Policy policy;
   private final Store store;
@@ -117,16 +117,19 @@ final class Contents {
 
   /// Collects what it may in the next leaves that have tombstones.
   void sweep(Predicate<Dot> confirmed) {
-    for (int left = Math.min(LEAVES_PER_SWEEP, leavesToSweep.cardinality()); left > 0; left--) {
-      sweepNextLeaf(confirmed);
+    int keys = 0;
+    for (int left = leavesToSweep.cardinality(); left > 0 && keys < KEYS_PER_SWEEP; left--) {
+      keys += sweepNextLeaf(confirmed);
     }
   }
 
-  private void sweepNextLeaf(Predicate<Dot> confirmed) {
+  /// Returns how many keys it has read.
+  private int sweepNextLeaf(Predicate<Dot> confirmed) {
     int next = leavesToSweep.nextSetBit(sweptLeaf + 1);
     sweptLeaf = next >= 0 ? next : leavesToSweep.nextSetBit(0);
     leavesToSweep.clear(sweptLeaf);
-    for (var key : store.keys(sweptLeaf)) {
+    List<Blob> keys = store.keys(sweptLeaf);
+    for (var key : keys) {
       var before = get(key);
       var after =
           before.without(one -> one instanceof Sibling.Tombstone && confirmed.test(one.dot()));
@@ -138,6 +141,7 @@ final class Contents {
         markForSweep(sweptLeaf, after);
       }
     }
+    return keys.size();
   }
 
   private List<Blob> keys(int leaf, Blob from) {

@@ -2,25 +2,32 @@ package io.ringhold.available;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Fetches what one other replica has, round after round, by descending where the Merkle trees
 /// differ. After a round this replica has everything that the other had when the round began.
 final class Pull {
+  /// With one at a time, a round would take a round trip for each of thousands of leaves.
+  private static final int REQUESTS_AT_ONCE = 32;
+
+  /// The requests of clients wait behind these bytes.
+  private static final long BYTES_AT_ONCE = 256 << 10;
+
   /// @param from in a leaf, the first key that is still to compare
   private record Difference(int node, Blob from) {}
-
-  private enum State {
-    READY,
-    ASKING,
-    STOPPED
-  }
 
   private final Group group;
   private final Actor peer;
   private final Contents contents;
   private final Deque<Difference> differences = new ArrayDeque<>();
-  private State state = State.READY;
+  private int awaited;
+
+  /// What the next page and its request may take: as much as the largest of the recent ones.
+  private long pageBytes = BYTES_AT_ONCE;
+
+  private boolean hasFailed;
+  private boolean isStopped;
   private Reply.@Nullable Status begun;
   private Reply.@Nullable Status completed;
   private boolean hasNewRound;
@@ -44,53 +51,82 @@ final class Pull {
     hasNewRound = false;
   }
 
-  /// Begins a round, or repeats the request that has failed. Each reply leads to the next request.
+  /// Begins a round, or repeats the requests that have failed. Each reply leads to the next ones.
   void step() {
-    if (state == State.READY) {
-      state = State.ASKING;
-      group.ask(peer, nextRequest(), this::receive);
+    hasFailed = false;
+    if (awaited == 0 && differences.isEmpty()) {
+      ask(new Request.GetStatus(), this::begin);
+    } else {
+      askForDifferences();
     }
   }
 
   /// A page of an old epoch is as dangerous as a request of one.
   void stop() {
-    state = State.STOPPED;
+    isStopped = true;
   }
 
-  private Request nextRequest() {
-    if (!(differences.peek() instanceof Difference(int node, var from))) {
-      return new Request.GetStatus();
-    }
-    int leaf = contents.tree().leafAt(node);
-    return leaf < 0 ? new Request.GetHashes(node) : contents.askForPage(leaf, from);
+  private void ask(Request request, Consumer<Reply> then) {
+    awaited++;
+    group.ask(
+        peer,
+        request,
+        reply -> {
+          awaited--;
+          if (!isStopped) {
+            then.accept(reply);
+          }
+        });
   }
 
-  private void receive(Reply reply) {
-    if (state == State.STOPPED) {
-      return;
-    }
-    state = State.READY;
+  private void begin(Reply reply) {
     if (reply instanceof Reply.Status status) {
       begun = status;
       if (status.root() != contents.tree().root()) {
         descend(0);
       }
-    } else if (reply instanceof Reply.Hashes(var theirs)) {
-      contents.tree().differing(differences.pop().node(), theirs).forEach(this::descend);
+      goOn();
+    }
+  }
+
+  private void askForDifferences() {
+    long atOnce = Math.clamp(BYTES_AT_ONCE / pageBytes, 1, REQUESTS_AT_ONCE);
+    while (!hasFailed && awaited < atOnce && differences.poll() instanceof Difference next) {
+      int leaf = contents.tree().leafAt(next.node());
+      Request request =
+          leaf < 0 ? new Request.GetHashes(next.node()) : contents.askForPage(leaf, next.from());
+      ask(
+          request,
+          reply -> {
+            if (reply instanceof Reply.Page) {
+              pageBytes = Math.max(pageBytes - pageBytes / 8, request.bytes() + reply.bytes());
+            }
+            receive(next, reply);
+          });
+    }
+  }
+
+  private void receive(Difference asked, Reply reply) {
+    if (reply instanceof Reply.Hashes(var theirs)) {
+      contents.tree().differing(asked.node(), theirs).forEach(this::descend);
     } else if (reply instanceof Reply.Page(var keys, var next)) {
       keys.forEach(contents::merge);
-      int node = differences.pop().node();
       if (next != null) {
-        differences.push(new Difference(node, next));
+        differences.push(new Difference(asked.node(), next));
       }
     } else {
-      return;
+      differences.push(asked);
+      hasFailed = true;
     }
-    if (differences.isEmpty()) {
+    goOn();
+  }
+
+  private void goOn() {
+    if (awaited == 0 && differences.isEmpty()) {
       completed = begun;
       hasNewRound = true;
     } else {
-      step();
+      askForDifferences();
     }
   }
 

@@ -74,7 +74,7 @@ public final class Replica {
   }
 
   /// Begins a round of anti-entropy with each other replica, unless one runs, and collects some
-  /// tombstones. A round sends one request after the other: to throttle it, delay the replies.
+  /// tombstones. A round has only a few requests under way: to throttle it, delay the replies.
   public void heal() {
     antiEntropy.step();
   }

@@ -94,6 +94,25 @@ class ReplicaTest {
   }
 
   @Test
+  void aRoundAsksForManyLeavesInEachRoundTrip() {
+    var deep = new Trio(Policy.SIBLINGS, 3);
+    IntStream.range(0, 2000).forEach(i -> deep.issue(A, blob("key" + i), put("v"), 0));
+
+    deep.replica(B).heal();
+    int roundTrips = 0;
+    for (; !deep.calls.isEmpty(); roundTrips++) {
+      for (int sent = deep.calls.size(); sent > 0; sent--) {
+        var call = deep.calls.remove();
+        call.then().accept(deep.answer(call));
+      }
+    }
+
+    assertThat(deep.replica(B).digest()).isEqualTo(deep.replica(A).digest());
+    assertThat(deep.delivered).hasSizeGreaterThan(1500);
+    assertThat(roundTrips).isLessThan(100);
+  }
+
+  @Test
   void aKeyThatIsFullTakesOnlyWritesThatResolveIt() {
     IntStream.range(0, 1000).forEach(i -> trio.issue(A, put("v" + i)));
     assertThat(trio.write(put("more"), 1))

@@ -33,11 +33,15 @@ final class Trio implements Peers {
   private final Map<Actor, Replica> replicas = new TreeMap<>();
 
   Trio(Policy policy) {
+    this(policy, 1);
+  }
+
+  Trio(Policy policy, int treeDepth) {
     coordinator = new Coordinator(policy, set, this, hints);
     for (var actor : set.members()) {
       var disk = new Disk();
       disks.put(actor, disk);
-      replicas.put(actor, new Replica(actor, policy, set, this, disk, 1, 0));
+      replicas.put(actor, new Replica(actor, policy, set, this, disk, treeDepth, 0));
     }
   }
 

@@ -34,6 +34,7 @@ import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -46,6 +47,7 @@ public final class Backup {
       DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss-", Locale.ROOT).withZone(ZoneOffset.UTC);
   private static final int ATTEMPTS = 3;
   private static final int PART_BYTES = 4 << 20;
+  private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(20);
 
   /// The shards record their changes while the checkpoints are made.
   private static final Duration RECORD = Duration.ofSeconds(30);
@@ -74,7 +76,8 @@ public final class Backup {
     this.progress = progress;
   }
 
-  /// The backup has every write that was answered before this call.
+  /// The backup has every write that was answered before this call. For an AVAILABLE keyspace that
+  /// holds only with R + W > N, and only if it is not among [Repository.Summary#leftOut].
   ///
   /// @param bytesPerSecond 0 for no limit
   public static Repository.Summary create(
@@ -109,7 +112,7 @@ public final class Backup {
     for (Keyspace keyspace : cluster.getKeyspacesList()) {
       if (keyspace.hasAvailable()) {
         markAsRunning();
-        manifest.addScans(scan(keyspace));
+        scan(keyspace).ifPresent(manifest::addScans);
       }
     }
     var history =
@@ -159,9 +162,10 @@ public final class Backup {
   }
 
   /// No single replica of an AVAILABLE keyspace has all writes, so this reads as a client does.
-  private AvailableScan scan(Keyspace keyspace) throws IOException, InterruptedException {
+  /// Empty if too few replicas answer: that must not prevent the backup of all other keyspaces.
+  private Optional<AvailableScan> scan(Keyspace keyspace) throws IOException, InterruptedException {
     var saved = AvailableScan.newBuilder().setKeyspaceId(keyspace.getId());
-    try (var client = KvClient.connect(nodes.options);
+    try (var client = KvClient.connect(nodes.options.withDeadline(PAGE_TIMEOUT));
         Scan scan = client.scan(keyspace.getName(), ScanRange.all())) {
       for (long began = System.nanoTime(); scan.hasNext(); began = System.nanoTime()) {
         progress.accept(
@@ -177,9 +181,12 @@ public final class Backup {
         throttle(part.length, began);
       }
     } catch (KvException e) {
+      if (e.kind() == KvException.Kind.UNAVAILABLE) {
+        return Optional.empty();
+      }
       throw new IOException(e.getMessage(), e);
     }
-    return saved.build();
+    return Optional.of(saved.build());
   }
 
   private static ScanPart nextPart(Scan scan) {

@@ -26,6 +26,7 @@ final class BatchWriter implements AutoCloseable {
 
   private final KvClient client;
   private final Keyspace keyspace;
+  private final Consumer<String> tooLarge;
   private final LongConsumer progress;
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final Deque<Future<Integer>> sent = new ArrayDeque<>();
@@ -33,7 +34,10 @@ final class BatchWriter implements AutoCloseable {
   private long bytes;
   private long applied;
 
-  BatchWriter(KvClient client, Keyspace keyspace, LongConsumer progress) {
+  /// @param tooLarge see [AvailableWriter]
+  BatchWriter(
+      KvClient client, Keyspace keyspace, Consumer<String> tooLarge, LongConsumer progress) {
+    this.tooLarge = tooLarge;
     this.client = client;
     this.keyspace = keyspace;
     this.progress = progress;
@@ -73,8 +77,7 @@ final class BatchWriter implements AutoCloseable {
     if (keyspace.hasAvailable()) {
       singly(
           operations,
-          new AvailableWriter(client.available(keyspace.getName()), keyspace.getAvailable())
-              ::apply);
+          new AvailableWriter(client.available(keyspace.getName()), keyspace, tooLarge)::apply);
     } else if (!isApplied(operations)) {
       singly(operations, one -> isApplied(List.of(one)));
     }

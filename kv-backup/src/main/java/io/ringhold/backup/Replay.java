@@ -23,9 +23,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Rebuilds one moment of a cluster in a scratch directory. When [#of] returns, every object was
@@ -101,12 +101,18 @@ public final class Replay implements AutoCloseable {
     return Instant.ofEpochMilli(backup.getTakenAtMs());
   }
 
-  /// The names of the AVAILABLE keyspaces.
+  /// The AVAILABLE keyspaces that the backup has.
   public List<String> available() {
-    return keyspaces.values().stream()
-        .filter(Keyspace::hasAvailable)
-        .map(Keyspace::getName)
-        .toList();
+    return names(keyspace -> Repository.scanOf(backup, keyspace).isPresent());
+  }
+
+  /// The AVAILABLE keyspaces that are newer than the backup, or that it could not read.
+  public List<String> leftOut() {
+    return names(keyspace -> Repository.lacks(backup, keyspace));
+  }
+
+  private List<String> names(Predicate<Keyspace> which) {
+    return keyspaces.values().stream().filter(which).map(Keyspace::getName).toList();
   }
 
   public Instant at() {
@@ -187,17 +193,8 @@ public final class Replay implements AutoCloseable {
     }
   }
 
-  /// An AVAILABLE keyspace that is newer than the backup must not come back empty.
   private void add(Keyspace keyspace) {
-    if (!keyspace.hasAvailable() || scanOf(keyspace).isPresent()) {
-      keyspaces.put(keyspace.getName(), keyspace);
-    }
-  }
-
-  private Optional<AvailableScan> scanOf(Keyspace keyspace) {
-    return backup.getScansList().stream()
-        .filter(scan -> scan.getKeyspaceId() == keyspace.getId())
-        .findFirst();
+    keyspaces.put(keyspace.getName(), keyspace);
   }
 
   private boolean hasKeys(Keyspace keyspace) {
@@ -232,7 +229,7 @@ public final class Replay implements AutoCloseable {
   /// The log has no changes of AVAILABLE keyspaces, so they are as they were at the backup.
   private void forEachScanned(Keyspace keyspace, ByteString prefix, Puts puts)
       throws IOException, InterruptedException {
-    for (String part : scanOf(keyspace).orElseThrow().getPartsList()) {
+    for (String part : Repository.scanOf(backup, keyspace).orElseThrow().getPartsList()) {
       for (var entry : ScanPart.parseFrom(Files.readAllBytes(local(part))).getEntriesList()) {
         if (entry.getKey().startsWith(prefix)) {
           for (ByteString value : entry.getValuesList()) {

@@ -2,6 +2,7 @@ package io.ringhold.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ringhold.api.admin.v1.Keyspace;
 import io.ringhold.api.admin.v1.ShardCheckpoint;
 import io.ringhold.api.backup.v1.AvailableScan;
 import io.ringhold.api.backup.v1.Manifest;
@@ -34,7 +35,14 @@ public final class Repository implements AutoCloseable {
   private final Encryption encryption;
 
   /// @param uploadedBytes without the tables that the repository already had
-  public record Summary(String id, Instant takenAt, int shards, long bytes, long uploadedBytes) {
+  /// @param leftOut the AVAILABLE keyspaces that could not be read
+  public record Summary(
+      String id,
+      Instant takenAt,
+      int shards,
+      long bytes,
+      long uploadedBytes,
+      List<String> leftOut) {
     static Summary of(Manifest manifest) {
       long bytes =
           manifest.getCheckpointsList().stream()
@@ -47,7 +55,11 @@ public final class Repository implements AutoCloseable {
           Instant.ofEpochMilli(manifest.getTakenAtMs()),
           manifest.getCheckpointsCount(),
           bytes,
-          manifest.getUploadedBytes());
+          manifest.getUploadedBytes(),
+          manifest.getKeyspacesList().stream()
+              .filter(keyspace -> lacks(manifest, keyspace))
+              .map(Keyspace::getName)
+              .toList());
     }
   }
 
@@ -122,6 +134,17 @@ public final class Repository implements AutoCloseable {
     return file.getTable().isEmpty()
         ? PARTS + backup + "." + shard.getArc().getShard() + "." + file.getName()
         : TABLES + file.getTable();
+  }
+
+  static Optional<AvailableScan> scanOf(Manifest backup, Keyspace keyspace) {
+    return backup.getScansList().stream()
+        .filter(scan -> scan.getKeyspaceId() == keyspace.getId())
+        .findFirst();
+  }
+
+  /// Whether neither this backup nor the log after it has the keys of a keyspace.
+  static boolean lacks(Manifest backup, Keyspace keyspace) {
+    return keyspace.hasAvailable() && scanOf(backup, keyspace).isEmpty();
   }
 
   /// The names of all objects that a backup needs.

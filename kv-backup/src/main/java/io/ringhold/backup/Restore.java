@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +33,9 @@ public final class Restore {
   private final KvClient client;
   private final Catalog catalog;
   private final Consumer<String> progress;
+
+  /// Replicas never refuse to merge, so a key of an AVAILABLE keyspace can be above its limits.
+  private final Set<String> tooLarge = new ConcurrentSkipListSet<>();
 
   /// @param keyspace null for all keyspaces, with roles and users
   /// @param into null to keep the name of the keyspace
@@ -77,6 +82,7 @@ public final class Restore {
       // An interrupted restore may be finished with or without --replace.
       catalog.drop(marker(!selection.replaces()));
       catalog.drop(marker);
+      requireNoneTooLarge();
       return written;
     } catch (KvException | IOException e) {
       throw new KvException(
@@ -141,10 +147,18 @@ public final class Restore {
     return written;
   }
 
+  private void requireNoneTooLarge() {
+    if (!tooLarge.isEmpty()) {
+      throw new BackupException(
+          "the restore has finished, but %d keys lack some of their values, because they had more than a key can be given. The backup still has them. The first: %s"
+              .formatted(tooLarge.size(), tooLarge.iterator().next()));
+    }
+  }
+
   private static void requireSameKind(Keyspace saved, Keyspace target) {
     if (!kind(saved).equals(kind(target))) {
       throw new BackupException(
-          "keyspace %s is %s, but the saved one was %s, so nothing was changed. Restore with --keyspace OLD --into NEW"
+          "keyspace %s is %s, but the saved one was %s, so nothing was changed. Choose a new name with --keyspace OLD --into NEW"
               .formatted(target.getName(), kind(target), kind(saved)));
     }
   }
@@ -167,6 +181,7 @@ public final class Restore {
     if (selection.keyspace() == null) {
       return replay.keyspaces.values().stream()
           .filter(keyspace -> !keyspace.getName().matches(MARKER + "\\d{8}-.*"))
+          .filter(keyspace -> !Repository.lacks(replay.backup, keyspace))
           .toList();
     }
     Keyspace one = replay.keyspaces.get(selection.keyspace());
@@ -174,6 +189,11 @@ public final class Restore {
       throw new BackupException(
           "at %s there was no keyspace '%s', only %s"
               .formatted(replay.at(), selection.keyspace(), replay.keyspaces.keySet()));
+    }
+    if (Repository.lacks(replay.backup, one)) {
+      throw new BackupException(
+          "backup %s lacks the AVAILABLE keyspace %s, so nothing was changed. Choose another one with --backup"
+              .formatted(replay.backupId(), one.getName()));
     }
     return List.of(
         one.toBuilder().setName(requireNonNullElse(selection.into(), one.getName())).build());
@@ -219,6 +239,7 @@ public final class Restore {
             new BatchWriter(
                 client,
                 target,
+                tooLarge::add,
                 count ->
                     progress.accept(
                         "keyspace %s: %,d keys deleted".formatted(target.getName(), count)));
@@ -235,6 +256,7 @@ public final class Restore {
         new BatchWriter(
             client,
             target,
+            tooLarge::add,
             count ->
                 progress.accept(
                     "keyspace %s: %,d keys written".formatted(keyspace.getName(), count)))) {

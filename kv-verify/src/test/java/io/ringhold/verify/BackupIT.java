@@ -108,6 +108,9 @@ class BackupIT extends WithUsers {
     Bucket bucket = Bucket.at(clusters.directory().toString(), Map.of());
     var repository = new Repository(bucket, KEY);
     List<Mark> marks = liveAndDie(repository);
+    assertThat(repository.list())
+        .map(Repository.Summary::leftOut)
+        .containsExactly(List.of(), List.of("fragile"));
 
     start(1);
     try (var client = admin()) {
@@ -161,6 +164,8 @@ class BackupIT extends WithUsers {
     AvailableIT.create(client, "carts", Keyspace.Policy.SIBLINGS, 3);
     AvailableIT.create(client, "views", Keyspace.Policy.COUNTER, 3);
     AvailableIT.create(client, "tags", Keyspace.Policy.ADD_WINS_SET, 3);
+    AvailableIT.create(
+        client, "fragile", Keyspace.Policy.SIBLINGS, 1); // the kill takes a shard of it
     for (String value : List.of("eggs", "milk")) {
       AvailableIT.repeated(() -> client.available("carts").put(bytes("ada"), bytes(value), ""));
       AvailableIT.repeated(() -> client.available("tags").add(bytes("ada"), bytes(value)));
@@ -187,6 +192,10 @@ class BackupIT extends WithUsers {
     interrupt(repository, twice, client);
     restore(repository, Replay.Moment.LATEST, twice, client);
     assertThat(client.available("twice").get(key).count()).isEqualTo(-7);
+
+    var fragile = new Restore.Selection("fragile", null, "", false);
+    assertThatThrownBy(() -> restore(repository, Replay.Moment.LATEST, fragile, client))
+        .hasMessageContaining("lacks the AVAILABLE keyspace fragile");
 
     var intoStrong = new Restore.Selection("tags", "default", "", true);
     assertThatThrownBy(() -> restore(repository, Replay.Moment.LATEST, intoStrong, client))

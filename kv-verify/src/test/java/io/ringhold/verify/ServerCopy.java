@@ -15,11 +15,16 @@ record ServerCopy(Path app) {
     Path packaged = ServerProcess.packaged();
     Files.createDirectories(app.getParent());
     try (Stream<Path> files = Files.walk(packaged)) {
-      for (Path file : files.toList()) {
+      for (Path file : files.filter(ServerCopy::isNeeded).toList()) {
         Files.copy(file, app.resolve(packaged.relativize(file).toString()));
       }
     }
     return new ServerCopy(app);
+  }
+
+  /// The trained cache fits only the jars that it was made with.
+  private static boolean isNeeded(Path file) {
+    return !file.endsWith("server.aot") && !file.endsWith("classpath.args");
   }
 
   /// Puts all files of a directory into the jar, in the place of those with the same names.

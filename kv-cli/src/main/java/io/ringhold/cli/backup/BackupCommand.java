@@ -31,7 +31,10 @@ public final class BackupCommand {
         .with("taken_at", backup.takenAt().toString())
         .with("shards", backup.shards())
         .with("bytes", backup.bytes())
-        .with("uploaded_bytes", backup.uploadedBytes());
+        .with("uploaded_bytes", backup.uploadedBytes())
+        .with(
+            "left_out",
+            new Json.Array(backup.leftOut().stream().<Json>map(Json.Text::new).toList()));
   }
 
   static Json.Struct json(Replay replay) {

@@ -63,6 +63,12 @@ final class BackupCreateCommand implements Callable<Integer> {
                       backup.takenAt(),
                       Units.bytes(backup.bytes()),
                       Units.bytes(backup.uploadedBytes())));
+      if (!backup.leftOut().isEmpty()) {
+        console.say(
+            "kv: the backup lacks these AVAILABLE keyspaces, because fewer than R of their replicas answer: %s. It has all others, and no old backup was deleted. Start the missing nodes, and back up again"
+                .formatted(String.join(", ", backup.leftOut())));
+        return ExitCode.UNAVAILABLE;
+      }
       if (keep != null) {
         BackupDeleteCommand.print(console, connection.json(), Retention.keep(repository, keep));
       }

@@ -1,5 +1,6 @@
 package io.ringhold.cli.backup;
 
+import io.ringhold.backup.Repository;
 import io.ringhold.cli.console.Console;
 import io.ringhold.cli.console.ExitCode;
 import io.ringhold.cli.console.Json;
@@ -9,6 +10,7 @@ import io.ringhold.cli.console.Units;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -28,22 +30,27 @@ final class BackupListCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     try (var repository = location.open(console)) {
+      List<Repository.Summary> backups = repository.list();
       Optional<Instant> logEnd = repository.logEnd();
       if (output.json()) {
-        repository.list().forEach(backup -> console.line(BackupCommand.json(backup)));
+        backups.forEach(backup -> console.line(BackupCommand.json(backup)));
         logEnd.ifPresent(end -> console.line(Json.object().with("log_until", end.toString())));
       } else {
         var table = new Table("BACKUP", "TAKEN AT", "SHARDS", "SIZE", "UPLOADED");
-        repository
-            .list()
-            .forEach(backup ->
-                table.line(
-                    backup.id(),
-                    backup.takenAt(),
-                    backup.shards(),
-                    Units.bytes(backup.bytes()),
-                    Units.bytes(backup.uploadedBytes())));
+        backups.forEach(backup ->
+            table.line(
+                backup.id(),
+                backup.takenAt(),
+                backup.shards(),
+                Units.bytes(backup.bytes()),
+                Units.bytes(backup.uploadedBytes())));
         table.printTo(console);
+        backups.stream()
+            .filter(backup -> !backup.leftOut().isEmpty())
+            .forEach(backup ->
+                console.line(
+                    "Backup %s lacks the AVAILABLE keyspaces %s."
+                        .formatted(backup.id(), String.join(", ", backup.leftOut()))));
         console.line(
             logEnd
                 .map(end ->

@@ -72,7 +72,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
         long keys =
             Restore.run(
                 replay, new Restore.Selection(keyspace, into, prefix, replaces), client, steps);
-        warnOfOlderKeyspaces(replay);
+        warnOfAvailableKeyspaces(replay);
         console.line(
             connection.json()
                 ? BackupCommand.json(replay).with("keys", keys).toString()
@@ -83,15 +83,21 @@ final class BackupRestoreCommand implements Callable<Integer> {
     return ExitCode.OK;
   }
 
-  private void warnOfOlderKeyspaces(Replay replay) {
+  /// The log does not cover them.
+  private void warnOfAvailableKeyspaces(Replay replay) {
     List<String> older =
         replay.available().stream()
             .filter(name -> keyspace == null || keyspace.equals(name))
             .toList();
     if (!older.isEmpty() && replay.at().isAfter(replay.backupAt())) {
       console.say(
-          "kv: the log does not cover AVAILABLE keyspaces, so %s are as they were at the backup, before %s"
-              .formatted(older, replay.backupAt()));
+          "kv: these AVAILABLE keyspaces are restored from the backup of %s, without later writes: %s"
+              .formatted(replay.backupAt(), String.join(", ", older)));
+    }
+    if (keyspace == null && !replay.leftOut().isEmpty()) {
+      console.say(
+          "kv: these AVAILABLE keyspaces are not restored, because the backup lacks them: "
+              + String.join(", ", replay.leftOut()));
     }
   }
 }

@@ -38,6 +38,8 @@ final class BackupE2E {
         cluster.create(3, spec -> spec.tls = new KvClusterSpec.Tls());
         cluster.awaitReady("created");
         cluster.load();
+        cluster.kv("keyspace create carts --mode available");
+        cluster.kv("put ada milk --keyspace carts --w 1");
         backUp(cluster);
         cluster.kv("put only-in-the-log yes");
         await()
@@ -65,6 +67,7 @@ final class BackupE2E {
         cluster.awaitReady("restored");
         assertThat(cluster.kv("export 2>/dev/null | sha256sum")).isEqualTo(before);
         assertThat(cluster.kv("get only-in-the-log")).contains("yes");
+        assertThat(cluster.kv("get ada --keyspace carts")).contains("milk");
       }
     }
   }

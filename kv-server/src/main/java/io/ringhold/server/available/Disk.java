@@ -145,10 +145,9 @@ final class Disk implements AutoCloseable {
     mark(epoch, false);
     LOG.log(
         Level.ERROR,
-        "the AVAILABLE replicas of this node are damaged ({0}). They are rebuilt from other nodes; writes that only this node had are lost. When kv health shows no risk, delete all directories available-* in {1} except {2}",
+        "the AVAILABLE replicas of this node are damaged ({0}). They are rebuilt from other nodes. Writes that only this node had are lost, and a shard without another replica refuses requests. When kv health shows no risk, keep {1} and delete the other available-* directories",
         why,
-        root,
-        directory().getFileName());
+        directory());
   }
 
   private void mark(long lost, boolean created) {

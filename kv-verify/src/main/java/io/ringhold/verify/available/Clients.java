@@ -20,6 +20,10 @@ import java.util.function.Consumer;
 /// Every other group uses quorums of 1, and goes on while those with quorums of 2 wait.
 public final class Clients {
   private static final int RIVALS = 4;
+
+  /// One group for each quorum.
+  public static final int MIN = 2 * RIVALS;
+
   private static final int KEYS_AT_ONCE = 8;
   private static final int STEPS_PER_KEY = 60;
   private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(50);

@@ -134,7 +134,7 @@ final class AvailableRun {
         var nemesis = stage.nemesis(plan, faults, _ -> {})) {
       KvAdmin admin = patient.admin();
       create(admin);
-      clients.start(plan.clients(), plan.seed());
+      clients.start(Math.max(plan.clients(), Clients.MIN), plan.seed());
       progress.phase("letting things go wrong");
       nemesis.start();
       Thread.sleep(plan.length());

@@ -53,7 +53,7 @@ final class KeyspaceCalls {
   private static Decision nameInUse(String name, List<String> nodes) {
     return new Decision.Refused(
         "NAME_IN_USE",
-        "nodes %s do not answer, and may still serve the dropped AVAILABLE keyspace %s. Nothing was created; start or replace them, or choose another name"
+        "nodes %s do not answer, and may still serve the dropped AVAILABLE keyspace %s. Nothing was created; start or replace these nodes, or choose another name"
             .formatted(nodes, name));
   }
 
