@@ -2,7 +2,7 @@
 
 These tests run only on demand:
 
-    RESTORE_GB=5 DATA=FILE tools/interfaces -s -k test_restore_under_load
+    RESTORE_GB=5 DATA=FILE tools/interfaces -s -k destroyed
     RESTORE_GB=0.3 tools/interfaces -s -k throughput
 """
 import base64
@@ -85,7 +85,7 @@ def wrong_keys(state, writes, moment):
 
 
 @pytest.mark.skipif(not GB, reason="RESTORE_GB is not set")
-def test_restore_under_load(tmp_path):
+def test_a_destroyed_cluster_comes_back(tmp_path):
     cluster = Cluster(tmp_path)
     cluster.env["RINGHOLD_BACKUP_KEY"] = "k" * 32
     repository, history = tmp_path / "backups", tmp_path / "verify/history.jsonl"
