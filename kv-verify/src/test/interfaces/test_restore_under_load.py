@@ -158,10 +158,12 @@ def test_throughput_during_backups(tmp_path):
     with ExitStack() as cleanup:
         cleanup.callback(shutil.rmtree, tmp_path)
         cleanup.callback(cluster.attempt, f"kv local down --data {tmp_path}/data")
+        cluster.run("kv verify --help")  # builds it now, not under the running nodes
         cluster.run(f"kv local up --detach --base-port {cluster.port} --data {tmp_path}/data && kv keyspace create ballast")
         load(cluster, range(BALLAST_KEYS))
         verify = start(cluster, f"kv verify --endpoints 127.0.0.1:{cluster.port} --minutes 600 --clients 64 --out {history.parent}", stderr=subprocess.DEVNULL)
         cleanup.callback(verify.kill)
+        until(history.exists)
         time.sleep(WARM_UP_SECONDS)
         windows = [timed("load alone", lambda: time.sleep(PAUSE_SECONDS))]
         for number in range(BACKUPS):

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /// The keys of a replica, with their Merkle tree.
@@ -14,7 +15,14 @@ import java.util.function.Predicate;
 /// still defeats the values that it deleted, however late a message or a hint brings them.
 final class Contents {
   private static final long PAGE_BYTES = 256 << 10;
-  private static final int KEYS_PER_SWEEP = 500;
+
+  /// A sweep ends when it has read this much. Each key counts [#KEY_COST_BYTES] extra.
+  private static final long SWEEP_BYTES = 2 << 20;
+
+  private static final long KEY_COST_BYTES = 4 << 10;
+
+  /// While a replica is down nothing can be collected, and sweeps must stay short.
+  private static final long FRUITLESS_LEAF_COST_BYTES = SWEEP_BYTES / 16;
 
   private final Policy policy;
   private final Store store;
@@ -85,10 +93,13 @@ final class Contents {
     return new Request.GetPage(leaf, from, digests);
   }
 
+  /// It also answers for keys that only the asker has: `seen` may say that they were superseded.
   Reply.Page page(Request.GetPage request) {
+    var keys = new TreeSet<>(keys(request.leaf(), request.from()));
+    keys.addAll(request.digests().keySet());
     var differing = new TreeMap<Blob, Siblings>();
     long bytes = 0;
-    for (var key : keys(request.leaf(), request.from())) {
+    for (var key : keys) {
       var siblings = get(key);
       if (siblings.digest(key) != request.digests().getOrDefault(key, 0L)) {
         bytes += key.length() + siblings.bytes();
@@ -117,20 +128,21 @@ final class Contents {
 
   /// Collects what it may in the next leaves that have tombstones.
   void sweep(Predicate<Dot> confirmed) {
-    int keys = 0;
-    for (int left = leavesToSweep.cardinality(); left > 0 && keys < KEYS_PER_SWEEP; left--) {
-      keys += sweepNextLeaf(confirmed);
+    long cost = 0;
+    for (int left = leavesToSweep.cardinality(); left > 0 && cost < SWEEP_BYTES; left--) {
+      cost += sweepNextLeaf(confirmed);
     }
   }
 
-  /// Returns how many keys it has read.
-  private int sweepNextLeaf(Predicate<Dot> confirmed) {
+  /// Returns its cost, in bytes.
+  private long sweepNextLeaf(Predicate<Dot> confirmed) {
     int next = leavesToSweep.nextSetBit(sweptLeaf + 1);
     sweptLeaf = next >= 0 ? next : leavesToSweep.nextSetBit(0);
     leavesToSweep.clear(sweptLeaf);
-    List<Blob> keys = store.keys(sweptLeaf);
-    for (var key : keys) {
+    long cost = 0;
+    for (var key : store.keys(sweptLeaf)) {
       var before = get(key);
+      cost += KEY_COST_BYTES + before.bytes();
       var after =
           before.without(one -> one instanceof Sibling.Tombstone && confirmed.test(one.dot()));
       if (after.all().isEmpty() && seen.covers(after.vector())) {
@@ -141,7 +153,7 @@ final class Contents {
         markForSweep(sweptLeaf, after);
       }
     }
-    return keys.size();
+    return leavesToSweep.get(sweptLeaf) ? Math.max(cost, FRUITLESS_LEAF_COST_BYTES) : cost;
   }
 
   private List<Blob> keys(int leaf, Blob from) {

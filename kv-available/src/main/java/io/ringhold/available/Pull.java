@@ -11,7 +11,7 @@ final class Pull {
   /// With one at a time, a round would take a round trip for each of thousands of leaves.
   private static final int REQUESTS_AT_ONCE = 32;
 
-  /// The requests of clients wait behind these bytes.
+  /// Limits the bytes under way, because the requests of clients share the connection.
   private static final long BYTES_AT_ONCE = 256 << 10;
 
   /// @param from in a leaf, the first key that is still to compare
@@ -23,7 +23,7 @@ final class Pull {
   private final Deque<Difference> differences = new ArrayDeque<>();
   private int awaited;
 
-  /// What the next page and its request may take: as much as the largest of the recent ones.
+  /// The estimated size of the next page with its request: that of the largest recent one.
   private long pageBytes = BYTES_AT_ONCE;
 
   private boolean hasFailed;
@@ -82,6 +82,7 @@ final class Pull {
   private void begin(Reply reply) {
     if (reply instanceof Reply.Status status) {
       begun = status;
+      pageBytes = BYTES_AT_ONCE;
       if (status.root() != contents.tree().root()) {
         descend(0);
       }

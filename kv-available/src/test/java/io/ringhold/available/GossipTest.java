@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -97,13 +98,21 @@ class GossipTest {
       String victim = names.get(random.nextInt(names.size()));
       running.remove(victim);
       int ticks = 0;
-      for (long knowing = 0; knowing < running.size(); ) {
+      // Late news of the victim's last refutation can make a member believe in it again.
+      var knowingSince = new HashMap<String, Double>();
+      while (knowingSince.size() < running.size()) {
         tick();
         assertThat(++ticks).isLessThan(2 * TICKS_A_MINUTE);
-        long now = seenAs(Gossip.State.DOWN, victim);
-        seconds.addAll(Collections.nCopies((int) (now - knowing), ticks * Gossip.TICK_MS / 1e3));
-        knowing = now;
+        double now = ticks * Gossip.TICK_MS / 1e3;
+        running.forEach((name, member) -> {
+          if (member.state(victim) == Gossip.State.DOWN) {
+            knowingSince.putIfAbsent(name, now);
+          } else {
+            knowingSince.remove(name);
+          }
+        });
       }
+      seconds.addAll(knowingSince.values());
       start(victim);
       for (ticks = 0; seenAs(Gossip.State.ALIVE, victim) < names.size(); tick()) {
         assertThat(++ticks).isLessThan(2 * TICKS_A_MINUTE);

@@ -54,6 +54,20 @@ class ReplicaTest {
     assertThat(trio.at(B).all()).isEmpty();
   }
 
+  /// With last write wins, a delete and a put can each defeat the other, on different replicas.
+  @Test
+  void aValueThatOneReplicaHasDroppedWithoutATombstoneIsDroppedByAll() {
+    var value = trio.issue(A, put("v"));
+    trio.heal();
+    trio.replica(B).answer(1, new Request.Merge(KEY, new Siblings(value.vector(), List.of())));
+    trio.replica(B).heal();
+    assertThat(trio.disks.get(B)).extracting(Disk::contents).isEqualTo(Map.of());
+
+    trio.heal();
+
+    assertThat(trio.disks.values()).allMatch(disk -> disk.contents().isEmpty());
+  }
+
   @Test
   void aTicketIsSpentEvenByARequestThatIsRefused() {
     var ticket = (Reply.Ticket) trio.replica(A).answer(1, new Request.Reserve());

@@ -31,7 +31,8 @@ record AvailableWriter(AvailableKeyspace keys, Keyspace keyspace, Consumer<Strin
         write(key, value);
         return;
       } catch (KvException e) {
-        if (value != null && e.reason().equals("LIMIT_EXCEEDED")) {
+        // An error with a `limit` is about the keyspace's settings, which the user can raise.
+        if (e.reason().equals("LIMIT_EXCEEDED") && !e.metadata().containsKey("limit")) {
           tooLarge.accept(
               "'%s' in keyspace %s".formatted(new String(key, UTF_8), keyspace.getName()));
           return;

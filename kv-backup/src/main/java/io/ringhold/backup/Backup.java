@@ -182,6 +182,8 @@ public final class Backup {
       }
     } catch (KvException e) {
       if (e.kind() == KvException.Kind.UNAVAILABLE) {
+        progress.accept(
+            "keyspace %s is left out: %s".formatted(keyspace.getName(), e.getMessage()));
         return Optional.empty();
       }
       throw new IOException(e.getMessage(), e);

@@ -150,7 +150,7 @@ public final class Restore {
   private void requireNoneTooLarge() {
     if (!tooLarge.isEmpty()) {
       throw new BackupException(
-          "the restore has finished, but %d keys lack some of their values, because they had more than a key can be given. The backup still has them. The first: %s"
+          "the restore has finished, but %d keys lack some of their values, because they had more than 1,000 values or 3 MiB. The backup still has them. The first: %s"
               .formatted(tooLarge.size(), tooLarge.iterator().next()));
     }
   }
@@ -234,15 +234,17 @@ public final class Restore {
         });
   }
 
+  private BatchWriter writer(Keyspace target, String done) {
+    return new BatchWriter(
+        client,
+        target,
+        tooLarge::add,
+        count ->
+            progress.accept("keyspace %s: %,d keys %s".formatted(target.getName(), count, done)));
+  }
+
   private void clear(Keyspace target) throws InterruptedException {
-    try (var writer =
-            new BatchWriter(
-                client,
-                target,
-                tooLarge::add,
-                count ->
-                    progress.accept(
-                        "keyspace %s: %,d keys deleted".formatted(target.getName(), count)));
+    try (var writer = writer(target, "deleted");
         Scan scan = current(target.getName())) {
       while (scan.hasNext()) {
         writer.add(Operation.delete(scan.next().key()));
@@ -252,14 +254,7 @@ public final class Restore {
   }
 
   private long copy(Keyspace keyspace, Keyspace target) throws IOException, InterruptedException {
-    try (var writer =
-        new BatchWriter(
-            client,
-            target,
-            tooLarge::add,
-            count ->
-                progress.accept(
-                    "keyspace %s: %,d keys written".formatted(keyspace.getName(), count)))) {
+    try (var writer = writer(target, "written")) {
       replay.forEach(keyspace, selection.prefix(), writer::add);
       return writer.finish();
     }

@@ -27,10 +27,18 @@ public final class Retention {
 
   private Retention() {}
 
-  /// Deletes all backups but the newest ones, and returns the ids of those that it has deleted.
+  /// Deletes all backups but the newest ones, and returns the ids of those that it has deleted. A
+  /// backup that lacks a keyspace does not count among the newest.
   public static List<String> keep(Repository repository, int newest) throws IOException {
-    List<String> old =
-        repository.list().reversed().stream().skip(newest).map(Repository.Summary::id).toList();
+    List<String> old = new ArrayList<>();
+    int complete = 0;
+    for (Repository.Summary backup : repository.list().reversed()) {
+      if (complete == newest) {
+        old.add(backup.id());
+      } else if (backup.leftOut().isEmpty()) {
+        complete++;
+      }
+    }
     delete(repository, old);
     return old;
   }

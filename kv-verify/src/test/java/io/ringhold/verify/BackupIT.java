@@ -108,9 +108,6 @@ class BackupIT extends WithUsers {
     Bucket bucket = Bucket.at(clusters.directory().toString(), Map.of());
     var repository = new Repository(bucket, KEY);
     List<Mark> marks = liveAndDie(repository);
-    assertThat(repository.list())
-        .map(Repository.Summary::leftOut)
-        .containsExactly(List.of(), List.of("fragile"));
 
     start(1);
     try (var client = admin()) {
@@ -164,8 +161,6 @@ class BackupIT extends WithUsers {
     AvailableIT.create(client, "carts", Keyspace.Policy.SIBLINGS, 3);
     AvailableIT.create(client, "views", Keyspace.Policy.COUNTER, 3);
     AvailableIT.create(client, "tags", Keyspace.Policy.ADD_WINS_SET, 3);
-    AvailableIT.create(
-        client, "fragile", Keyspace.Policy.SIBLINGS, 1); // the kill takes a shard of it
     for (String value : List.of("eggs", "milk")) {
       AvailableIT.repeated(() -> client.available("carts").put(bytes("ada"), bytes(value), ""));
       AvailableIT.repeated(() -> client.available("tags").add(bytes("ada"), bytes(value)));
@@ -173,6 +168,26 @@ class BackupIT extends WithUsers {
     // With W = 1 its answer depends on no other node, so it needs no retry.
     client.available("views").withQuorums(1, 1).increment(bytes("ada"), -7);
     AvailableIT.awaitEqual(client);
+  }
+
+  /// One node is dead, so R = 3 cannot be reached.
+  private void anUnreadableKeyspaceIsLeftOut(KvClient client) throws Exception {
+    var other = new Repository(Bucket.at(clusters.directory().toString(), Map.of()), KEY);
+    String complete = Backup.create(client.options(), other, 0, _ -> {}).id();
+    KvAdmin admin = client.admin();
+    change(
+        admin.access(),
+        epoch ->
+            admin.createAvailableKeyspace(
+                "fragile",
+                Keyspace.Limits.UNCHANGED,
+                Keyspace.Policy.SIBLINGS,
+                new Keyspace.Quorums(3, 3, 3),
+                epoch));
+
+    assertThat(Backup.create(client.options(), other, 0, _ -> {}).leftOut())
+        .containsExactly("fragile");
+    assertThat(Retention.keep(other, 1)).doesNotContain(complete);
   }
 
   private void availableKeyspacesAreBack(Repository repository, KvClient client) throws Exception {
@@ -291,6 +306,7 @@ class BackupIT extends WithUsers {
       ship(client, repository);
       runs = false;
       writer.get();
+      anUnreadableKeyspaceIsLeftOut(client);
       ship(client, repository);
     }
     return marks;

@@ -65,7 +65,7 @@ final class BackupCreateCommand implements Callable<Integer> {
                       Units.bytes(backup.uploadedBytes())));
       if (!backup.leftOut().isEmpty()) {
         console.say(
-            "kv: the backup lacks these AVAILABLE keyspaces, because fewer than R of their replicas answer: %s. It has all others, and no old backup was deleted. Start the missing nodes, and back up again"
+            "kv: the backup lacks these AVAILABLE keyspaces, because they could not be read or were created meanwhile: %s. It has all others, and no old backup was deleted. Check kv health, and back up again"
                 .formatted(String.join(", ", backup.leftOut())));
         return ExitCode.UNAVAILABLE;
       }

@@ -83,7 +83,6 @@ final class BackupRestoreCommand implements Callable<Integer> {
     return ExitCode.OK;
   }
 
-  /// The log does not cover them.
   private void warnOfAvailableKeyspaces(Replay replay) {
     List<String> older =
         replay.available().stream()
@@ -94,10 +93,8 @@ final class BackupRestoreCommand implements Callable<Integer> {
           "kv: these AVAILABLE keyspaces are restored from the backup of %s, without later writes: %s"
               .formatted(replay.backupAt(), String.join(", ", older)));
     }
-    if (keyspace == null && !replay.leftOut().isEmpty()) {
-      console.say(
-          "kv: these AVAILABLE keyspaces are not restored, because the backup lacks them: "
-              + String.join(", ", replay.leftOut()));
+    if (keyspace == null) {
+      BackupCommand.warnOfLeftOut(console, replay);
     }
   }
 }

@@ -33,6 +33,7 @@ final class BackupVerifyCommand implements Callable<Integer> {
               ? BackupCommand.json(replay).toString()
               : "OK: the data of %s can be restored from backup %s"
                   .formatted(replay.at(), replay.backupId()));
+      BackupCommand.warnOfLeftOut(console, replay);
     }
     return ExitCode.OK;
   }

@@ -27,7 +27,7 @@ import picocli.CommandLine.Mixin;
     name = "info",
     header = "Shows the nodes as gossip sees them, and their AVAILABLE replicas.",
     description = {
-      "It needs no majority. GOSSIP shows how the other nodes see a node. It is empty unless there is",
+      "It needs no majority. GOSSIP shows how the other nodes see a node. It is - unless there is",
       "an AVAILABLE keyspace. STALENESS is the longest time since a replica of the node completed a",
       "comparison with all others."
     })
