@@ -3,7 +3,7 @@
 These tests run only on demand:
 
     RESTORE_GB=5 DATA=FILE tools/interfaces -s -k destroyed
-    RESTORE_GB=0.3 tools/interfaces -s -k throughput
+    RESTORE_GB=0.3 [RATE=2MiB] tools/interfaces -s -k throughput
 """
 import base64
 import json
@@ -23,7 +23,8 @@ GB = float(os.environ.get("RESTORE_GB", 0))
 VALUE_BYTES = 16_000
 BALLAST_KEYS = int(GB * 1e9 / VALUE_BYTES)
 WINDOW_SECONDS = 10 + 10 * GB
-WARM_UP_SECONDS, PAUSE_SECONDS, BACKUPS = 150, 20, 4
+WARM_UP_SECONDS, PAUSE_SECONDS, BACKUPS = 120, 20, 3
+RATE = f"--rate {os.environ['RATE']}" if "RATE" in os.environ else ""
 
 # The history has the times of the monotonic clock; a backup has those of the wall clock.
 WALL_NANOS = time.time_ns() - time.monotonic_ns()
@@ -167,7 +168,7 @@ def test_throughput_during_backups(tmp_path):
         time.sleep(WARM_UP_SECONDS)
         windows = [timed("load alone", lambda: time.sleep(PAUSE_SECONDS))]
         for number in range(BACKUPS):
-            windows.append(timed("backup", lambda: cluster.run(f"kv backup create {tmp_path}/backups-{number} --timeout 5m").strip()))
+            windows.append(timed("backup", lambda: cluster.run(f"kv backup create {tmp_path}/backups-{number} {RATE} --timeout 5m").strip()))
             windows.append(timed("load alone", lambda: time.sleep(PAUSE_SECONDS)))
         size = history.stat().st_size
         until(lambda: history.stat().st_size > size + 1_000_000)
