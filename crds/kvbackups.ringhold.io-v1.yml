@@ -41,8 +41,7 @@ spec:
                 minLength: 1
                 type: "string"
               mibPerSecond:
-                description: "Limits the upload. 0 means no limit.\nDefault: 16"
-                default: 16
+                description: "A fixed speed; 0 means no limit. By default a backup slows down when the nodes are busy."
                 minimum: 0.0
                 type: "integer"
               repository:

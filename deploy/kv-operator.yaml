@@ -942,8 +942,7 @@ spec:
                 minLength: 1
                 type: "string"
               mibPerSecond:
-                description: "Limits the upload. 0 means no limit.\nDefault: 16"
-                default: 16
+                description: "A fixed speed; 0 means no limit. By default a backup slows down when the nodes are busy."
                 minimum: 0.0
                 type: "integer"
               repository:
@@ -1073,8 +1072,7 @@ spec:
                 minimum: 1.0
                 type: "integer"
               mibPerSecond:
-                description: "Limits the upload. 0 means no limit.\nDefault: 16"
-                default: 16
+                description: "A fixed speed; 0 means no limit. By default a backup slows down when the nodes are busy."
                 minimum: 0.0
                 type: "integer"
               repository:

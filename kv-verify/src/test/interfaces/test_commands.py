@@ -26,6 +26,18 @@ def test_a_watch_continues_after_ctrl_c_and_over_http(cluster):
     assert (change["key"], change["deleted"]) == ("config/a", True)
 
 
+def test_a_watch_begins_after_a_version(cluster):
+    version = json.loads(cluster.run("kv put {cart}/a 1 --json"))["version"]
+    watch = start(cluster, f"kv watch {{cart}}/a --after {version}")
+    watch.expect("watching")
+    cluster.run("kv put {cart}/a 2")
+    watch.expect("put\t{cart}/a\t2")
+    watch.close()
+    with urlopen(f"{cluster.url}/api/v1/watch?prefix=%7Bcart%7D&after={version}") as events:
+        [change] = next(json.loads(line[5:]) for line in events if line.startswith(b"data: [{"))
+    assert change["version"] > version
+
+
 def test_a_command_runs_only_while_it_has_the_lock(cluster):
     script = """kv put {jobs}/me here --fence $RINGHOLD_FENCE --attach && echo "fence=$RINGHOLD_FENCE" && cat"""
     holder = start(cluster, f"kv lock jobs -- sh -c '{script}'")
@@ -49,5 +61,6 @@ def test_a_mistake_is_undone_from_a_backup(cluster, tmp_path):
     cluster.run("kv put user/1 wrong && kv put user/2 wrong")
     cluster.run(f"kv backup restore {repository} --keyspace default --prefix user/ --replace")
     assert cluster.run("kv scan --prefix user/") == "user/1\tright\n"
+    assert "has no write of 'user/1'" in cluster.attempt(f"kv backup verify {repository} --to user/1@1").stderr
     cluster.run(f"kv backup delete {repository} {backup}")
     assert "found no backup" in cluster.attempt(f"kv backup verify {repository}").stderr

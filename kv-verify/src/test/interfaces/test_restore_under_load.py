@@ -3,7 +3,9 @@
 These tests run only on demand:
 
     RESTORE_GB=5 DATA=FILE tools/interfaces -s -k destroyed
-    RESTORE_GB=0.3 [RATE=2MiB] tools/interfaces -s -k throughput
+    RESTORE_GB=0.3 tools/interfaces -s -k throughput
+
+With RATE=16MiB the backups have that fixed rate.
 """
 import base64
 import json
@@ -23,8 +25,10 @@ GB = float(os.environ.get("RESTORE_GB", 0))
 VALUE_BYTES = 16_000
 BALLAST_KEYS = int(GB * 1e9 / VALUE_BYTES)
 WINDOW_SECONDS = 10 + 10 * GB
-WARM_UP_SECONDS, PAUSE_SECONDS, BACKUPS = 120, 20, 3
+WARM_UP_SECONDS, PAUSE_SECONDS, BACKUPS = 300, 30, 4
 RATE = f"--rate {os.environ['RATE']}" if "RATE" in os.environ else ""
+
+pytestmark = pytest.mark.skipif(not GB, reason="RESTORE_GB is not set")
 
 # The history has the times of the monotonic clock; a backup has those of the wall clock.
 WALL_NANOS = time.time_ns() - time.monotonic_ns()
@@ -85,13 +89,32 @@ def wrong_keys(state, writes, moment):
     return wrong
 
 
-@pytest.mark.skipif(not GB, reason="RESTORE_GB is not set")
-def test_a_destroyed_cluster_comes_back(tmp_path):
+def up(cluster, directory, nodes):
+    cluster.run(f"kv local up --detach --base-port {cluster.port} --data {directory}/data --nodes {nodes}")
+
+
+@pytest.fixture
+def loaded(tmp_path):
+    """Three nodes with the ballast, the process of `kv verify` that loads them, and its history."""
     cluster = Cluster(tmp_path)
     cluster.env["RINGHOLD_BACKUP_KEY"] = "k" * 32
-    repository, history = tmp_path / "backups", tmp_path / "verify/history.jsonl"
-    up = f"kv local up --detach --base-port {cluster.port} --data {tmp_path}/data --nodes"
-    down = f"kv local down --data {tmp_path}/data"
+    history = tmp_path / "verify/history.jsonl"
+    with ExitStack() as cleanup:
+        cleanup.callback(shutil.rmtree, tmp_path)
+        cleanup.callback(cluster.attempt, f"kv local down --data {tmp_path}/data")
+        cluster.run("kv verify --help")  # builds it now, not under the running nodes
+        up(cluster, tmp_path, 3)
+        cluster.run('kv keyspace create ballast && kv load "${DATA:-/dev/null}"')
+        timed(f"loading {GB} GB", lambda: load(cluster, range(BALLAST_KEYS)))
+        verify = start(cluster, f"kv verify --endpoints 127.0.0.1:{cluster.port} --minutes 600 --clients 64 --out {history.parent}", stderr=subprocess.DEVNULL)
+        cleanup.callback(verify.kill)
+        until(history.exists)
+        yield cluster, verify, history
+
+
+def test_a_destroyed_cluster_comes_back(loaded, tmp_path):
+    cluster, verify, history = loaded
+    repository = tmp_path / "backups"
     keys = BALLAST_KEYS + BALLAST_KEYS // 100
 
     def run(verb):
@@ -100,79 +123,58 @@ def test_a_destroyed_cluster_comes_back(tmp_path):
     def window():
         return timed("load alone", lambda: time.sleep(WINDOW_SECONDS))
 
-    with ExitStack() as cleanup:
-        cleanup.callback(shutil.rmtree, tmp_path)
-        cleanup.callback(cluster.attempt, down)
-        cluster.run(f'{up} 3 && kv load "$DATA" && kv keyspace create ballast')
-        records = list(export(cluster, "default"))
-        timed(f"loading {GB} GB", lambda: load(cluster, range(BALLAST_KEYS)))
-        verify = start(cluster, f"kv verify --endpoints 127.0.0.1:{cluster.port} --minutes 600 --clients 64 --out {history.parent}", stderr=subprocess.DEVNULL)
-        follow = start(cluster, f"kv backup follow {repository}", stdout=subprocess.DEVNULL)
-        for process in (verify, follow):
-            cleanup.callback(process.kill)
-        until(history.exists)
+    records = list(export(cluster, "default"))
+    with ExitStack() as following:
+        following.callback(start(cluster, f"kv backup follow {repository}", stdout=subprocess.DEVNULL).kill)
         window()
-        full, after = timed("full backup", lambda: run("create")), window()
+        full, after = timed("full backup", lambda: run(f"create {RATE}")), window()
         load(cluster, range(BALLAST_KEYS, keys))
-        incremental = timed("incremental backup", lambda: run("create"))
+        incremental = timed("incremental backup", lambda: run(f"create {RATE}"))
         window()
-        follow.kill()
-        # So that the history has all operations that began before the end of the log.
-        size = history.stat().st_size
-        until(lambda: history.stat().st_size > size + 3_000_000)
-        for node in range(3):
-            cluster.run(f"kv local stop {node} --kill")
-        verify.kill()
-        cluster.attempt(down)
-        shutil.rmtree(tmp_path / "data")
+    # So that the history has all operations that began before the end of the log.
+    size = history.stat().st_size
+    until(lambda: history.stat().st_size > size + 3_000_000)
+    for node in range(3):
+        cluster.run(f"kv local stop {node} --kill")
+    verify.kill()
+    cluster.attempt(f"kv local down --data {tmp_path}/data")
+    shutil.rmtree(tmp_path / "data")
 
-        writes, _ = read_history(history)
+    writes, _ = read_history(history)
 
-        cluster.run(f"{up} 4")
-        _, _, restored = timed("restore", lambda: run("restore"))
-        assert list(export(cluster, "default")) == records
-        assert all(entry == ballast(number) for number, entry in zip(range(keys), export(cluster, "ballast"), strict=True))
-        [keyspace] = [word for word in cluster.run("kv keyspace list").split() if word.startswith("verify-")]
+    up(cluster, tmp_path, 4)
+    _, _, restored = timed("restore", lambda: run("restore"))
+    assert list(export(cluster, "default")) == records
+    assert all(entry == ballast(number) for number, entry in zip(range(keys), export(cluster, "ballast"), strict=True))
+    [keyspace] = [word for word in cluster.run("kv keyspace list").split() if word.startswith("verify-")]
 
-        def state(name):
-            return {entry["key"]: entry["value"] for entry in export(cluster, name)}
+    def state(name):
+        return {entry["key"]: entry["value"] for entry in export(cluster, name)}
 
-        latest = round(datetime.fromisoformat(restored["at"]).timestamp() * 1_000) * MILLISECOND - WALL_NANOS
-        assert wrong_keys(state(keyspace), writes, latest) == []
-        for number, (began, ended, _) in enumerate((full, after, incremental)):
-            wall_ms = ((began + ended) // 2 + WALL_NANOS) // MILLISECOND
-            moment = wall_ms * MILLISECOND - WALL_NANOS
-            to = datetime.fromtimestamp(wall_ms / 1_000, timezone.utc).isoformat().replace("+00:00", "Z")
-            timed("restore of one keyspace", lambda: run(f"restore --to {to} --keyspace {keyspace} --into then-{number}"))
-            then = state(f"then-{number}")
-            assert wrong_keys(then, writes, moment) == []
-            print(f"{len(then)} keys are as they were at {to}")
-            assert wrong_keys(then, writes, moment + 1_000 * MILLISECOND), "the check must notice a second"
+    latest = round(datetime.fromisoformat(restored["at"]).timestamp() * 1_000) * MILLISECOND - WALL_NANOS
+    assert wrong_keys(state(keyspace), writes, latest) == []
+    for number, (began, ended, _) in enumerate((full, after, incremental)):
+        wall_ms = ((began + ended) // 2 + WALL_NANOS) // MILLISECOND
+        moment = wall_ms * MILLISECOND - WALL_NANOS
+        to = datetime.fromtimestamp(wall_ms / 1_000, timezone.utc).isoformat().replace("+00:00", "Z")
+        timed("restore of one keyspace", lambda: run(f"restore --to {to} --keyspace {keyspace} --into then-{number}"))
+        then = state(f"then-{number}")
+        assert wrong_keys(then, writes, moment) == []
+        print(f"{len(then)} keys are as they were at {to}")
+        assert wrong_keys(then, writes, moment + 1_000 * MILLISECOND), "the check must notice a second"
 
 
-@pytest.mark.skipif(not GB, reason="RESTORE_GB is not set")
-def test_throughput_during_backups(tmp_path):
+def test_throughput_during_backups(loaded, tmp_path):
     """Prints figures, and asserts none. Full backups alternate with pauses, because the speed of the load drifts."""
-    cluster = Cluster(tmp_path)
-    cluster.env["RINGHOLD_BACKUP_KEY"] = "k" * 32
-    history = tmp_path / "verify/history.jsonl"
-    with ExitStack() as cleanup:
-        cleanup.callback(shutil.rmtree, tmp_path)
-        cleanup.callback(cluster.attempt, f"kv local down --data {tmp_path}/data")
-        cluster.run("kv verify --help")  # builds it now, not under the running nodes
-        cluster.run(f"kv local up --detach --base-port {cluster.port} --data {tmp_path}/data && kv keyspace create ballast")
-        load(cluster, range(BALLAST_KEYS))
-        verify = start(cluster, f"kv verify --endpoints 127.0.0.1:{cluster.port} --minutes 600 --clients 64 --out {history.parent}", stderr=subprocess.DEVNULL)
-        cleanup.callback(verify.kill)
-        until(history.exists)
-        time.sleep(WARM_UP_SECONDS)
-        windows = [timed("load alone", lambda: time.sleep(PAUSE_SECONDS))]
-        for number in range(BACKUPS):
-            windows.append(timed("backup", lambda: cluster.run(f"kv backup create {tmp_path}/backups-{number} {RATE} --timeout 5m").strip()))
-            windows.append(timed("load alone", lambda: time.sleep(PAUSE_SECONDS)))
-        size = history.stat().st_size
-        until(lambda: history.stat().st_size > size + 1_000_000)
-        _, ends = read_history(history)
-        rates = [sum(began < end < ended for end in ends) * 1e9 / (ended - began) for began, ended, _ in windows]
-        for before, during, after in zip(rates[::2], rates[1::2], rates[2::2]):
-            print(f"{before:.0f}, {during:.0f} during the backup, {after:.0f} operations/s: {200 * during / (before + after):.0f} %")
+    cluster, _, history = loaded
+    time.sleep(WARM_UP_SECONDS)
+    windows = [timed("load alone", lambda: time.sleep(PAUSE_SECONDS))]
+    for number in range(BACKUPS):
+        windows.append(timed("backup", lambda: cluster.run(f"kv backup create {tmp_path}/backups-{number} {RATE} --timeout 5m").strip()))
+        windows.append(timed("load alone", lambda: time.sleep(PAUSE_SECONDS)))
+    size = history.stat().st_size
+    until(lambda: history.stat().st_size > size + 1_000_000)
+    _, ends = read_history(history)
+    rates = [sum(began < end < ended for end in ends) * 1e9 / (ended - began) for began, ended, _ in windows]
+    for before, during, after in zip(rates[::2], rates[1::2], rates[2::2]):
+        print(f"{before:.0f}, {during:.0f} during the backup, {after:.0f} operations/s: {200 * during / (before + after):.0f} %")

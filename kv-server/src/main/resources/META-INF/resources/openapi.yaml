@@ -144,6 +144,7 @@ paths:
       - $ref: "#/components/parameters/from"
       - $ref: "#/components/parameters/to"
       - {name: position, in: query, schema: {type: string}, description: The id of the last event that you got.}
+      - {name: after, in: query, schema: {type: integer, minimum: 0}, description: "Without a position: begin after this version. Needs a prefix with a whole {tag}."}
       - {name: old_values, in: query, schema: {type: boolean}}
       responses:
         "200":

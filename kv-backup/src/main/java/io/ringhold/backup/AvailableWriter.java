@@ -8,9 +8,8 @@ import io.ringhold.client.AvailableKeyspace;
 import io.ringhold.client.KvException;
 import io.ringhold.client.Operation;
 import io.ringhold.client.Siblings;
-import java.util.Arrays;
+import java.util.List;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /// Restores and deletes single keys of an AVAILABLE keyspace. Each operation can be repeated, as
 /// long as nobody else writes its key.
@@ -19,16 +18,21 @@ import org.jspecify.annotations.Nullable;
 record AvailableWriter(AvailableKeyspace keys, Keyspace keyspace, Consumer<String> tooLarge) {
   private static final int ATTEMPTS = 3;
 
-  void apply(Operation operation) {
-    byte[] key = operation.key();
-    byte[] value = operation instanceof Operation.Put put ? put.value() : null;
+  /// @param operations of one key: a delete, or a put for each of its values
+  void apply(List<Operation> operations) {
+    byte[] key = operations.getFirst().key();
+    List<byte[]> values =
+        operations.stream()
+            .filter(Operation.Put.class::isInstance)
+            .map(put -> ((Operation.Put) put).value())
+            .toList();
     if (keyspace.getAvailable().getPolicy() == Available.Policy.COUNTER) {
-      setCount(key, value == null ? 0 : Long.parseLong(new String(value, UTF_8)));
+      setCount(key, values.isEmpty() ? 0 : Long.parseLong(new String(values.getFirst(), UTF_8)));
       return;
     }
     for (int attempt = 1; ; attempt++) {
       try {
-        write(key, value);
+        write(key, values);
         return;
       } catch (KvException e) {
         // An error with a `limit` is about the keyspace's settings, which the user can raise.
@@ -44,13 +48,18 @@ record AvailableWriter(AvailableKeyspace keys, Keyspace keyspace, Consumer<Strin
     }
   }
 
-  /// A value that is written twice is stored twice, and counts for the limits of its key.
-  private void write(byte[] key, byte @Nullable [] value) {
-    if (value == null) {
-      keys.delete(key, "");
-    } else if (keys.get(key).values().stream().noneMatch(has -> Arrays.equals(has, value))) {
-      boolean isSet = keyspace.getAvailable().getPolicy() == Available.Policy.ADD_WINS_SET;
-      var _ = isSet ? keys.add(key, value) : keys.put(key, value, "");
+  /// Writes a value even if the read shows it: it may be on one disk only, or another replica may
+  /// have its delete. The context keeps repeated values from piling up, and it keeps a request that
+  /// arrives late from superseding those that came after it.
+  private void write(byte[] key, List<byte[]> values) {
+    String context = keys.get(key).context();
+    if (values.isEmpty()) {
+      keys.delete(key, context);
+    } else if (keyspace.getAvailable().getPolicy() == Available.Policy.ADD_WINS_SET) {
+      values.forEach(element -> keys.add(key, element));
+    } else {
+      keys.put(key, values.getFirst(), context);
+      values.stream().skip(1).forEach(sibling -> keys.put(key, sibling, ""));
     }
   }
 

@@ -56,7 +56,7 @@ public final class Backup {
 
   private final Nodes nodes;
   private final Repository repository;
-  private final long bytesPerSecond;
+  private final Pace pace;
   private final Consumer<String> progress;
   private final Manifest.Builder manifest =
       Manifest.newBuilder()
@@ -68,29 +68,23 @@ public final class Backup {
   private record Held(
       String address, ShardCheckpoint checkpoint, Iterator<OpenBackupResponse> call) {}
 
-  private Backup(
-      Nodes nodes, Repository repository, long bytesPerSecond, Consumer<String> progress) {
+  private Backup(Nodes nodes, Repository repository, Pace pace, Consumer<String> progress) {
     this.nodes = nodes;
     this.repository = repository;
-    this.bytesPerSecond = bytesPerSecond;
+    this.pace = pace;
     this.progress = progress;
   }
 
   /// The backup has every write that was answered before this call. For an AVAILABLE keyspace that
   /// holds only with R + W > N, and only if it is not among [Repository.Summary#leftOut].
-  ///
-  /// @param bytesPerSecond 0 for no limit
   public static Repository.Summary create(
-      KvClientOptions cluster,
-      Repository repository,
-      long bytesPerSecond,
-      Consumer<String> progress)
+      KvClientOptions cluster, Repository repository, Pace pace, Consumer<String> progress)
       throws IOException, InterruptedException {
     for (int attempt = 1; ; attempt++) {
       Context.CancellableContext calls = Context.current().withCancellation();
       Context before = calls.attach();
       try (var nodes = new Nodes(cluster)) {
-        return new Backup(nodes, repository, bytesPerSecond, progress).run();
+        return new Backup(nodes, repository, pace, progress).run();
       } catch (IOException e) {
         if (attempt == ATTEMPTS) {
           throw new IOException(
@@ -106,15 +100,16 @@ public final class Backup {
   }
 
   private Repository.Summary run() throws IOException, InterruptedException {
-    ClusterResponse cluster = nodes.cluster();
-    repository.claimFor(cluster.getClusterId());
-    // First, so that nothing in the backup is newer than its moment.
-    for (Keyspace keyspace : cluster.getKeyspacesList()) {
+    ClusterResponse first = nodes.cluster();
+    repository.claimFor(first.getClusterId());
+    markAsRunning(System.currentTimeMillis());
+    // Before the checkpoints, so that nothing in the backup is newer than its moment.
+    for (Keyspace keyspace : first.getKeyspacesList()) {
       if (keyspace.hasAvailable()) {
-        markAsRunning();
         scan(keyspace).ifPresent(manifest::addScans);
       }
     }
+    ClusterResponse cluster = nodes.cluster();
     var history =
         new HistoryReader(
             nodes, RECORD.plus(RECORD_PER_SHARD.multipliedBy(cluster.getShardsCount())).toMillis());
@@ -128,9 +123,10 @@ public final class Backup {
           .setTakenAtMs(Math.max(manifest.getTakenAtMs(), shard.checkpoint().getDigestAtMs()));
     }
     manifest.addAllKeyspaces(nodes.cluster().getKeyspacesList());
+    requireNoneDropped(cluster.getKeyspacesList());
     manifest.setAccess(
         nodes.<AccessResponse>ask(admin -> admin.access(AccessRequest.getDefaultInstance())));
-    markAsRunning();
+    markAsRunning(manifest.getTakenAtMs());
     align(history);
 
     Retention.awaitEnd(repository, progress);
@@ -148,17 +144,20 @@ public final class Backup {
     return commit(manifest.build());
   }
 
+  /// A keyspace that was dropped meanwhile may still have existed at the backup's moment.
+  private void requireNoneDropped(List<Keyspace> before) throws IOException {
+    for (Keyspace keyspace : before) {
+      if (manifest.getKeyspacesList().stream().noneMatch(now -> now.getId() == keyspace.getId())) {
+        throw new IOException("keyspace %s has just been dropped".formatted(keyspace.getName()));
+      }
+    }
+  }
+
   /// Keeps [Retention] from deleting what this backup uploads or reuses.
-  private void markAsRunning() throws IOException {
-    Manifest marker =
-        manifest
-            .clone()
-            .setTakenAtMs(
-                manifest.getCheckpointsCount() == 0
-                    ? System.currentTimeMillis()
-                    : manifest.getTakenAtMs())
-            .build();
-    repository.write(Repository.RUNNING + manifest.getId(), marker.toByteArray());
+  private void markAsRunning(long atMs) throws IOException {
+    repository.write(
+        Repository.RUNNING + manifest.getId(),
+        manifest.clone().setTakenAtMs(atMs).build().toByteArray());
   }
 
   /// No single replica of an AVAILABLE keyspace has all writes, so this reads as a client does.
@@ -176,9 +175,8 @@ public final class Backup {
             "%s%s.keyspace-%d-%d"
                 .formatted(
                     Repository.PARTS, manifest.getId(), keyspace.getId(), saved.getPartsCount());
-        write(name, part);
+        copy(name, part, began);
         saved.addParts(name).setBytes(saved.getBytes() + part.length);
-        throttle(part.length, began);
       }
     } catch (KvException e) {
       if (e.kind() == KvException.Kind.UNAVAILABLE) {
@@ -281,19 +279,19 @@ public final class Backup {
           throw new IOException(
               "node %s sent only a part of %s".formatted(shard.address(), file.getName()));
         }
-        write(name, content.array());
-        throttle(file.getBytes(), began);
+        copy(name, content.array(), began);
       }
     }
   }
 
-  private void throttle(long bytes, long beganAtNanos) throws InterruptedException {
-    if (bytesPerSecond > 0) {
-      Thread.sleep(
-          Duration.ofSeconds(bytes)
-              .dividedBy(bytesPerSecond)
-              .minusNanos(System.nanoTime() - beganAtNanos));
-    }
+  /// Stores what was read from the nodes since a time, and then waits as the pace says.
+  private void copy(String name, byte[] content, long beganAtNanos)
+      throws IOException, InterruptedException {
+    Duration reading = Duration.ofNanos(System.nanoTime() - beganAtNanos);
+    write(name, content);
+    Duration left =
+        pace.period(content.length, reading).minusNanos(System.nanoTime() - beganAtNanos);
+    Thread.sleep(left);
   }
 
   private void write(String name, byte[] content) throws IOException {
@@ -302,6 +300,9 @@ public final class Backup {
   }
 
   private Repository.Summary commit(Manifest whole) throws IOException {
+    if (Retention.mayGiveUp(whole)) {
+      throw new IOException("it took about two days, so its objects may be deleted as unfinished");
+    }
     if (!repository.objects().containsAll(Repository.objectsOf(whole))) {
       throw new IOException(repository.bucket + " has lost objects of this backup");
     }

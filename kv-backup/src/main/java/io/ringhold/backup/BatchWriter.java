@@ -1,12 +1,17 @@
 package io.ringhold.backup;
 
+import static java.util.stream.Collectors.groupingBy;
+
 import io.ringhold.api.admin.v1.Keyspace;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.KvException;
 import io.ringhold.client.Operation;
 import io.ringhold.client.Scope;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -17,7 +22,7 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /// Sends operations in batches, several at a time. An AVAILABLE keyspace has no batches, so it gets
-/// a few single operations at a time.
+/// a few single keys at a time.
 final class BatchWriter implements AutoCloseable {
   private static final int OPERATIONS_MAX = 1_000;
   private static final int AVAILABLE_OPERATIONS_MAX = 32;
@@ -43,14 +48,19 @@ final class BatchWriter implements AutoCloseable {
     this.progress = progress;
   }
 
+  /// The values of one key must follow each other. They stay in one batch.
   void add(Operation operation) throws InterruptedException {
+    if (isFull() && !Arrays.equals(batch.getLast().key(), operation.key())) {
+      send(AT_ONCE - 1);
+    }
     batch.add(operation);
     bytes +=
         operation.key().length + (operation instanceof Operation.Put put ? put.value().length : 0);
-    int operationsMax = keyspace.hasAvailable() ? AVAILABLE_OPERATIONS_MAX : OPERATIONS_MAX;
-    if (batch.size() == operationsMax || bytes >= BYTES) {
-      send(AT_ONCE - 1);
-    }
+  }
+
+  private boolean isFull() {
+    return bytes >= BYTES
+        || batch.size() >= (keyspace.hasAvailable() ? AVAILABLE_OPERATIONS_MAX : OPERATIONS_MAX);
   }
 
   /// Waits for all answers, and returns the number of operations.
@@ -72,22 +82,20 @@ final class BatchWriter implements AutoCloseable {
     }
   }
 
-  /// An earlier attempt of the restore may have written some of the keys. They stay as they are.
   private int apply(List<Operation> operations) throws InterruptedException {
     if (keyspace.hasAvailable()) {
       singly(
-          operations,
+          operations.stream().collect(groupingBy(one -> ByteBuffer.wrap(one.key()))).values(),
           new AvailableWriter(client.available(keyspace.getName()), keyspace, tooLarge)::apply);
     } else if (!isApplied(operations)) {
+      // An earlier attempt of the restore has written some of the keys. They stay as they are.
       singly(operations, one -> isApplied(List.of(one)));
     }
     return operations.size();
   }
 
-  private void singly(List<Operation> operations, Consumer<Operation> apply)
-      throws InterruptedException {
-    for (var one :
-        operations.stream().map(one -> threads.submit(() -> apply.accept(one))).toList()) {
+  private <T> void singly(Collection<T> parts, Consumer<T> apply) throws InterruptedException {
+    for (var one : parts.stream().map(one -> threads.submit(() -> apply.accept(one))).toList()) {
       var _ = result(one);
     }
   }

@@ -19,14 +19,8 @@ final class Encryption {
   private static final int HEADER_BYTES = 1 + NONCE_BYTES;
   private static final int TAG_BYTES = 16;
 
-  /// The JVM uses the processor's AES instructions only in code that it has called often.
-  private static final int WARM_UP_CALLS = 20_000;
-
-  private static final int LARGE_BYTES = 1 << 20;
-
   private final SecureRandom random = new SecureRandom();
   private final SecretKeySpec key;
-  private boolean isWarm;
 
   Encryption(String secret) {
     if (secret.strip().length() < KEY_CHARACTERS_MIN) {
@@ -71,12 +65,6 @@ final class Encryption {
   }
 
   private Cipher cipher(int mode, String name, byte[] sealed) throws GeneralSecurityException {
-    if (sealed.length > LARGE_BYTES && !isWarm) {
-      isWarm = true;
-      for (int i = 0; i < WARM_UP_CALLS; i++) {
-        var _ = decrypt("", encrypt("", new byte[256]));
-      }
-    }
     Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
     cipher.init(mode, key, new GCMParameterSpec(TAG_BYTES * Byte.SIZE, sealed, 1, NONCE_BYTES));
     cipher.updateAAD(name.getBytes(UTF_8));

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -111,6 +112,11 @@ public final class Replay implements AutoCloseable {
     return names(keyspace -> Repository.lacks(backup, keyspace));
   }
 
+  /// Whether one of those existed when the backup was taken.
+  public boolean isIncomplete() {
+    return !Collections.disjoint(leftOut(), Repository.Summary.of(backup).leftOut());
+  }
+
   private List<String> names(Predicate<Keyspace> which) {
     return keyspaces.values().stream().filter(which).map(Keyspace::getName).toList();
   }
@@ -181,11 +187,7 @@ public final class Replay implements AutoCloseable {
         }
       }
     }
-    // Those with keys were created before the moment, perhaps in place of a dropped one.
-    afterwards.stream()
-        .distinct()
-        .filter(keyspace -> !keyspaces.containsKey(keyspace.getName()) || hasKeys(keyspace))
-        .forEach(this::add);
+    afterwards.stream().distinct().filter(this::wasCreatedInTime).forEach(this::add);
     if (completeAtMs() <= atMs) {
       throw new BackupException(
           "%s cannot be restored, because the log after backup %s ends earlier or has a gap. The last moment that can be restored from it is: --to %s"
@@ -195,6 +197,16 @@ public final class Replay implements AutoCloseable {
 
   private void add(Keyspace keyspace) {
     keyspaces.put(keyspace.getName(), keyspace);
+  }
+
+  /// Whether a keyspace that only later lists have was created before the moment. Only its keys
+  /// prove that. An AVAILABLE one has none here, and is added so that it is named as left out.
+  private boolean wasCreatedInTime(Keyspace later) {
+    Keyspace known = keyspaces.get(later.getName());
+    if (known != null && known.getId() == later.getId()) {
+      return false;
+    }
+    return later.hasAvailable() ? known == null : hasKeys(later);
   }
 
   private boolean hasKeys(Keyspace keyspace) {

@@ -3,14 +3,19 @@ package io.ringhold.backup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNullElse;
 
+import com.google.common.collect.Iterators;
+import com.google.common.collect.PeekingIterator;
+import io.ringhold.api.admin.v1.Available;
 import io.ringhold.api.admin.v1.Keyspace;
 import io.ringhold.api.admin.v1.KeyspaceSize;
+import io.ringhold.client.Entry;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.KvException;
 import io.ringhold.client.Operation;
 import io.ringhold.client.Scan;
 import io.ringhold.client.ScanRange;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.LongSummaryStatistics;
@@ -133,7 +138,7 @@ public final class Restore {
     for (Keyspace keyspace : keyspaces) {
       Keyspace target = catalog.create(keyspace);
       if (selection.replaces()) {
-        clear(target);
+        clear(keyspace, target);
       }
       written += copy(keyspace, target);
     }
@@ -243,11 +248,30 @@ public final class Restore {
             progress.accept("keyspace %s: %,d keys %s".formatted(target.getName(), count, done)));
   }
 
-  private void clear(Keyspace target) throws InterruptedException {
+  /// Deletes what the copy would not overwrite. With last write wins, a delete that arrives late
+  /// could otherwise remove a restored value.
+  private void clear(Keyspace keyspace, Keyspace target) throws IOException, InterruptedException {
     try (var writer = writer(target, "deleted");
         Scan scan = current(target.getName())) {
-      while (scan.hasNext()) {
-        writer.add(Operation.delete(scan.next().key()));
+      PeekingIterator<Entry> left = Iterators.peekingIterator(scan);
+      if (target.hasAvailable()
+          && target.getAvailable().getPolicy() != Available.Policy.ADD_WINS_SET) {
+        // Both come in the order of their keys.
+        replay.forEach(
+            keyspace,
+            selection.prefix(),
+            saved -> {
+              while (left.hasNext()
+                  && Arrays.compareUnsigned(left.peek().key(), saved.key()) <= 0) {
+                byte[] key = left.next().key();
+                if (!Arrays.equals(key, saved.key())) {
+                  writer.add(Operation.delete(key));
+                }
+              }
+            });
+      }
+      while (left.hasNext()) {
+        writer.add(Operation.delete(left.next().key()));
       }
       var _ = writer.finish();
     }

@@ -91,6 +91,12 @@ public final class Retention {
     return unneeded;
   }
 
+  /// Whether the marker of a running backup is about to expire.
+  static boolean mayGiveUp(Manifest unfinished) {
+    return System.currentTimeMillis() - unfinished.getTakenAtMs()
+        > UNFINISHED_MAX.minus(DELETING_MAX).toMillis();
+  }
+
   static void awaitEnd(Repository repository, Consumer<String> progress)
       throws IOException, InterruptedException {
     while (repository.bucket.list(PRUNING).stream().anyMatch(Retention::counts)) {

@@ -234,13 +234,24 @@ public final class KvClient implements AutoCloseable {
   ///   write that begins after this method has returned
   /// @param oldValues whether each change also has the value before it
   public Watch watch(String keyspace, ScanRange range, String position, boolean oldValues) {
-    var request =
-        WatchRequest.newBuilder()
-            .setKeyspace(keyspace)
-            .setStart(ByteString.copyFrom(range.from()))
-            .setEnd(ByteString.copyFrom(range.to()))
-            .setPosition(position)
-            .setOldValues(oldValues);
+    return watch(keyspace, range, oldValues, WatchRequest.newBuilder().setPosition(position));
+  }
+
+  /// Like [#watch], but it begins after the write with a version, which a put or a get has
+  /// returned. Reading throws `HISTORY_GONE` if the shard has not kept the changes since then.
+  ///
+  /// @param range one key, or a prefix with a whole `{tag}`
+  public Watch watchAfter(String keyspace, ScanRange range, long version, boolean oldValues) {
+    return watch(keyspace, range, oldValues, WatchRequest.newBuilder().setAfterVersion(version));
+  }
+
+  private Watch watch(
+      String keyspace, ScanRange range, boolean oldValues, WatchRequest.Builder request) {
+    request
+        .setKeyspace(keyspace)
+        .setStart(ByteString.copyFrom(range.from()))
+        .setEnd(ByteString.copyFrom(range.to()))
+        .setOldValues(oldValues);
     return new Watch(channels, mapCache, options.deadline(), request);
   }
 

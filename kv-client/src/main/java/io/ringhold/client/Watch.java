@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
@@ -82,6 +83,7 @@ public final class Watch implements Iterator<Change>, AutoCloseable {
         try {
           WatchResponse response = receive(deadline);
           if (response != null) {
+            requireRightStart(response);
             request.setPosition(response.getPosition());
             return response.getChangesList().stream().map(Wire::change).toList();
           }
@@ -101,6 +103,21 @@ public final class Watch implements Iterator<Change>, AutoCloseable {
       if (closed) {
         drop();
       }
+    }
+  }
+
+  private void requireRightStart(WatchResponse response) {
+    if (request.hasAfterVersion()
+        && request.getPosition().isEmpty()
+        && !response.getBeganAfterVersion()) {
+      close();
+      throw new KvException(
+          KvException.Kind.REFUSED,
+          "BUILD_TOO_OLD",
+          "node %s is too old to begin a watch after a version; finish the upgrade first"
+              .formatted(address),
+          Map.of(),
+          null);
     }
   }
 

@@ -1,5 +1,7 @@
 package io.ringhold.ring;
 
+import java.util.Arrays;
+
 /// The hash of a key, of which only the `{tag}` counts if it has one.
 ///
 /// The rule is Redis Cluster's: the bytes between the first `{` and the next `}` behind it, if
@@ -9,11 +11,31 @@ public final class KeyHash {
   private KeyHash() {}
 
   public static long of(byte[] key) {
+    int close = endOfTag(key);
+    return close < 0
+        ? Murmur3.hash64(key, 0, key.length)
+        : Murmur3.hash64(key, indexOf(key, '{', 0) + 1, close);
+  }
+
+  /// Whether all keys from `start` to before `end` begin with the same bytes up to the end of a
+  /// tag.
+  ///
+  /// @param end empty for no end
+  public static boolean shareTag(byte[] start, byte[] end) {
+    int close = endOfTag(start);
+    if (close < 0 || end.length == 0) {
+      return false;
+    }
+    byte[] behindTag = Arrays.copyOf(start, close + 1);
+    behindTag[close]++;
+    return Arrays.compareUnsigned(end, behindTag) <= 0;
+  }
+
+  /// The index of the `}`, or -1 for a key without a tag.
+  private static int endOfTag(byte[] key) {
     int open = indexOf(key, '{', 0);
     int close = open < 0 ? -1 : indexOf(key, '}', open + 1);
-    return close > open + 1
-        ? Murmur3.hash64(key, open + 1, close)
-        : Murmur3.hash64(key, 0, key.length);
+    return close > open + 1 ? close : -1;
   }
 
   private static int indexOf(byte[] key, char wanted, int from) {

@@ -25,4 +25,18 @@ class KeyHashTest {
     byte[] bytes = hashed.getBytes(UTF_8);
     assertThat(KeyHash.of(key.getBytes(UTF_8))).isEqualTo(Murmur3.hash64(bytes, 0, bytes.length));
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "{a}, {a~, true",
+    "x{a}1, x{a}2, true",
+    "{a}, {b}, false",
+    "{a}, {a~0, false",
+    "{a}, '', false",
+    "{a, {b, false",
+    "{}{a}, {}{a~, false",
+  })
+  void aRangeSharesATagOnlyWithinItsPrefix(String start, String end, boolean shares) {
+    assertThat(KeyHash.shareTag(start.getBytes(UTF_8), end.getBytes(UTF_8))).isEqualTo(shares);
+  }
 }

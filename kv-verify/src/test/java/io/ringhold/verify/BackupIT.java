@@ -9,12 +9,15 @@ import static org.awaitility.Awaitility.await;
 import io.ringhold.backup.Backup;
 import io.ringhold.backup.Bucket;
 import io.ringhold.backup.LogShipper;
+import io.ringhold.backup.Pace;
 import io.ringhold.backup.Replay;
 import io.ringhold.backup.Repository;
 import io.ringhold.backup.Restore;
 import io.ringhold.backup.Retention;
+import io.ringhold.backup.Write;
 import io.ringhold.cli.moves.EpochRetry;
 import io.ringhold.client.Condition;
+import io.ringhold.client.Entry;
 import io.ringhold.client.Keyspace;
 import io.ringhold.client.KvAdmin;
 import io.ringhold.client.KvClient;
@@ -23,11 +26,13 @@ import io.ringhold.client.ReadLevel;
 import io.ringhold.client.Scan;
 import io.ringhold.client.ScanRange;
 import io.ringhold.client.Scope;
+import io.ringhold.client.Siblings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -91,7 +96,8 @@ class BackupIT extends WithUsers {
     long before = steps.get();
     return new Mark(
         before,
-        new Replay.Moment(Backup.create(client.options(), repository, 0, _ -> {}).id(), null),
+        new Replay.Moment(
+            Backup.create(client.options(), repository, Pace.UNLIMITED, _ -> {}).id(), null),
         steps.get() + 1);
   }
 
@@ -119,6 +125,7 @@ class BackupIT extends WithUsers {
           .map(Keyspace::name)
           .containsExactlyInAnyOrder("default", "carts", "views", "tags");
       availableKeyspacesAreBack(repository, client);
+      aResumedRestoreWritesEachValueAgain(repository, client);
       assertThat(client.admin().access().list().users()).hasSize(1);
       assertThatThrownBy(
               () -> restore(repository, Replay.Moment.LATEST, Restore.Selection.ALL, client))
@@ -165,15 +172,40 @@ class BackupIT extends WithUsers {
       AvailableIT.repeated(() -> client.available("carts").put(bytes("ada"), bytes(value), ""));
       AvailableIT.repeated(() -> client.available("tags").add(bytes("ada"), bytes(value)));
     }
+    AvailableIT.repeated(() -> client.available("carts").replace(bytes("full"), large(0)));
+    for (int sibling : List.of(1, 2)) {
+      client.available("carts").withQuorums(1, 1).put(bytes("full"), large(sibling), "");
+    }
     // With W = 1 its answer depends on no other node, so it needs no retry.
     client.available("views").withQuorums(1, 1).increment(bytes("ada"), -7);
     AvailableIT.awaitEqual(client);
   }
 
+  /// A key has room for three of these.
+  private static byte[] large(int number) {
+    return Arrays.copyOf(bytes(number), 900_000);
+  }
+
+  /// A value that a read shows may be on one disk only, or be deleted on another replica.
+  private void aResumedRestoreWritesEachValueAgain(Repository repository, KvClient client)
+      throws Exception {
+    for (String name : List.of("carts", "tags")) {
+      var again = new Restore.Selection(name, name + "-again", "", false);
+      var keys = client.available(name + "-again");
+      interrupt(repository, again, client);
+      Siblings before = keys.get(bytes("ada"));
+      restore(repository, Replay.Moment.LATEST, again, client);
+      Siblings after = keys.get(bytes("ada"));
+      assertThat(after.context()).isNotEqualTo(before.context());
+      assertThat(after.values()).hasSize(2).hasSameSizeAs(before.values());
+    }
+    assertThat(client.available("carts-again").get(bytes("full")).values()).hasSize(3);
+  }
+
   /// One node is dead, so R = 3 cannot be reached.
   private void anUnreadableKeyspaceIsLeftOut(KvClient client) throws Exception {
     var other = new Repository(Bucket.at(clusters.directory().toString(), Map.of()), KEY);
-    String complete = Backup.create(client.options(), other, 0, _ -> {}).id();
+    String complete = Backup.create(client.options(), other, Pace.UNLIMITED, _ -> {}).id();
     KvAdmin admin = client.admin();
     change(
         admin.access(),
@@ -185,9 +217,12 @@ class BackupIT extends WithUsers {
                 new Keyspace.Quorums(3, 3, 3),
                 epoch));
 
-    assertThat(Backup.create(client.options(), other, 0, _ -> {}).leftOut())
+    assertThat(Backup.create(client.options(), other, Pace.UNLIMITED, _ -> {}).leftOut())
         .containsExactly("fragile");
     assertThat(Retention.keep(other, 1)).doesNotContain(complete);
+    try (var replay = Replay.of(other, Replay.Moment.LATEST, clusters.directory(), _ -> {})) {
+      assertThat(replay.isIncomplete()).isTrue();
+    }
   }
 
   private void availableKeyspacesAreBack(Repository repository, KvClient client) throws Exception {
@@ -198,10 +233,15 @@ class BackupIT extends WithUsers {
     }
     assertThat(client.available("views").get(key).count()).isEqualTo(-7);
 
-    client.available("carts").put(key, bytes("mistake"), "");
+    for (String mistake : List.of("a", "ada", "ann")) {
+      client.available("carts").put(bytes(mistake), bytes("mistake"), "");
+    }
     restore(
         repository, Replay.Moment.LATEST, new Restore.Selection("carts", null, "a", true), client);
     assertThat(client.available("carts").get(key).values()).hasSize(2);
+    try (Scan left = client.scan("carts", ScanRange.all())) {
+      assertThat(left).toIterable().map(Entry::key).containsExactly(key, bytes("full"));
+    }
 
     var twice = new Restore.Selection("views", "twice", "", false);
     interrupt(repository, twice, client);
@@ -322,6 +362,38 @@ class BackupIT extends WithUsers {
               throw new AssertionError(gap);
             })) {
       while (shipper.ship().more()) {}
+    }
+  }
+
+  @Test
+  void aWriteNamesAMomentAndLaterKeyspacesAreNoPartOfIt() throws Exception {
+    start(1);
+    try (var client = admin();
+        var repository =
+            new Repository(Bucket.at(clusters.directory().toString(), Map.of()), KEY)) {
+      backUp(client, repository);
+      ship(client, repository);
+      long version = client.put("", bytes("a"), bytes("right"), Condition.NONE).version();
+      long answeredAtMs = System.currentTimeMillis();
+      await().until(() -> System.currentTimeMillis() > answeredAtMs);
+      client.put("", bytes("a"), bytes("wrong"), Condition.NONE);
+      KvAdmin admin = client.admin();
+      EpochRetry.change(
+          admin, epoch -> admin.createKeyspace("later", Keyspace.Limits.UNCHANGED, epoch));
+      client.put("later", bytes("b"), bytes("stays"), Condition.NONE);
+      List<Operation> both = Collections.nCopies(2, Operation.put(bytes("c"), bytes(1)));
+      long twice = client.batch("", both, Scope.ATOMIC).versions().getFirst();
+      ship(client, repository);
+
+      var moment = new Replay.Moment(null, new Write("a", version).timeIn(repository));
+      restore(repository, moment, new Restore.Selection(null, null, "", true), client);
+
+      assertThat(state(client, "")).containsEntry("a", "right");
+      assertThat(state(client, "later")).containsEntry("b", "stays");
+      assertThatThrownBy(() -> new Write("c", twice).timeIn(repository))
+          .hasMessageContaining("in the same millisecond");
+      assertThatThrownBy(() -> new Write("b", version).timeIn(repository))
+          .hasMessageContaining("has no write of 'b'");
     }
   }
 

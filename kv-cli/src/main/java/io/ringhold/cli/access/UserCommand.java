@@ -30,9 +30,7 @@ public final class UserCommand {
   }
 
   static Json.Struct json(String name, List<String> roles) {
-    return Json.object()
-        .with("user", name)
-        .with("roles", new Json.Array(roles.stream().<Json>map(Json.Text::new).toList()));
+    return Json.object().with("user", name).with("roles", Json.texts(roles));
   }
 
   static Json json(Access.Quota quota) {

@@ -3,8 +3,8 @@ package io.ringhold.cli.backup;
 import io.ringhold.backup.Replay;
 import io.ringhold.backup.Repository;
 import io.ringhold.cli.console.Console;
+import io.ringhold.cli.console.ExitCode;
 import io.ringhold.cli.console.Json;
-import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -33,25 +33,23 @@ public final class BackupCommand {
         .with("shards", backup.shards())
         .with("bytes", backup.bytes())
         .with("uploaded_bytes", backup.uploadedBytes())
-        .with("left_out", json(backup.leftOut()));
+        .with("left_out", Json.texts(backup.leftOut()));
   }
 
   static Json.Struct json(Replay replay) {
     return Json.object()
         .with("backup", replay.backupId())
         .with("at", replay.at().toString())
-        .with("left_out", json(replay.leftOut()));
+        .with("left_out", Json.texts(replay.leftOut()));
   }
 
-  private static Json json(List<String> names) {
-    return new Json.Array(names.stream().<Json>map(Json.Text::new).toList());
-  }
-
-  static void warnOfLeftOut(Console console, Replay replay) {
+  /// Returns the exit code.
+  static int warnOfLeftOut(Console console, Replay replay) {
     if (!replay.leftOut().isEmpty()) {
       console.say(
           "kv: backup %s lacks these AVAILABLE keyspaces: %s. If an older backup has one, restore it with --backup OLDER --keyspace NAME"
               .formatted(replay.backupId(), String.join(", ", replay.leftOut())));
     }
+    return replay.isIncomplete() ? ExitCode.UNAVAILABLE : ExitCode.OK;
   }
 }

@@ -1,6 +1,7 @@
 package io.ringhold.cli.backup;
 
 import io.ringhold.backup.Backup;
+import io.ringhold.backup.Pace;
 import io.ringhold.backup.Retention;
 import io.ringhold.cli.command.Connection;
 import io.ringhold.cli.console.Console;
@@ -25,8 +26,9 @@ final class BackupCreateCommand implements Callable<Integer> {
   @Option(
       names = "--rate",
       paramLabel = "SIZE",
-      description = "Bytes per second; 0 means no limit (default: ${DEFAULT-VALUE}).")
-  private String rate = "16MiB";
+      description =
+          "Bytes per second; 0 means no limit. By default it slows down when the nodes are busy.")
+  private @Nullable String rate;
 
   @Option(
       names = "--keep",
@@ -47,13 +49,14 @@ final class BackupCreateCommand implements Callable<Integer> {
     if (keep != null && keep < 1) {
       throw Failure.usage("--keep must be 1 or more");
     }
+    Pace pace = rate == null ? new Pace.Adaptive() : new Pace.Fixed(Sizes.bytes(rate));
     try (var repository = location.open(console);
         var client = connection.open();
         var steps = new Steps(console);
         var _ =
             Interruption.then(
                 () -> console.say("kv: interrupted; run the command again to continue"))) {
-      var backup = Backup.create(client.options(), repository, Sizes.bytes(rate), steps);
+      var backup = Backup.create(client.options(), repository, pace, steps);
       console.line(
           connection.json()
               ? BackupCommand.json(backup).toString()
@@ -65,7 +68,7 @@ final class BackupCreateCommand implements Callable<Integer> {
                       Units.bytes(backup.uploadedBytes())));
       if (!backup.leftOut().isEmpty()) {
         console.say(
-            "kv: the backup lacks these AVAILABLE keyspaces, because they could not be read or were created meanwhile: %s. It has all others, and no old backup was deleted. Check kv health, and back up again"
+            "kv: the backup lacks these AVAILABLE keyspaces: %s. They could not be read, or are newer than the backup. It has all other keyspaces. No old backup was deleted. Check kv health, and back up again"
                 .formatted(String.join(", ", backup.leftOut())));
         return ExitCode.UNAVAILABLE;
       }

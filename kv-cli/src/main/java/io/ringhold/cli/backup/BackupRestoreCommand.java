@@ -78,9 +78,9 @@ final class BackupRestoreCommand implements Callable<Integer> {
                 ? BackupCommand.json(replay).with("keys", keys).toString()
                 : "restored the data of %s from backup %s; keys: %s"
                     .formatted(replay.at(), replay.backupId(), Units.count(keys)));
+        return keyspace == null ? BackupCommand.warnOfLeftOut(console, replay) : ExitCode.OK;
       }
     }
-    return ExitCode.OK;
   }
 
   private void warnOfAvailableKeyspaces(Replay replay) {
@@ -92,9 +92,6 @@ final class BackupRestoreCommand implements Callable<Integer> {
       console.say(
           "kv: these AVAILABLE keyspaces are restored from the backup of %s, without later writes: %s"
               .formatted(replay.backupAt(), String.join(", ", older)));
-    }
-    if (keyspace == null) {
-      BackupCommand.warnOfLeftOut(console, replay);
     }
   }
 }

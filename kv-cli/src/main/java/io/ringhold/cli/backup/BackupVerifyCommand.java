@@ -1,7 +1,6 @@
 package io.ringhold.cli.backup;
 
 import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.ExitCode;
 import io.ringhold.cli.console.JsonOption;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -33,8 +32,7 @@ final class BackupVerifyCommand implements Callable<Integer> {
               ? BackupCommand.json(replay).toString()
               : "OK: the data of %s can be restored from backup %s"
                   .formatted(replay.at(), replay.backupId()));
-      BackupCommand.warnOfLeftOut(console, replay);
+      return BackupCommand.warnOfLeftOut(console, replay);
     }
-    return ExitCode.OK;
   }
 }

@@ -2,20 +2,26 @@ package io.ringhold.cli.backup;
 
 import io.ringhold.backup.Replay;
 import io.ringhold.backup.Repository;
+import io.ringhold.backup.Write;
 import io.ringhold.cli.console.Failure;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /// Which moment is rebuilt, and where.
 final class MomentOption {
+  private static final Pattern WRITE = Pattern.compile("(.+)@(\\d{1,18})");
+
   @Option(
       names = "--to",
-      paramLabel = "TIME",
-      description = "The moment, such as 2026-12-17T07:00:00Z (default: the last one).")
+      paramLabel = "MOMENT",
+      description =
+          "A time such as 2026-12-17T07:00:00Z, or KEY@VERSION for the time of that write (default: the last moment).")
   private @Nullable String to;
 
   @Option(
@@ -31,14 +37,21 @@ final class MomentOption {
   private Path scratch = Path.of(System.getProperty("java.io.tmpdir"));
 
   Replay replay(Repository repository, Steps steps) throws IOException {
+    var moment = new Replay.Moment(backup, to == null ? null : time(to, repository));
+    return Replay.of(repository, moment, scratch, steps);
+  }
+
+  private static Instant time(String moment, Repository repository) throws IOException {
+    Matcher write = WRITE.matcher(moment);
+    if (write.matches()) {
+      return new Write(write.group(1), Long.parseLong(write.group(2))).timeIn(repository);
+    }
     try {
-      return Replay.of(
-          repository,
-          new Replay.Moment(backup, to == null ? null : Instant.parse(to)),
-          scratch,
-          steps);
+      return Instant.parse(moment);
     } catch (DateTimeParseException _) {
-      throw Failure.usage("'" + to + "' is not a time such as 2026-12-17T07:00:00Z");
+      throw Failure.usage(
+          "'%s' is neither a time such as 2026-12-17T07:00:00Z, nor a write such as user/1@42"
+              .formatted(moment));
     }
   }
 }

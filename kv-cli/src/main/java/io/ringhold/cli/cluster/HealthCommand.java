@@ -139,14 +139,13 @@ public final class HealthCommand implements Callable<Integer> {
   private static Json json(ClusterHealth health) {
     List<Json> nodes = health.nodes().stream().map(HealthCommand::json).toList();
     List<Json> shards = health.shards().stream().map(HealthCommand::json).toList();
-    List<Json> advice = health.advice().stream().<Json>map(Json.Text::new).toList();
     return Json.object()
         .with("level", health.level().name().toLowerCase(Locale.ROOT))
         .with("epoch", health.epoch())
         .with("map_confirmed", health.mapConfirmed())
         .with("nodes", new Json.Array(nodes))
         .with("shards", new Json.Array(shards))
-        .with("advice", new Json.Array(advice));
+        .with("advice", Json.texts(health.advice()));
   }
 
   private static Json json(ClusterHealth.Node node) {

@@ -27,8 +27,8 @@ import picocli.CommandLine.Mixin;
     name = "info",
     header = "Shows the nodes as gossip sees them, and their AVAILABLE replicas.",
     description = {
-      "It needs no majority. GOSSIP shows how the other nodes see a node. It is - unless there is",
-      "an AVAILABLE keyspace. STALENESS is the longest time since a replica of the node completed a",
+      "It needs no majority. GOSSIP shows how the other nodes see a node, or '-' if the cluster has",
+      "no AVAILABLE keyspace. STALENESS is the longest time since a replica of the node completed a",
       "comparison with all others."
     })
 public final class InfoCommand implements Callable<Integer> {
@@ -115,7 +115,7 @@ public final class InfoCommand implements Callable<Integer> {
         Json.object()
             .with("node", node.name())
             .with("address", node.address())
-            .with("gossip", new Json.Array(gossip.stream().<Json>map(Json.Text::new).toList()))
+            .with("gossip", Json.texts(gossip))
             .with("answers", status != null);
     return status == null
         ? json

@@ -17,8 +17,9 @@ import picocli.CommandLine.Parameters;
     name = "create",
     header = "Creates a keyspace.",
     description = {
-      "An AVAILABLE one takes writes without a majority: see docs/available.md. By default N is the",
-      "replication of the cluster, and R and W are a majority of N. The mode and the policy never change."
+      "An AVAILABLE keyspace takes writes without a majority: see docs/available.md. The default for N",
+      "is the cluster's number of replicas. The default for R and for W is a majority of N. You cannot",
+      "change the mode or the policy later."
     })
 final class KeyspaceCreateCommand extends ChangeCommand<Keyspace> {
   @Parameters(paramLabel = "NAME", description = "The keyspace.")

@@ -114,7 +114,6 @@ public final class NodesCommand implements Callable<Integer> {
         state.members().stream()
             .<Json>map(member -> json(member, state, health.get(member.storeId())))
             .toList();
-    List<Json> voters = state.metaVoters().stream().<Json>map(Json.Text::new).toList();
     return Json.object()
         .with("cluster", state.cluster())
         .with("cluster_id", state.clusterId())
@@ -122,7 +121,7 @@ public final class NodesCommand implements Callable<Integer> {
         .with("feature_level", state.featureLevel())
         .with("replication", state.replication())
         .with("meta_leader", state.metaLeader())
-        .with("meta_voters", new Json.Array(voters))
+        .with("meta_voters", Json.texts(state.metaVoters()))
         .with("unfinished_moves", state.unfinishedMoves().size())
         .with("nodes", new Json.Array(nodes));
   }

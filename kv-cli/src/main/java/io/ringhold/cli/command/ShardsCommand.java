@@ -114,7 +114,6 @@ public final class ShardsCommand implements Callable<Integer> {
         view.replicas(shard.shard()).entrySet().stream()
             .<Json>map(replica -> json(replica.getKey(), replica.getValue()))
             .toList();
-    List<Json> placed = shard.replicas().stream().<Json>map(Json.Text::new).toList();
     return Json.object()
         .with("shard", shard.shard())
         .with(
@@ -122,7 +121,7 @@ public final class ShardsCommand implements Callable<Integer> {
             view.leader(shard.shard())
                 .<Json>map(leader -> new Json.Text(leader.getKey()))
                 .orElseGet(Json.Null::new))
-        .with("placed_on", new Json.Array(placed))
+        .with("placed_on", Json.texts(shard.replicas()))
         .with("replicas", new Json.Array(replicas));
   }
 

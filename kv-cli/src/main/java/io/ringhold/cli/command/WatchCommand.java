@@ -36,6 +36,12 @@ public final class WatchCommand implements Callable<Integer> {
       description = "Continue an earlier watch (default: start now).")
   private volatile String position = Watch.FROM_NOW;
 
+  @Option(
+      names = "--after",
+      paramLabel = "VERSION",
+      description = "Begin after this version. For one KEY, or a --prefix with a whole {tag}.")
+  private @Nullable Long after;
+
   @Option(names = "--old", description = "Also print the value before each change.")
   private boolean oldValues;
 
@@ -55,7 +61,10 @@ public final class WatchCommand implements Callable<Integer> {
     }
     ScanRange range = key == null ? keys.range() : ScanRange.key(Utf8.bytes(key));
     try (var client = connection.open();
-        var watch = client.watch(keyspace.name(), range, position, oldValues);
+        var watch =
+            after != null && position.isEmpty()
+                ? client.watchAfter(keyspace.name(), range, after, oldValues)
+                : client.watch(keyspace.name(), range, position, oldValues);
         var _ = Interruption.then(this::sayPosition)) {
       if (!connection.json()) {
         console.say("kv: watching; Ctrl-C ends it");

@@ -87,7 +87,7 @@ public final class WhereCommand implements Callable<Integer> {
     int shard = available.shardOf(Utf8.bytes(key));
     List<String> nodes = available.shards().get(shard);
     if (connection.json()) {
-      var replicas = new Json.Array(nodes.stream().<Json>map(Json.Text::new).toList());
+      var replicas = Json.texts(nodes);
       console.line(RecordForm.of(Utf8.bytes(key)).with("shard", shard).with("replicas", replicas));
     } else {
       console.line(
@@ -97,11 +97,10 @@ public final class WhereCommand implements Callable<Integer> {
   }
 
   private Json json(Shard shard) {
-    List<Json> replicas = shard.replicas().stream().<Json>map(Json.Text::new).toList();
     return RecordForm.of(Utf8.bytes(key))
         .with("shard", shard.shard())
         .with("leader", shard.leader() == null ? new Json.Null() : new Json.Text(shard.leader()))
         .with("term", shard.term())
-        .with("replicas", new Json.Array(replicas));
+        .with("replicas", Json.texts(shard.replicas()));
   }
 }

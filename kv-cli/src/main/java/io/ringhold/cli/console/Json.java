@@ -41,6 +41,10 @@ public sealed interface Json {
     }
   }
 
+  static Array texts(List<String> texts) {
+    return new Array(texts.stream().<Json>map(Text::new).toList());
+  }
+
   record Array(List<Json> elements) implements Json {
     @Override
     public String toString() {

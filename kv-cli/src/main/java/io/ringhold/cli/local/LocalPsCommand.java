@@ -67,10 +67,9 @@ final class LocalPsCommand implements Callable<Integer> {
   static Json json(ClusterDirectory directory, Cluster cluster) {
     List<Json> nodes =
         cluster.nodes().stream().<Json>map(node -> json(directory, cluster, node)).toList();
-    List<Json> endpoints = cluster.endpoints().stream().<Json>map(Json.Text::new).toList();
     return Json.object()
         .with("data", directory.path().toString())
-        .with("endpoints", new Json.Array(endpoints))
+        .with("endpoints", Json.texts(cluster.endpoints()))
         .with("nodes", new Json.Array(nodes));
   }
 

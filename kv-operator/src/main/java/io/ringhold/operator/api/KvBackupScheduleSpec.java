@@ -4,6 +4,7 @@ import io.fabric8.generator.annotation.Default;
 import io.fabric8.generator.annotation.Min;
 import io.fabric8.generator.annotation.Required;
 import io.fabric8.generator.annotation.Size;
+import org.jspecify.annotations.Nullable;
 
 /// What to back up, where to, and when.
 public final class KvBackupScheduleSpec {
@@ -14,10 +15,9 @@ public final class KvBackupScheduleSpec {
 
   @Required public BackupRepository repository = new BackupRepository();
 
-  /// Limits the upload. 0 means no limit.
-  @Default("16")
+  /// A fixed speed; 0 means no limit. By default a backup slows down when the nodes are busy.
   @Min(0)
-  public int mibPerSecond = 16;
+  public @Nullable Integer mibPerSecond;
 
   /// When to back up, in the format of a CronJob, in UTC.
   @Default("0 2 * * *")

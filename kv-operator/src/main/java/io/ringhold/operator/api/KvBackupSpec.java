@@ -1,10 +1,10 @@
 package io.ringhold.operator.api;
 
-import io.fabric8.generator.annotation.Default;
 import io.fabric8.generator.annotation.Min;
 import io.fabric8.generator.annotation.Required;
 import io.fabric8.generator.annotation.Size;
 import io.fabric8.generator.annotation.ValidationRule;
+import org.jspecify.annotations.Nullable;
 
 /// What to back up, and where to.
 @ValidationRule(value = "self == oldSelf", message = "you cannot change a KvBackup; make a new one")
@@ -16,8 +16,7 @@ public final class KvBackupSpec {
 
   @Required public BackupRepository repository = new BackupRepository();
 
-  /// Limits the upload. 0 means no limit.
-  @Default("16")
+  /// A fixed speed; 0 means no limit. By default a backup slows down when the nodes are busy.
   @Min(0)
-  public int mibPerSecond = 16;
+  public @Nullable Integer mibPerSecond;
 }

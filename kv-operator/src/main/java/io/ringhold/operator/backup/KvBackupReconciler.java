@@ -10,7 +10,6 @@ import io.ringhold.operator.api.KvBackup;
 import io.ringhold.operator.api.KvBackupSpec;
 import io.ringhold.operator.objects.BackupObjects;
 import java.time.Duration;
-import java.util.List;
 
 /// Runs the job of a KvBackup, once.
 @ControllerConfiguration(name = "kvbackup")
@@ -39,7 +38,7 @@ public final class KvBackupReconciler implements Reconciler<KvBackup> {
                       backup, workloads.cluster(backup, spec.cluster), spec.repository);
               status.lastBackup =
                   workloads.completion(
-                      objects.job("create", List.of("--rate=" + spec.mibPerSecond + "MiB")));
+                      objects.job("create", BackupObjects.withRate(spec.mibPerSecond)));
               return "complete";
             })
         .rescheduleAfter(PERIOD);

@@ -67,7 +67,7 @@ public final class KvBackupScheduleReconciler implements Reconciler<KvBackupSche
         workloads.apply(
             objects.cronJob(
                 "create",
-                List.of("--rate=" + spec.mibPerSecond + "MiB", "--keep=" + spec.keep),
+                BackupObjects.withRate(spec.mibPerSecond, "--keep=" + spec.keep),
                 spec.schedule,
                 hibernated));
     lastSuccess(create).ifPresent(time -> status.lastBackup = time);

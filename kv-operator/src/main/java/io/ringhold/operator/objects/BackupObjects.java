@@ -25,8 +25,10 @@ import io.ringhold.operator.api.BackupRepository;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.api.KvClusterSpec;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// The workloads that run `kv backup` for a cluster, with the image of its servers.
 ///
@@ -193,5 +195,14 @@ public record BackupObjects(HasMetadata owner, KvCluster cluster, BackupReposito
           "--cert=" + TLS_DIR + "/" + TlsObjects.CERTIFICATE,
           "--cert-key=" + TLS_DIR + "/" + TlsObjects.KEY);
     }
+  }
+
+  /// The options of `kv backup create`.
+  public static List<String> withRate(@Nullable Integer mibPerSecond, String... others) {
+    List<String> options = new ArrayList<>(List.of(others));
+    if (mibPerSecond != null) {
+      options.add("--rate=" + mibPerSecond + "MiB");
+    }
+    return options;
   }
 }

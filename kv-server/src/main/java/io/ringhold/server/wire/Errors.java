@@ -198,8 +198,7 @@ public final class Errors {
       case SHARD_SPLIT -> error(Code.UNAVAILABLE, "SHARD_SPLIT", refusal.message(), metadata, SOON);
       case SHARD_UNAVAILABLE ->
           error(Code.UNAVAILABLE, "SHARD_UNAVAILABLE", refusal.message(), metadata, LATER);
-      case OVERLOADED ->
-          error(Code.RESOURCE_EXHAUSTED, "OVERLOADED", refusal.message(), metadata, LATER);
+      case OVERLOADED -> overloaded(refusal.message(), metadata);
       case DISK_FULL ->
           error(Code.RESOURCE_EXHAUSTED, "DISK_FULL", refusal.message(), metadata, null);
       case DEADLINE ->
@@ -208,28 +207,26 @@ public final class Errors {
   }
 
   public static StatusRuntimeException overloaded(String message) {
-    return error(Code.RESOURCE_EXHAUSTED, "OVERLOADED", message, Map.of(), LATER);
+    return overloaded(message, Map.of());
+  }
+
+  private static StatusRuntimeException overloaded(String message, Map<String, String> metadata) {
+    return error(Code.RESOURCE_EXHAUSTED, "OVERLOADED", message, metadata, LATER);
   }
 
   /// The requests and answers under way take all that they may.
   public static StatusRuntimeException noMemory(long limit) {
-    return error(
-        Code.RESOURCE_EXHAUSTED,
-        "OVERLOADED",
+    return overloaded(
         "this node has no memory left for the call: all requests and answers under way share %d MiB; nothing was done. Read answers sooner, or ask for less at once"
             .formatted(limit >> 20),
-        Map.of("limit", Long.toString(limit)),
-        LATER);
+        Map.of("limit", Long.toString(limit)));
   }
 
   public static StatusRuntimeException tooManyWatches(String who, long limit) {
-    return error(
-        Code.RESOURCE_EXHAUSTED,
-        "OVERLOADED",
+    return overloaded(
         "too many watches on this node: the limit for %s is %d. Watch one prefix instead of many keys, or give the node more memory"
             .formatted(who, limit),
-        Map.of("limit", Long.toString(limit)),
-        LATER);
+        Map.of("limit", Long.toString(limit)));
   }
 
   /// Nobody could be asked who knows the cluster: says nothing about it, and nothing was changed.

@@ -124,7 +124,7 @@ public final class FaultLog implements AutoCloseable {
   }
 
   private static Json names(Set<String> nodes) {
-    return new Json.Array(nodes.stream().sorted().<Json>map(Json.Text::new).toList());
+    return Json.texts(nodes.stream().sorted().toList());
   }
 
   private void endSpell(int spell, long now) {

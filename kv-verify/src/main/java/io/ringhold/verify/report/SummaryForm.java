@@ -1,9 +1,10 @@
 package io.ringhold.verify.report;
 
+import static io.ringhold.cli.console.Json.texts;
+
 import io.ringhold.cli.console.Json;
 import io.ringhold.verify.check.Violation;
 import java.time.Duration;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
@@ -66,10 +67,6 @@ public final class SummaryForm {
     var struct = Json.object();
     byShard.forEach((shard, time) -> struct.with(Integer.toString(shard), time.toMillis()));
     return struct;
-  }
-
-  private static Json texts(List<String> texts) {
-    return new Json.Array(texts.stream().<Json>map(Json.Text::new).toList());
   }
 
   private static Json decimal(double number) {

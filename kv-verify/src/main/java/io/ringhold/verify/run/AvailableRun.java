@@ -95,9 +95,8 @@ final class AvailableRun {
           .with("siblings_max", siblingsMax)
           .with("healing_ms", healing.toMillis())
           .with("faults", counts)
-          .with(
-              "violations", new Json.Array(violations.stream().<Json>map(Json.Text::new).toList()))
-          .with("void", new Json.Array(mishaps.stream().<Json>map(Json.Text::new).toList()));
+          .with("violations", Json.texts(violations))
+          .with("void", Json.texts(mishaps));
     }
   }
 

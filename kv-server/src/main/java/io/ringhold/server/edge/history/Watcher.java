@@ -7,9 +7,11 @@ import io.grpc.StatusRuntimeException;
 import io.ringhold.api.admin.v1.HistoryPage;
 import io.ringhold.api.admin.v1.ShardArc;
 import io.ringhold.api.v1.Change;
+import io.ringhold.api.v1.GetResponse;
 import io.ringhold.api.v1.WatchRequest;
 import io.ringhold.api.v1.WatchResponse;
 import io.ringhold.ring.Arc;
+import io.ringhold.ring.KeyHash;
 import io.ringhold.ring.Sharding;
 import io.ringhold.server.access.OverQuota;
 import io.ringhold.server.cluster.Keyspace;
@@ -18,11 +20,13 @@ import io.ringhold.server.edge.calls.CallMemory;
 import io.ringhold.server.edge.calls.Calls;
 import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.raft.Deadline;
+import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.wire.ErrorReader;
 import io.ringhold.server.wire.Errors;
 import io.ringhold.server.wire.Limits;
 import io.ringhold.server.wire.Requests;
 import io.ringhold.server.wire.Responses;
+import io.ringhold.storage.Bytes;
 import io.ringhold.storage.KeyRange;
 import java.time.Duration;
 import java.util.Collections;
@@ -54,6 +58,7 @@ public final class Watcher {
   private final ByteString from;
   private final ByteString to;
   private final boolean oldValues;
+  private final boolean beginsAfterVersion;
   private final Position position;
   private final CallMemory memory = CallMemory.current();
   private final Semaphore news = new Semaphore(0);
@@ -78,19 +83,55 @@ public final class Watcher {
     node.calls().chargeWatch(range, Calls.caller(), 0);
     memory.admitWatch();
     position = new Position(node.view().state().clusterId() + "/" + keyspace.id());
-    if (request.getPosition().isEmpty()) {
+    beginsAfterVersion = request.hasAfterVersion() && request.getPosition().isEmpty();
+    if (beginsAfterVersion) {
+      startAfter(request.getAfterVersion(), request.getStart(), request.getEnd());
+    } else if (request.getPosition().isEmpty()) {
       startNow();
     } else {
       position.decode(request.getPosition());
     }
   }
 
-  private void startNow() throws InterruptedException {
+  private void startAfter(long version, ByteString start, ByteString end)
+      throws InterruptedException {
+    boolean isOneKey = end.equals(start.concat(ByteString.copyFrom(new byte[1])));
+    if (!isOneKey && !KeyHash.shareTag(start.toByteArray(), end.toByteArray())) {
+      throw Errors.invalid(
+          "INVALID_POSITION",
+          "each shard has its own versions, so a watch can begin after a version only for one key, or for a prefix with a whole {tag}. Watch from now, and then read the keys");
+    }
+    Sharding sharding = startNow();
+    Bytes key = Bytes.wrap(start.toByteArray());
+    // Then the watch needs no history, which may be gone or may never have been recorded.
+    if (isOneKey && hasVersion(key, version)) {
+      return;
+    }
+    ShardArc arc = source(sharding, sharding.shardOf(key.array())).arc();
+    if (Long.compareUnsigned(version, position.of(arc)) > 0) {
+      throw Errors.invalid(
+          "INVALID_POSITION",
+          "shard %d, which has these keys, has not reached version %s. Use the version of one of these keys"
+              .formatted(arc.getShard(), Long.toUnsignedString(version)));
+    }
+    position.advance(arc, version);
+  }
+
+  private boolean hasVersion(Bytes key, long version) throws InterruptedException {
+    GetResponse now =
+        Responses.get(
+            Responses.wrap(key),
+            node.calls().get(keyspace, key, new ReadLevel.Linearizable(), Calls.caller()));
+    return now.hasEntry() && now.getEntry().getVersion() == version;
+  }
+
+  private Sharding startNow() throws InterruptedException {
     Sharding sharding = node.calls().sharding();
     for (int shard = 0; shard < sharding.shards(); shard++) {
       Feed.Source source = source(sharding, shard);
       position.advance(source.arc(), histories.read(source.request().build(), false).getVersion());
     }
+    return sharding;
   }
 
   private Feed.Source source(Sharding sharding, int shard) {
@@ -101,7 +142,7 @@ public final class Watcher {
   }
 
   public void sendTo(AnswerStream<WatchResponse> responses) throws InterruptedException {
-    responses.sendNow(progress());
+    responses.sendNow(progress().toBuilder().setBeganAfterVersion(beginsAfterVersion).build());
     while (hasNext() && responses.isTakenWithin(STALL_MAX)) {
       responses.sendNow(next());
     }

@@ -106,6 +106,7 @@ class HttpApi {
             "from",
             "to",
             "position",
+            "after",
             "old_values"));
     add("POST", "sql", new Endpoint(KvGrpc.getSqlMethod(), new SqlEndpoint(nodes)));
     add("GET", "stats", new Endpoint(AdminGrpc.getStatusMethod(), _ -> cluster.stats()));

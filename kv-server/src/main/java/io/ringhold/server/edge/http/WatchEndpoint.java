@@ -40,20 +40,23 @@ record WatchEndpoint(NodeHolder nodes, Histories histories) implements Endpoint.
 
   private Reply stream(Request request) throws InterruptedException {
     ScanRequest.Builder range = RangeEndpoint.range(request);
-    Watcher watcher =
-        KeyValueService.watch(
-            nodes.serving(),
-            histories,
-            WatchRequest.newBuilder()
-                .setKeyspace(request.keyspace())
-                .setStart(range.getStart())
-                .setEnd(range.getEnd())
-                .setOldValues(request.flag("old_values"))
-                .setPosition(
-                    request.has("Last-Event-ID")
-                        ? request.header("Last-Event-ID")
-                        : request.text("position"))
-                .build());
+    var asked =
+        WatchRequest.newBuilder()
+            .setKeyspace(request.keyspace())
+            .setStart(range.getStart())
+            .setEnd(range.getEnd())
+            .setOldValues(request.flag("old_values"))
+            .setPosition(
+                request.has("Last-Event-ID")
+                    ? request.header("Last-Event-ID")
+                    : request.text("position"));
+    if (request.isGiven("after")) {
+      if (!request.text("after").matches("\\d{1,18}")) {
+        throw Problems.invalid("after must be a version, such as 42");
+      }
+      asked.setAfterVersion(Long.parseLong(request.text("after")));
+    }
+    Watcher watcher = KeyValueService.watch(nodes.serving(), histories, asked.build());
     // It reads once before it answers, so that HISTORY_GONE can be the status.
     return new Reply(
         200,
