@@ -48,9 +48,11 @@ record AvailableWriter(AvailableKeyspace keys, Keyspace keyspace, Consumer<Strin
     }
   }
 
-  /// Writes a value even if the read shows it: it may be on one disk only, or another replica may
-  /// have its delete. The context keeps repeated values from piling up, and it keeps a request that
-  /// arrives late from superseding those that came after it.
+  /// Always writes the values. A read may find a value although only one replica has it, or another
+  /// has deleted it.
+  ///
+  /// With the context, repeated values do not pile up, and a request that arrives late does not
+  /// supersede the values after it.
   private void write(byte[] key, List<byte[]> values) {
     String context = keys.get(key).context();
     if (values.isEmpty()) {

@@ -199,8 +199,8 @@ public final class Replay implements AutoCloseable {
     keyspaces.put(keyspace.getName(), keyspace);
   }
 
-  /// Whether a keyspace that only later lists have was created before the moment. Only its keys
-  /// prove that. An AVAILABLE one has none here, and is added so that it is named as left out.
+  /// The log lists this keyspace only after the moment. Keys prove that it already existed. An
+  /// AVAILABLE keyspace has no keys here; we add it so that it is reported as left out.
   private boolean wasCreatedInTime(Keyspace later) {
     Keyspace known = keyspaces.get(later.getName());
     if (known != null && known.getId() == later.getId()) {

@@ -14,7 +14,7 @@ import java.util.Map;
 /// The put or delete that gave a key a version. Keyspaces share their shards, so a key and a
 /// version name one write in the whole cluster.
 public record Write(String key, long version) {
-  /// The moment at which the key was as this write left it.
+  /// The time of this write. A restore to that time has the key as this write left it.
   ///
   /// @throws BackupException if the log does not have the write, or there is no such moment
   public Instant timeIn(Repository repository) throws IOException {
@@ -45,7 +45,7 @@ public record Write(String key, long version) {
     Instant time = Instant.ofEpochMilli(change.getWrittenAtMs());
     if (overwrittenAtMs == change.getWrittenAtMs()) {
       throw new BackupException(
-          "'%s' was written again in the same millisecond, so no moment has version %d, and nothing was changed. For the moment before both writes, use --to %s"
+          "cannot restore '%s' at version %d, because another write changed it in the same millisecond. Nothing was changed. For the moment before both writes, use --to %s"
               .formatted(key, version, time.minusMillis(1)));
     }
     return time;

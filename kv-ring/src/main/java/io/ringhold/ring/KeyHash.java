@@ -17,10 +17,9 @@ public final class KeyHash {
         : Murmur3.hash64(key, indexOf(key, '{', 0) + 1, close);
   }
 
-  /// Whether all keys from `start` to before `end` begin with the same bytes up to the end of a
-  /// tag.
+  /// Whether all keys of a range share a prefix that has a whole `{tag}`.
   ///
-  /// @param end empty for no end
+  /// @param end the first key behind the range; empty if it has no end
   public static boolean shareTag(byte[] start, byte[] end) {
     int close = endOfTag(start);
     if (close < 0 || end.length == 0) {

@@ -40,8 +40,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
 
   @Option(
       names = "--replace",
-      description =
-          "First delete the keys that the cluster has in these keyspaces, with this prefix.")
+      description = "Remove the keys that the cluster has in these keyspaces, with this prefix.")
   private boolean replaces;
 
   @Mixin private final MomentOption moment = new MomentOption();
