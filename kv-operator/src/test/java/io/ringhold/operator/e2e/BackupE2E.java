@@ -16,10 +16,13 @@ import io.ringhold.operator.api.KvBackupScheduleSpec;
 import io.ringhold.operator.api.KvBackupSpec;
 import io.ringhold.operator.api.KvClusterSpec;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /// What docs/backup.md promises on Kubernetes.
@@ -42,17 +45,11 @@ final class BackupE2E {
         cluster.kv("put ada milk --keyspace carts --w 1");
         backUp(cluster);
         cluster.kv("put only-in-the-log yes");
+        Instant written = Instant.now();
         await()
             .atMost(Duration.ofMinutes(2))
             .pollInterval(Duration.ofSeconds(2))
-            .until(() ->
-                client
-                    .apps()
-                    .deployments()
-                    .inNamespace(cluster.namespace)
-                    .withName("nightly-follow")
-                    .getLog()
-                    .contains("new changes: 1\n"));
+            .until(() -> logEnd(cluster).isAfter(written));
         before = cluster.kv("export 2>/dev/null | sha256sum");
       }
       try (var cluster = namespaceWithSecret()) {
@@ -70,6 +67,20 @@ final class BackupE2E {
         assertThat(cluster.kv("get ada --keyspace carts")).contains("milk");
       }
     }
+  }
+
+  /// Asks the repository, because a kubelet may have deleted the output of the pod.
+  private Instant logEnd(TestCluster cluster) {
+    String follow =
+        client.pods().inNamespace(cluster.namespace).list().getItems().stream()
+            .map(pod -> pod.getMetadata().getName())
+            .filter(name -> name.startsWith("nightly-follow-"))
+            .findFirst()
+            .orElseThrow();
+    Matcher end =
+        Pattern.compile("The log ends at (\\S+),")
+            .matcher(cluster.in(follow, "kv", "kv backup list " + repository.url));
+    return end.find() ? Instant.parse(end.group(1)) : Instant.MIN;
   }
 
   private TestCluster namespaceWithSecret() {
