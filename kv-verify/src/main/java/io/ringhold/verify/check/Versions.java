@@ -108,7 +108,9 @@ final class Versions {
       long missing = gap.size() - unknownWrites.perhapsTaken(gap);
       while (missing > 0 && !fitting.isEmpty()) {
         Open write = fitting.remove();
-        if (write.before.to() > gap.last()) {
+        // Its time can end inside the gap, if a key that no shard has answered for was overwritten
+        // there.
+        if (write.before.to() > gap.first()) {
           long taken = Math.min(missing, write.left);
           missing -= taken;
           if (taken < write.left) {
