@@ -3,7 +3,7 @@
 These tests run only on demand:
 
     RESTORE_GB=5 DATA=FILE tools/interfaces -s -k destroyed
-    RESTORE_GB=0.3 tools/interfaces -s -k throughput
+    RESTORE_GB=0.2 tools/interfaces -s -k throughput
 
 With RATE=16MiB the backups have that fixed rate.
 """
@@ -12,6 +12,7 @@ import json
 import os
 import random
 import shutil
+import statistics
 import subprocess
 import time
 from collections import defaultdict
@@ -25,7 +26,7 @@ GB = float(os.environ.get("RESTORE_GB", 0))
 VALUE_BYTES = 16_000
 BALLAST_KEYS = int(GB * 1e9 / VALUE_BYTES)
 WINDOW_SECONDS = 10 + 10 * GB
-WARM_UP_SECONDS, PAUSE_SECONDS, BACKUPS = 300, 30, 4
+WARM_UP_SECONDS, PAUSE_SECONDS, BACKUPS = 300, 45, 4
 RATE = f"--rate {os.environ['RATE']}" if "RATE" in os.environ else ""
 
 pytestmark = pytest.mark.skipif(not GB, reason="RESTORE_GB is not set")
@@ -178,3 +179,4 @@ def test_throughput_during_backups(loaded, tmp_path):
     rates = [sum(began < end < ended for end in ends) * 1e9 / (ended - began) for began, ended, _ in windows]
     for before, during, after in zip(rates[::2], rates[1::2], rates[2::2]):
         print(f"{before:.0f}, {during:.0f} during the backup, {after:.0f} operations/s: {200 * during / (before + after):.0f} %")
+    print(f"all backups together: {100 * statistics.mean(rates[1::2]) / statistics.mean(rates[::2]):.0f} %")

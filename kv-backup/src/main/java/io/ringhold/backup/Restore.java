@@ -258,22 +258,23 @@ public final class Restore {
           && target.getAvailable().getPolicy() != Available.Policy.ADD_WINS_SET) {
         // Both come in the order of their keys.
         replay.forEach(
-            keyspace,
-            selection.prefix(),
-            saved -> {
-              while (left.hasNext()
-                  && Arrays.compareUnsigned(left.peek().key(), saved.key()) <= 0) {
-                byte[] key = left.next().key();
-                if (!Arrays.equals(key, saved.key())) {
-                  writer.add(Operation.delete(key));
-                }
-              }
-            });
+            keyspace, selection.prefix(), saved -> deleteBefore(saved.key(), left, writer));
       }
       while (left.hasNext()) {
         writer.add(Operation.delete(left.next().key()));
       }
       var _ = writer.finish();
+    }
+  }
+
+  /// Deletes the keys in front of a saved key, and skips that key.
+  private static void deleteBefore(byte[] saved, PeekingIterator<Entry> left, BatchWriter writer)
+      throws InterruptedException {
+    while (left.hasNext() && Arrays.compareUnsigned(left.peek().key(), saved) <= 0) {
+      byte[] key = left.next().key();
+      if (!Arrays.equals(key, saved)) {
+        writer.add(Operation.delete(key));
+      }
     }
   }
 

@@ -11,17 +11,16 @@ public final class KeyHash {
   private KeyHash() {}
 
   public static long of(byte[] key) {
-    int close = endOfTag(key);
-    return close < 0
-        ? Murmur3.hash64(key, 0, key.length)
-        : Murmur3.hash64(key, indexOf(key, '{', 0) + 1, close);
+    int open = indexOf(key, '{', 0);
+    int close = endOfTag(key, open);
+    return close < 0 ? Murmur3.hash64(key, 0, key.length) : Murmur3.hash64(key, open + 1, close);
   }
 
   /// Whether all keys of a range share a prefix that has a whole `{tag}`.
   ///
   /// @param end the first key behind the range; empty if it has no end
   public static boolean shareTag(byte[] start, byte[] end) {
-    int close = endOfTag(start);
+    int close = endOfTag(start, indexOf(start, '{', 0));
     if (close < 0 || end.length == 0) {
       return false;
     }
@@ -31,8 +30,7 @@ public final class KeyHash {
   }
 
   /// The index of the `}`, or -1 for a key without a tag.
-  private static int endOfTag(byte[] key) {
-    int open = indexOf(key, '{', 0);
+  private static int endOfTag(byte[] key, int open) {
     int close = open < 0 ? -1 : indexOf(key, '}', open + 1);
     return close > open + 1 ? close : -1;
   }

@@ -47,6 +47,7 @@ import org.junit.jupiter.api.Test;
 /// One writer makes numbered changes, one after the other. So the state of any moment is known from
 /// the number alone.
 class BackupIT extends WithUsers {
+  private static final Pace UNLIMITED = new Pace.Fixed(0);
   private static final String KEY = "0123456789abcdef".repeat(2);
 
   private final AtomicLong steps = new AtomicLong();
@@ -97,7 +98,7 @@ class BackupIT extends WithUsers {
     return new Mark(
         before,
         new Replay.Moment(
-            Backup.create(client.options(), repository, Pace.UNLIMITED, _ -> {}).id(), null),
+            Backup.create(client.options(), repository, UNLIMITED, _ -> {}).id(), null),
         steps.get() + 1);
   }
 
@@ -205,7 +206,7 @@ class BackupIT extends WithUsers {
   /// One node is dead, so R = 3 cannot be reached.
   private void anUnreadableKeyspaceIsLeftOut(KvClient client) throws Exception {
     var other = new Repository(Bucket.at(clusters.directory().toString(), Map.of()), KEY);
-    String complete = Backup.create(client.options(), other, Pace.UNLIMITED, _ -> {}).id();
+    String complete = Backup.create(client.options(), other, UNLIMITED, _ -> {}).id();
     KvAdmin admin = client.admin();
     change(
         admin.access(),
@@ -217,7 +218,7 @@ class BackupIT extends WithUsers {
                 new Keyspace.Quorums(3, 3, 3),
                 epoch));
 
-    assertThat(Backup.create(client.options(), other, Pace.UNLIMITED, _ -> {}).leftOut())
+    assertThat(Backup.create(client.options(), other, UNLIMITED, _ -> {}).leftOut())
         .containsExactly("fragile");
     assertThat(Retention.keep(other, 1)).doesNotContain(complete);
     try (var replay = Replay.of(other, Replay.Moment.LATEST, clusters.directory(), _ -> {})) {

@@ -40,7 +40,8 @@ final class BackupRestoreCommand implements Callable<Integer> {
 
   @Option(
       names = "--replace",
-      description = "Remove the keys that the cluster has in these keyspaces, with this prefix.")
+      description =
+          "Replace the keys in the target keyspaces (with --prefix, only those with that prefix). Keys that the backup lacks are deleted.")
   private boolean replaces;
 
   @Mixin private final MomentOption moment = new MomentOption();

@@ -36,10 +36,10 @@ import java.util.Objects;
 public final class BackupCalls {
   private static final String READER = "backup";
 
-  /// The digest takes at most a tenth of one processor.
+  /// The digest takes at most a fifteenth of one processor.
   private static final Duration WORK = Duration.ofMillis(5);
 
-  private static final Duration PAUSE = Duration.ofMillis(45);
+  private static final Duration PAUSE = Duration.ofMillis(70);
 
   private BackupCalls() {}
 
