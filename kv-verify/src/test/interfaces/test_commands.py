@@ -53,6 +53,22 @@ def test_a_command_runs_only_while_it_has_the_lock(cluster):
     assert cluster.attempt("kv lock jobs -- sh -c 'exit 7'").returncode == 7
 
 
+def test_a_holder_that_was_paused_past_its_lease_cannot_write(cluster):
+    holder = start(cluster, """kv lock paused --ttl 5s -- sh -c 'echo "fence=$RINGHOLD_FENCE" && cat'""")
+    holder.expect(r"fence=(\S+)\r")
+    fence = holder.match[1]
+    holder.kill(signal.SIGSTOP)
+    try:
+        cluster.run("kv lock paused --wait 1m -- sh -c 'kv put {paused}/by new --fence $RINGHOLD_FENCE'")
+        for write in "put {paused}/by old", "del {paused}/by":
+            assert cluster.attempt(f"kv {write} --fence {fence}").returncode == 1
+    finally:
+        holder.kill(signal.SIGCONT)
+    holder.expect("was lost")
+    assert cluster.run("kv get {paused}/by").strip() == "new"
+    cluster.run("kv del {paused}/by")
+
+
 def test_a_mistake_is_undone_from_a_backup(cluster, tmp_path):
     cluster.run(f"openssl rand -base64 32 >{tmp_path}/key && kv put user/1 right")
     repository = f"{tmp_path}/backups --key-file {tmp_path}/key"

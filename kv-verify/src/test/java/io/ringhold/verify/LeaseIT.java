@@ -10,8 +10,10 @@ import io.ringhold.client.Fence;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.KvException;
 import io.ringhold.client.Lease;
+import io.ringhold.client.Operation;
 import io.ringhold.client.ReadLevel;
 import io.ringhold.client.ScanRange;
+import io.ringhold.client.Scope;
 import io.ringhold.client.Watch;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,6 +48,7 @@ class LeaseIT {
           .isEqualTo("new holder");
       assertThat(afterALateWrite(client, "control", _ -> client)).isEqualTo("old holder");
       aRenewedLeaseStays(client);
+      lateDeletesAndBatchesAreRefused(client);
 
       List<Future<?>> workers = new ArrayList<>();
       IntStream.range(0, 2 * LOCKS)
@@ -121,6 +124,19 @@ class LeaseIT {
       assertThat(watch.next().value()).isEqualTo(bytes("address"));
       assertThat(watch.next().value()).as("deleted, though nobody writes").isNull();
     }
+  }
+
+  private static void lateDeletesAndBatchesAreRefused(KvClient client) {
+    Lease lease = client.acquire("", "fenced", bytes("me"), TTL);
+    lease.close();
+    KvClient late = lease.fenced();
+    byte[] key = bytes("{fenced}");
+    List<Operation> batch = List.of(Operation.delete(key), Operation.put(bytes("{fenced}2"), key));
+    assertThatThrownBy(() -> late.delete("", key, Condition.NONE))
+        .isInstanceOfSatisfying(KvException.class, e -> assertThat(e.reason()).isEqualTo("FENCED"));
+    assertThatThrownBy(() -> late.batch("", batch, Scope.ATOMIC))
+        .isInstanceOfSatisfying(KvException.class, e -> assertThat(e.reason()).isEqualTo("FENCED"));
+    assertThat(read(client, "fenced")).isEqualTo("new holder");
   }
 
   private boolean write(KvClient client, String lock, Object value) {

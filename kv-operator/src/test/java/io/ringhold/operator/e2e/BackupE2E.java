@@ -1,5 +1,6 @@
 package io.ringhold.operator.e2e;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -111,6 +112,28 @@ final class BackupE2E {
     schedule.getSpec().schedule = "* * * * *";
     schedule.getSpec().verifySchedule = "* * * * *";
     run(cluster, "nightly", schedule, status -> status.lastVerifiedRestore != null);
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .pollInterval(Duration.ofSeconds(2))
+        .untilAsserted(() -> {
+          String verified =
+              requireNonNull(client.resource(schedule).get().getStatus().lastVerifiedRestore);
+          assertThat(verifiedRestoreMetrics())
+              .contains((double) Instant.parse(verified).getEpochSecond());
+        });
+  }
+
+  /// What the alert RingholdRestoreUnverified reads, from each pod of the operator.
+  private List<Double> verifiedRestoreMetrics() {
+    return client.pods().inNamespace("kv-operator").list().getItems().stream()
+        .map(pod ->
+            "/api/v1/namespaces/kv-operator/pods/%s:7700/proxy/q/metrics"
+                .formatted(pod.getMetadata().getName()))
+        .flatMap(path -> client.raw(path).lines())
+        .filter(
+            line -> line.startsWith("ringhold_operator_last_verified_restore_timestamp_seconds{"))
+        .map(line -> Double.valueOf(line.substring(line.lastIndexOf(' ') + 1)))
+        .toList();
   }
 
   private <R extends CustomResource<?, BackupStatus>> void run(

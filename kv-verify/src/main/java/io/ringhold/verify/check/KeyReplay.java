@@ -91,7 +91,10 @@ final class KeyReplay {
     return key.writes().subMap(version, true, Math.max(version, below), false).values().stream()
             .anyMatch(write -> leavesNothing(write, access))
         || unknown.stream()
-            .anyMatch(write -> leavesNothing(write, access) && mayHaveTaken(write, version, below));
+            .filter(write -> leavesNothing(write, access))
+            // The version itself can be a put that only a refusal has seen, and that has expired.
+            .anyMatch(
+                write -> mayHaveTaken(write, write.value() == null ? version : version - 1, below));
   }
 
   private boolean mayHaveTaken(Access.Write write, long above, long below) {

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
@@ -22,9 +23,9 @@ final class UnknownWrites {
   /// No node is frozen for so long, and no packet is under way for so long.
   private static final long LATE_NANOS = Duration.ofMinutes(2).toNanos();
 
-  /// A request that is sent again and again is given up by its client's tenth later one at the
-  /// latest.
-  private static final int REPEATED_UNTIL = 10;
+  /// A client repeats its last 8 requests. So 7 older and 8 newer ones can follow a request, and
+  /// only the sixteenth is sure to give it up.
+  private static final int REPEATED_UNTIL = 16;
 
   /// Writes to a shard that are acknowledged together: each says which earlier ones its client has
   /// given up, and a shard that has heard it does not apply those any more.
@@ -112,13 +113,16 @@ final class UnknownWrites {
       return Long.MAX_VALUE;
     }
     NavigableMap<Long, Change> later = answered.get(Session.of(log.shard(), source, write));
-    return later == null
-        ? Long.MAX_VALUE
-        : later.tailMap(last.endNanos(), false).values().stream()
-            .skip(source.request() == null ? 0 : REPEATED_UNTIL - 1)
-            .findFirst()
-            .map(Change::first)
-            .orElse(Long.MAX_VALUE);
+    if (later == null) {
+      return Long.MAX_VALUE;
+    }
+    int needed = source.request() == null ? 1 : REPEATED_UNTIL;
+    LongSummaryStatistics versions =
+        later.tailMap(last.endNanos(), false).values().stream()
+            .limit(needed)
+            .mapToLong(Change::first)
+            .summaryStatistics();
+    return versions.getCount() < needed ? Long.MAX_VALUE : versions.getMax();
   }
 
   /// The first version that a write cannot have had, as its keys were read later: what was there

@@ -106,13 +106,14 @@ final class Versions {
         fitting.add(coming.get(next));
       }
       long missing = gap.size() - unknownWrites.perhapsTaken(gap);
+      long free = gap.first();
       while (missing > 0 && !fitting.isEmpty()) {
         Open write = fitting.remove();
-        // Its time can end inside the gap, if a key that no shard has answered for was overwritten
-        // there.
-        if (write.before.to() > gap.first()) {
-          long taken = Math.min(missing, write.left);
+        // If only scans have read its key, the version that overwrote it can lie inside the gap.
+        long taken = Math.min(Math.min(missing, write.left), write.before.to() - free);
+        if (taken > 0) {
           missing -= taken;
+          free += taken;
           if (taken < write.left) {
             fitting.add(new Open(write.left - taken, write.before));
           }

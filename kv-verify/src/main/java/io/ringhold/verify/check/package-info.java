@@ -14,8 +14,8 @@
 /// - It has all writes to the keys that it reads. For [io.ringhold.verify.check.Judgement#of] it
 ///   has all writes to the shards, also as fillers, and also those of which nobody heard the end.
 /// - The puts and deletions of a process go through one instance of the client library, which
-///   acknowledges. A request that is sent again and again is given up before the tenth later one to
-///   its key. Batches and fillers need not be acknowledged.
+///   acknowledges. A request that is sent again and again is given up by the 16th later one to its
+///   key. Batches and fillers need not be acknowledged.
 ///
 /// Time to live, `counter/` and `bank/` keys are judged wherever they appear: see
 /// [io.ringhold.verify.check.TimeToLive], [io.ringhold.verify.check.Counters] and
