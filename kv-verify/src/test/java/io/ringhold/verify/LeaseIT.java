@@ -4,11 +4,13 @@ import static io.ringhold.verify.WatchIT.bytes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.ringhold.client.Condition;
 import io.ringhold.client.Fence;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.KvException;
+import io.ringhold.client.KvException.Kind;
 import io.ringhold.client.Lease;
 import io.ringhold.client.Operation;
 import io.ringhold.client.ReadLevel;
@@ -18,6 +20,7 @@ import io.ringhold.client.Watch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
@@ -98,7 +101,14 @@ class LeaseIT {
       KvClient client, String lock, Function<Fence, KvClient> lateWriter) {
     Fence old;
     try (var cutOff = KvClient.connect(client.options())) {
-      old = cutOff.acquire("", lock, bytes("old"), TTL).fence();
+      // A new client gives up at once while all nodes are down.
+      old =
+          await()
+              .atMost(Faults.TIMEOUT)
+              .pollDelay(Duration.ZERO)
+              .ignoreExceptionsMatching(
+                  e -> e instanceof KvException failed && failed.kind() == Kind.UNAVAILABLE)
+              .until(() -> cutOff.acquire("", lock, bytes("old"), TTL).fence(), Objects::nonNull);
     }
     try (Lease next = client.acquire("", lock, bytes("new"), TTL)) {
       expired.incrementAndGet();
