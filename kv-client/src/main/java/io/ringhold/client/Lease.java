@@ -50,6 +50,7 @@ public final class Lease implements AutoCloseable {
 
   static Optional<Lease> acquire(
       KvClient client, Calls calls, AcquireLeaseRequest.Builder request, Deadline giveUp) {
+    boolean wasForgotten = false;
     do {
       try {
         var lease =
@@ -62,9 +63,13 @@ public final class Lease implements AutoCloseable {
         renewer.start();
         return Optional.of(lease);
       } catch (KvException e) {
-        if (!isNotOurs(e)) {
+        // A shard forgets its clients when its time jumps ahead. Trying again is safe: if the
+        // forgotten attempt got the lease, nobody renews it. Twice in a row, our clock is behind.
+        boolean forgotten = e.reason().equals("SESSION_EXPIRED");
+        if (forgotten ? wasForgotten || giveUp.remaining().isZero() : !isNotOurs(e)) {
           throw e;
         }
+        wasForgotten = forgotten;
       }
     } while (!giveUp.remaining().isZero());
     return Optional.empty();

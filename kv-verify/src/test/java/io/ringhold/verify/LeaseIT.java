@@ -40,6 +40,7 @@ class LeaseIT {
   private final AtomicLong increments = new AtomicLong();
   private final AtomicLong refused = new AtomicLong();
   private final AtomicLong expired = new AtomicLong();
+  private final AtomicLong unknown = new AtomicLong();
   private volatile boolean runs = true;
 
   @Test
@@ -74,15 +75,13 @@ class LeaseIT {
       for (Future<?> worker : workers) {
         worker.get();
       }
-      assertThat(increments)
-          .hasValue(
-              IntStream.range(0, LOCKS)
-                  .mapToLong(i -> Long.parseLong(read(client, "lock" + i)))
-                  .sum());
+      long sum =
+          IntStream.range(0, LOCKS).mapToLong(i -> Long.parseLong(read(client, "lock" + i))).sum();
+      assertThat(sum).isBetween(increments.get(), increments.get() + unknown.get());
       assertThat(ReplicaComparison.of(faults.cluster).differences()).isEmpty();
       System.out.printf(
-          "LeaseIT: %s handovers, %s holders were cut off, %s late writes refused%n",
-          increments, expired, refused);
+          "LeaseIT: %s handovers, %s holders were cut off, %s late writes refused, %s outcomes unknown%n",
+          increments, expired, refused, unknown);
     }
   }
 
@@ -154,6 +153,11 @@ class LeaseIT {
       client.put("", bytes("{" + lock + "}"), bytes(value), Condition.NONE);
       return true;
     } catch (KvException e) {
+      // Only after a clock has jumped ahead. An earlier attempt may have been applied.
+      if (e.reason().equals("SESSION_EXPIRED")) {
+        unknown.incrementAndGet();
+        return write(client, lock, value);
+      }
       if (!e.reason().equals("FENCED")) {
         throw e;
       }
