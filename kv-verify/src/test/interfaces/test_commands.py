@@ -54,19 +54,25 @@ def test_a_command_runs_only_while_it_has_the_lock(cluster):
 
 
 def test_a_holder_that_was_paused_past_its_lease_cannot_write(cluster):
-    holder = start(cluster, """kv lock paused --ttl 5s -- sh -c 'echo "fence=$RINGHOLD_FENCE" && cat'""")
-    holder.expect(r"fence=(\S+)\r")
-    fence = holder.match[1]
-    holder.kill(signal.SIGSTOP)
+    def hold(options):
+        holder = start(cluster, f"""kv lock paused {options} -- sh -c 'echo "fence=$RINGHOLD_FENCE" && cat'""")
+        holder.expect(r"fence=(\S+)\r")
+        return holder, holder.match[1]
+
+    old, old_fence = hold("--ttl 5s")
+    old.kill(signal.SIGSTOP)
     try:
-        cluster.run("kv lock paused --wait 1m -- sh -c 'kv put {paused}/by new --fence $RINGHOLD_FENCE'")
+        new, new_fence = hold("--ttl 1m")
+        cluster.run(f"kv put {{paused}}/by new --fence {new_fence} --attach")
         for write in "put {paused}/by old", "del {paused}/by":
-            assert cluster.attempt(f"kv {write} --fence {fence}").returncode == 1
+            assert "has ended" in cluster.attempt(f"kv {write} --fence {old_fence}").stderr
     finally:
-        holder.kill(signal.SIGCONT)
-    holder.expect("was lost")
+        old.kill(signal.SIGCONT)
+    old.expect("was lost")
+    assert old.wait() == 4
     assert cluster.run("kv get {paused}/by").strip() == "new"
-    cluster.run("kv del {paused}/by")
+    new.sendeof()
+    assert new.wait() == 0
 
 
 def test_a_mistake_is_undone_from_a_backup(cluster, tmp_path):

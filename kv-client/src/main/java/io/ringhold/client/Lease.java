@@ -64,7 +64,8 @@ public final class Lease implements AutoCloseable {
         return Optional.of(lease);
       } catch (KvException e) {
         // A shard forgets its clients when its time jumps ahead. Trying again is safe: if the
-        // forgotten attempt got the lease, nobody renews it. Twice in a row, our clock is behind.
+        // forgotten attempt got the lease, nobody renews it. If the shard forgets us twice in a
+        // row, our clock is behind, so we give up.
         boolean forgotten = e.reason().equals("SESSION_EXPIRED");
         if (forgotten ? wasForgotten || giveUp.remaining().isZero() : !isNotOurs(e)) {
           throw e;

@@ -17,6 +17,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.StreamObserver;
+import io.ringhold.api.v1.AcquireLeaseRequest;
 import io.ringhold.api.v1.BatchOperation;
 import io.ringhold.api.v1.BatchRequest;
 import io.ringhold.api.v1.BatchResponse;
@@ -190,6 +191,15 @@ final class FakeNode extends KvGrpc.KvImplBase {
     }
     observer.onNext(answer.get());
     observer.onCompleted();
+  }
+
+  @Override
+  public void acquireLease(AcquireLeaseRequest request, StreamObserver<PutResponse> observer) {
+    answer(
+        request,
+        request.getKey().toByteArray(),
+        observer,
+        () -> PutResponse.newBuilder().setVersion(1).build());
   }
 
   @Override

@@ -301,6 +301,21 @@ class RetriesTest {
   }
 
   @Test
+  void anAcquireThatTheShardHasForgottenIsTriedOnceMore() {
+    var forgotten = error(Errors.refused(Status.Code.FAILED_PRECONDITION, "SESSION_EXPIRED"));
+    try (var client = cluster.client()) {
+      cluster.node("a").next(forgotten);
+      try (Lease lease = client.acquire("", "key", VALUE, LONG)) {
+        assertThat(lease.isHeld()).isTrue();
+      }
+      cluster.node("a").always(forgotten);
+      var failure =
+          catchThrowableOfType(KvException.class, () -> client.acquire("", "key", VALUE, LONG));
+      assertThat(failure.reason()).isEqualTo("SESSION_EXPIRED");
+    }
+  }
+
+  @Test
   void aClosedClientSaysSo() {
     var client = cluster.client();
     put(client);

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class Faults implements AutoCloseable {
   static final Duration TIMEOUT = Duration.ofMinutes(4);
 
-  private static final Set<Kind> KINDS =
+  static final Set<Kind> KINDS =
       Stream.of(System.getProperty("ringhold.faults", "").split(","))
           .flatMap(word -> Kind.of(word).stream())
           .collect(Collectors.toSet());

@@ -10,13 +10,13 @@ import io.ringhold.client.Condition;
 import io.ringhold.client.Fence;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.KvException;
-import io.ringhold.client.KvException.Kind;
 import io.ringhold.client.Lease;
 import io.ringhold.client.Operation;
 import io.ringhold.client.ReadLevel;
 import io.ringhold.client.ScanRange;
 import io.ringhold.client.Scope;
 import io.ringhold.client.Watch;
+import io.ringhold.verify.nemesis.Kind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -105,8 +105,8 @@ class LeaseIT {
           await()
               .atMost(Faults.TIMEOUT)
               .pollDelay(Duration.ZERO)
-              .ignoreExceptionsMatching(
-                  e -> e instanceof KvException failed && failed.kind() == Kind.UNAVAILABLE)
+              .ignoreExceptionsMatching(e ->
+                  e instanceof KvException failed && failed.kind() == KvException.Kind.UNAVAILABLE)
               .until(() -> cutOff.acquire("", lock, bytes("old"), TTL).fence(), Objects::nonNull);
     }
     try (Lease next = client.acquire("", lock, bytes("new"), TTL)) {
@@ -153,8 +153,8 @@ class LeaseIT {
       client.put("", bytes("{" + lock + "}"), bytes(value), Condition.NONE);
       return true;
     } catch (KvException e) {
-      // Only after a clock has jumped ahead. An earlier attempt may have been applied.
-      if (e.reason().equals("SESSION_EXPIRED")) {
+      // A clock has jumped ahead. An earlier attempt may have been applied.
+      if (e.reason().equals("SESSION_EXPIRED") && Faults.KINDS.contains(Kind.CLOCK)) {
         unknown.incrementAndGet();
         return write(client, lock, value);
       }

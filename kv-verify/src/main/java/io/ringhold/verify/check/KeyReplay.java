@@ -92,7 +92,7 @@ final class KeyReplay {
             .anyMatch(write -> leavesNothing(write, access))
         || unknown.stream()
             .filter(write -> leavesNothing(write, access))
-            // The version itself can be a put that only a refusal has seen, and that has expired.
+            // An unanswered put may have written this very version, and then expired.
             .anyMatch(
                 write -> mayHaveTaken(write, write.value() == null ? version : version - 1, below));
   }

@@ -23,8 +23,8 @@ final class UnknownWrites {
   /// No node is frozen for so long, and no packet is under way for so long.
   private static final long LATE_NANOS = Duration.ofMinutes(2).toNanos();
 
-  /// A client repeats its last 8 requests. So 7 older and 8 newer ones can follow a request, and
-  /// only the sixteenth is sure to give it up.
+  /// A client repeats its last 8 requests. So up to 15 others (7 older, 8 newer) can be answered
+  /// while it still repeats one. Only the 16th proves that it has given that one up.
   private static final int REPEATED_UNTIL = 16;
 
   /// Writes to a shard that are acknowledged together: each says which earlier ones its client has

@@ -109,7 +109,8 @@ final class Versions {
       long free = gap.first();
       while (missing > 0 && !fitting.isEmpty()) {
         Open write = fitting.remove();
-        // If only scans have read its key, the version that overwrote it can lie inside the gap.
+        // If only scans have read its key, we do not know its shard. Then the write that overwrote
+        // it can lie inside the gap too.
         long taken = Math.min(Math.min(missing, write.left), write.before.to() - free);
         if (taken > 0) {
           missing -= taken;
