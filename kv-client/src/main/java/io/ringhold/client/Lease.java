@@ -63,10 +63,10 @@ public final class Lease implements AutoCloseable {
         renewer.start();
         return Optional.of(lease);
       } catch (KvException e) {
-        // A shard forgets its clients when its time jumps ahead. Trying again is safe: if the
-        // forgotten attempt got the lease, nobody renews it. If the shard forgets us twice in a
-        // row, our clock is behind, so we give up.
-        boolean forgotten = e.reason().equals("SESSION_EXPIRED");
+        // A shard forgets its clients when its time jumps ahead. We try again only if no attempt
+        // can have got the lease. If it forgets us twice in a row, our clock is behind.
+        boolean forgotten =
+            e.kind() == KvException.Kind.REFUSED && e.reason().equals("SESSION_EXPIRED");
         if (forgotten ? wasForgotten || giveUp.remaining().isZero() : !isNotOurs(e)) {
           throw e;
         }

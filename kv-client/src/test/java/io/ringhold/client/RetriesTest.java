@@ -316,6 +316,18 @@ class RetriesTest {
   }
 
   @Test
+  void aForgottenAcquireThatMayHaveBeenAppliedStaysIndeterminate() {
+    cluster.node("a").next(error(Errors.indeterminate()));
+    var forgotten = error(Errors.refused(Status.Code.FAILED_PRECONDITION, "SESSION_EXPIRED"));
+    cluster.nodes.forEach(node -> node.always(forgotten));
+    try (var client = cluster.client()) {
+      var failure =
+          catchThrowableOfType(KvException.class, () -> client.acquire("", "key", VALUE, LONG));
+      assertThat(failure.kind()).isEqualTo(Kind.INDETERMINATE);
+    }
+  }
+
+  @Test
   void aClosedClientSaysSo() {
     var client = cluster.client();
     put(client);
