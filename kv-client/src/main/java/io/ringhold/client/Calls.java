@@ -69,21 +69,40 @@ final class Calls {
 
   /// A call that changes something. Every attempt bears the same identity, under which the servers
   /// apply it once.
+  ///
+  /// A shard forgets its clients when its time jumps ahead. If no attempt can have been applied,
+  /// the call begins once more with a new identity.
   <Q, R> R write(
       MethodDescriptor<Q, R> method, Routing routing, Function<RequestIdentity, Q> request) {
     return inPlace(deadline -> {
-      int shard = routing.shard(mapCache.clusterMap(deadline));
-      var ids = requestIds.computeIfAbsent(shard, number -> new RequestIds());
-      var identity = ids.open(deadline);
-      if (identity == null) {
-        throw busy(RequestIds.WINDOW + " later writes to the shard");
-      }
       try {
-        return attempts(routing, true, deadline).run(method, request.apply(identity));
-      } finally {
-        ids.close(identity);
+        return writeWithOneIdentity(method, routing, request, deadline);
+      } catch (KvException e) {
+        if (e.kind() != Kind.REFUSED || !e.reason().equals("SESSION_EXPIRED")) {
+          throw e;
+        }
+        return writeWithOneIdentity(method, routing, request, deadline);
       }
     });
+  }
+
+  private <Q, R> R writeWithOneIdentity(
+      MethodDescriptor<Q, R> method,
+      Routing routing,
+      Function<RequestIdentity, Q> request,
+      Deadline deadline)
+      throws InterruptedException {
+    int shard = routing.shard(mapCache.clusterMap(deadline));
+    var ids = requestIds.computeIfAbsent(shard, number -> new RequestIds());
+    var identity = ids.open(deadline);
+    if (identity == null) {
+      throw busy(RequestIds.WINDOW + " later writes to the shard");
+    }
+    try {
+      return attempts(routing, true, deadline).run(method, request.apply(identity));
+    } finally {
+      ids.close(identity);
+    }
   }
 
   private Attempts attempts(Routing routing, boolean changes, Deadline deadline) {

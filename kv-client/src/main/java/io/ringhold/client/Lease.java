@@ -50,7 +50,6 @@ public final class Lease implements AutoCloseable {
 
   static Optional<Lease> acquire(
       KvClient client, Calls calls, AcquireLeaseRequest.Builder request, Deadline giveUp) {
-    boolean wasForgotten = false;
     do {
       try {
         var lease =
@@ -63,14 +62,9 @@ public final class Lease implements AutoCloseable {
         renewer.start();
         return Optional.of(lease);
       } catch (KvException e) {
-        // A shard forgets its clients when its time jumps ahead. We try again only if no attempt
-        // can have got the lease. If it forgets us twice in a row, our clock is behind.
-        boolean forgotten =
-            e.kind() == KvException.Kind.REFUSED && e.reason().equals("SESSION_EXPIRED");
-        if (forgotten ? wasForgotten || giveUp.remaining().isZero() : !isNotOurs(e)) {
+        if (!isNotOurs(e)) {
           throw e;
         }
-        wasForgotten = forgotten;
       }
     } while (!giveUp.remaining().isZero());
     return Optional.empty();

@@ -262,14 +262,7 @@ class RetriesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "CONDITION_FAILED",
-        "LIMIT_EXCEEDED",
-        "EMPTY_KEY",
-        "UNKNOWN_KEYSPACE",
-        "SESSION_EXPIRED"
-      })
+  @ValueSource(strings = {"CONDITION_FAILED", "LIMIT_EXCEEDED", "EMPTY_KEY", "UNKNOWN_KEYSPACE"})
   void aRefusalIsFinal(String reason) {
     cluster.node("a").next(error(Errors.refused(Status.Code.FAILED_PRECONDITION, reason)));
     try (var client = cluster.client()) {
@@ -301,29 +294,19 @@ class RetriesTest {
   }
 
   @Test
-  void anAcquireThatTheShardHasForgottenIsTriedOnceMore() {
+  void aWriteOfAForgottenClientBeginsOnceMoreWithANewIdentity() {
     var forgotten = error(Errors.refused(Status.Code.FAILED_PRECONDITION, "SESSION_EXPIRED"));
     try (var client = cluster.client()) {
       cluster.node("a").next(forgotten);
-      try (Lease lease = client.acquire("", "key", VALUE, LONG)) {
-        assertThat(lease.isHeld()).isTrue();
-      }
+      put(client);
       cluster.node("a").always(forgotten);
-      var failure =
-          catchThrowableOfType(KvException.class, () -> client.acquire("", "key", VALUE, LONG));
+      var failure = failure(client);
+      assertThat(failure.kind()).isEqualTo(Kind.REFUSED);
       assertThat(failure.reason()).isEqualTo("SESSION_EXPIRED");
-    }
-  }
-
-  @Test
-  void aForgottenAcquireThatMayHaveBeenAppliedStaysIndeterminate() {
-    cluster.node("a").next(error(Errors.indeterminate()));
-    var forgotten = error(Errors.refused(Status.Code.FAILED_PRECONDITION, "SESSION_EXPIRED"));
-    cluster.nodes.forEach(node -> node.always(forgotten));
-    try (var client = cluster.client()) {
-      var failure =
-          catchThrowableOfType(KvException.class, () -> client.acquire("", "key", VALUE, LONG));
-      assertThat(failure.kind()).isEqualTo(Kind.INDETERMINATE);
+      assertThat(cluster.seen)
+          .hasSize(4)
+          .map(seen -> ((PutRequest) seen.request()).getIdentity().getRequestId())
+          .doesNotHaveDuplicates();
     }
   }
 

@@ -86,7 +86,7 @@ class LeaseIT {
   }
 
   private void takeTurn(KvClient client, String lock) {
-    Lease lease = client.acquire("", lock, bytes("me"), TTL);
+    Lease lease = acquire(client, lock, "me");
     try (lease) {
       if (write(lease.fenced(), lock, Long.parseLong(read(client, lock)) + 1)) {
         increments.incrementAndGet();
@@ -107,9 +107,9 @@ class LeaseIT {
               .pollDelay(Duration.ZERO)
               .ignoreExceptionsMatching(e ->
                   e instanceof KvException failed && failed.kind() == KvException.Kind.UNAVAILABLE)
-              .until(() -> cutOff.acquire("", lock, bytes("old"), TTL).fence(), Objects::nonNull);
+              .until(() -> acquire(cutOff, lock, "old").fence(), Objects::nonNull);
     }
-    try (Lease next = client.acquire("", lock, bytes("new"), TTL)) {
+    try (Lease next = acquire(client, lock, "new")) {
       expired.incrementAndGet();
       assertThat(next.fence().token()).isGreaterThan(old.token());
       write(client, lock, "new holder");
@@ -148,13 +148,29 @@ class LeaseIT {
     assertThat(read(client, "fenced")).isEqualTo("new holder");
   }
 
+  /// If an attempt of unknown outcome got the lease, nobody renews it, and it ends.
+  private static Lease acquire(KvClient client, String lock, String holder) {
+    try {
+      return client.acquire("", lock, bytes(holder), TTL);
+    } catch (KvException e) {
+      if (!isCausedByAClock(e)) {
+        throw e;
+      }
+      return acquire(client, lock, holder);
+    }
+  }
+
+  /// A clock has jumped ahead. An earlier attempt may have been applied.
+  private static boolean isCausedByAClock(KvException e) {
+    return e.reason().equals("SESSION_EXPIRED") && Faults.KINDS.contains(Kind.CLOCK);
+  }
+
   private boolean write(KvClient client, String lock, Object value) {
     try {
       client.put("", bytes("{" + lock + "}"), bytes(value), Condition.NONE);
       return true;
     } catch (KvException e) {
-      // A clock has jumped ahead. An earlier attempt may have been applied.
-      if (e.reason().equals("SESSION_EXPIRED") && Faults.KINDS.contains(Kind.CLOCK)) {
+      if (isCausedByAClock(e)) {
         unknown.incrementAndGet();
         return write(client, lock, value);
       }
