@@ -3,6 +3,7 @@ package io.ringhold.verify;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.ringhold.client.Change;
 import io.ringhold.client.Condition;
@@ -13,6 +14,7 @@ import io.ringhold.client.ScanRange;
 import io.ringhold.client.Scope;
 import io.ringhold.client.Watch;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -133,6 +135,13 @@ class WatchIT extends WithUsers {
               + Arrays.toString(heap));
       // The block cache alone can grow by 32 MiB.
       assertThat(heap[3]).isLessThan(heap[0] + 60);
+
+      await()
+          .atMost(Faults.TIMEOUT)
+          .pollInterval(Duration.ofSeconds(1))
+          .untilAsserted(() ->
+              assertThat(management("/q/metrics").lines())
+                  .anyMatch(line -> line.matches("ringhold_watch_stalled_total.* 1\\.0")));
       assertThat(
               Stream.generate(stalled::next)
                   .limit(2_000)

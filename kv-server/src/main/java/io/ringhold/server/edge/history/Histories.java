@@ -47,6 +47,7 @@ public class Histories {
   private final AtomicLong archivedAtMs = new AtomicLong();
   private final Counter gone;
   final Counter sent;
+  final Counter stalled;
   final Set<Watcher> waiting = ConcurrentHashMap.newKeySet();
 
   Histories(
@@ -64,6 +65,10 @@ public class Histories {
     sent =
         Counter.builder("ringhold.watch.changes")
             .description("Changes that were sent to watchers.")
+            .register(registry);
+    stalled =
+        Counter.builder("ringhold.watch.stalled")
+            .description("gRPC watches that were ended because their client did not read.")
             .register(registry);
     Gauge.builder("ringhold.watchers", waiting::size)
         .description("Watchers that wait for changes.")

@@ -143,7 +143,11 @@ public final class Watcher {
 
   public void sendTo(AnswerStream<WatchResponse> responses) throws InterruptedException {
     responses.sendNow(progress().toBuilder().setBeganAfterVersion(beginsAfterVersion).build());
-    while (hasNext() && responses.isTakenWithin(STALL_MAX)) {
+    while (hasNext()) {
+      if (!responses.isTakenWithin(STALL_MAX)) {
+        histories.stalled.increment();
+        return;
+      }
       responses.sendNow(next());
     }
   }
