@@ -66,7 +66,7 @@ public final class Backup {
 
   /// A checkpoint that a node keeps for as long as the call is open.
   private record Held(
-      String address, ShardCheckpoint checkpoint, Iterator<OpenBackupResponse> call) {}
+      String node, String address, ShardCheckpoint checkpoint, Iterator<OpenBackupResponse> call) {}
 
   private Backup(Nodes nodes, Repository repository, Pace pace, Consumer<String> progress) {
     this.nodes = nodes;
@@ -223,7 +223,7 @@ public final class Backup {
               .getGrpcAddress();
       try {
         var call = nodes.at(address).openBackup(request);
-        return new Held(address, call.next().getCheckpoint(), call);
+        return new Held(node, address, call.next().getCheckpoint(), call);
       } catch (StatusRuntimeException e) {
         failure = Nodes.failure(address, e);
       }
@@ -259,8 +259,12 @@ public final class Backup {
     int done = 0;
     for (ShardCheckpoint.File file : checkpoint.getFilesList()) {
       progress.accept(
-          "shard %d: copying file %d of %d"
-              .formatted(checkpoint.getArc().getShard(), ++done, checkpoint.getFilesCount()));
+          "shard %d: copying file %d of %d from %s"
+              .formatted(
+                  checkpoint.getArc().getShard(),
+                  ++done,
+                  checkpoint.getFilesCount(),
+                  shard.node()));
       String name = Repository.nameOf(manifest.getId(), checkpoint, file);
       if (stored.add(name)) {
         long began = System.nanoTime();

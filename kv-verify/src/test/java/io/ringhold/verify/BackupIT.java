@@ -326,6 +326,7 @@ class BackupIT extends WithUsers {
             }
           });
       fillAvailable(client);
+      aBackupSparesThePreferredLeaders(client);
       ship(client, repository);
       marks.add(backUp(client, repository));
       client.acquire("", "in the log", bytes(""), Duration.ofHours(1));
@@ -353,17 +354,32 @@ class BackupIT extends WithUsers {
     return marks;
   }
 
+  private void aBackupSparesThePreferredLeaders(KvClient client) throws Exception {
+    var other = new Repository(Bucket.at(clusters.directory().toString(), Map.of()), KEY);
+    List<String> progress = new ArrayList<>();
+    Backup.create(client.options(), other, UNLIMITED, progress::add);
+    for (var shard : client.admin().cluster().known().shards()) {
+      assertThat(progress)
+          .filteredOn(line -> line.startsWith("shard %d: copying".formatted(shard.shard())))
+          .isNotEmpty()
+          .noneMatch(line -> line.endsWith(" from " + shard.nodes().getFirst()));
+    }
+  }
+
   /// Each time with a new shipper, which has to find out where the log ends.
   private static void ship(KvClient client, Repository repository) throws Exception {
-    try (var shipper =
-        new LogShipper(
-            client.options(),
-            repository,
-            gap -> {
-              throw new AssertionError(gap);
-            })) {
+    try (var shipper = shipper(client, repository)) {
       while (shipper.ship().more()) {}
     }
+  }
+
+  private static LogShipper shipper(KvClient client, Repository repository) throws Exception {
+    return new LogShipper(
+        client.options(),
+        repository,
+        gap -> {
+          throw new AssertionError(gap);
+        });
   }
 
   @Test
@@ -451,7 +467,32 @@ class BackupIT extends WithUsers {
             .hasMessageContaining("is missing");
         assertThat(state(client, "copy")).isEqualTo(state(client, ""));
         restore(repository, backUp(client, repository).moment(), copy, client);
+        theLogHasNoGapAfterFailedUploads(s3, repository, client);
       }
     }
+  }
+
+  private void theLogHasNoGapAfterFailedUploads(FaultyS3 s3, Repository repository, KvClient client)
+      throws Exception {
+    ship(client, repository);
+    backUp(client, repository);
+    try (var shipper = shipper(client, repository)) {
+      for (var fault : List.of(FaultyS3.Fault.FULL, FaultyS3.Fault.EXPIRED)) {
+        client.put("", bytes(fault), bytes(1), Condition.NONE);
+        s3.plan("PUT /bucket/orders/log/", Collections.nCopies(100, fault));
+        assertThatThrownBy(shipper::ship).hasMessageContaining(fault.name());
+      }
+      s3.plan("PUT /bucket/orders/log/", List.of(FaultyS3.Fault.ERROR, FaultyS3.Fault.BREAK));
+      while (shipper.ship().more()) {}
+      assertThat(s3.planned).isEmpty();
+    }
+    restore(
+        repository,
+        Replay.Moment.LATEST,
+        new Restore.Selection("default", "logged", "", false),
+        client);
+    assertThat(state(client, "logged"))
+        .containsKeys("FULL", "EXPIRED")
+        .isEqualTo(state(client, ""));
   }
 }

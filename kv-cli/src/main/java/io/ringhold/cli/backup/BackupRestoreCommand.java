@@ -41,7 +41,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
   @Option(
       names = "--replace",
       description =
-          "Replace the keys in the target keyspaces (with --prefix, only those with that prefix). Keys that the backup lacks are deleted.")
+          "Overwrite keys in the target keyspaces, and delete keys there that are not in the backup. With --prefix, only keys with that prefix are overwritten or deleted.")
   private boolean replaces;
 
   @Mixin private final MomentOption moment = new MomentOption();

@@ -24,10 +24,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /// What docs/backup.md promises on Kubernetes.
 final class BackupE2E {
+  private static final String DIGEST = "export 2>/dev/null | sha256sum";
+
   private final KubernetesClient client = new KubernetesClientBuilder().build();
   private final BackupRepository repository = new BackupRepository();
 
@@ -37,7 +40,9 @@ final class BackupE2E {
     repository.url = System.getenv("E2E_S3") + "/" + UUID.randomUUID();
     repository.secretName = "backup";
     try (client) {
-      String before;
+      Instant moment;
+      String atTheMoment;
+      String atTheEnd;
       try (var cluster = namespaceWithSecret()) {
         cluster.create(3, spec -> spec.tls = new KvClusterSpec.Tls());
         cluster.awaitReady("created");
@@ -46,27 +51,37 @@ final class BackupE2E {
         cluster.kv("put ada milk --keyspace carts --w 1");
         backUp(cluster);
         cluster.kv("put only-in-the-log yes");
+        moment = Instant.now();
+        atTheMoment = cluster.kv(DIGEST);
+        cluster.kv("put later yes");
         Instant written = Instant.now();
         await()
             .atMost(Duration.ofMinutes(2))
             .pollInterval(Duration.ofSeconds(2))
             .until(() -> logEnd(cluster).isAfter(written));
-        before = cluster.kv("export 2>/dev/null | sha256sum");
+        atTheEnd = cluster.kv(DIGEST);
       }
-      try (var cluster = namespaceWithSecret()) {
-        cluster.create(
-            1,
-            spec -> {
-              spec.replicationFactor = 1;
-              spec.tls = new KvClusterSpec.Tls();
-              spec.restoreFrom = new KvClusterSpec.RestoreFrom();
-              spec.restoreFrom.repository = repository;
-            });
-        cluster.awaitReady("restored");
-        assertThat(cluster.kv("export 2>/dev/null | sha256sum")).isEqualTo(before);
-        assertThat(cluster.kv("get only-in-the-log")).contains("yes");
-        assertThat(cluster.kv("get ada --keyspace carts")).contains("milk");
-      }
+      assertThat(atTheEnd).isNotEqualTo(atTheMoment);
+      assertThat(digestAfterRestore(null)).isEqualTo(atTheEnd);
+      assertThat(digestAfterRestore(moment.toString())).isEqualTo(atTheMoment);
+    }
+  }
+
+  private String digestAfterRestore(@Nullable String time) throws Exception {
+    try (var cluster = namespaceWithSecret()) {
+      cluster.create(
+          1,
+          spec -> {
+            spec.replicationFactor = 1;
+            spec.tls = new KvClusterSpec.Tls();
+            spec.restoreFrom = new KvClusterSpec.RestoreFrom();
+            spec.restoreFrom.repository = repository;
+            spec.restoreFrom.time = time;
+          });
+      cluster.awaitReady("restored");
+      assertThat(cluster.kv("get only-in-the-log")).contains("yes");
+      assertThat(cluster.kv("get ada --keyspace carts")).contains("milk");
+      return cluster.kv(DIGEST);
     }
   }
 
