@@ -65,7 +65,11 @@ final class Diagnosis {
   private static Failure byTransport(
       Status status, Exception thrown, boolean sent, String address) {
     // A gateway says in HTML that a node did not answer it: that node may have got the request.
-    boolean byGateway = sent && status.getCode() == Status.Code.UNAVAILABLE;
+    // gRPC turns HTTP 502 to 504 into UNAVAILABLE, and 500 or 408 into UNKNOWN.
+    boolean byGateway =
+        sent
+            && (status.getCode() == Status.Code.UNAVAILABLE
+                || status.getCode() == Status.Code.UNKNOWN);
     if (status.getCode() == Status.Code.UNIMPLEMENTED || (isForeign(thrown) && !byGateway)) {
       return Failure.own(
           Verdict.STRANGER,

@@ -34,7 +34,8 @@ public final class Lease implements AutoCloseable {
   /// Counted from when the request was sent, so it comes before the end on the server.
   private volatile Deadline validUntil;
 
-  private Lease(KvClient client, Calls calls, AcquireLeaseRequest request) {
+  private Lease(
+      KvClient client, Calls calls, AcquireLeaseRequest.Builder request, Deadline giveUp) {
     this.client = client;
     this.calls = calls;
     keyspace = request.getKeyspace();
@@ -44,7 +45,8 @@ public final class Lease implements AutoCloseable {
         calls.write(
             KvGrpc.getAcquireLeaseMethod(),
             map -> map.shardOf(request.getKey().toByteArray()),
-            identity -> request.toBuilder().setIdentity(identity).build());
+            identity ->
+                request.setIdentity(identity).setWaitMs(giveUp.remaining().toMillis()).build());
     fence = new Fence(request.getKey().toStringUtf8(), acquired.getVersion());
   }
 
@@ -52,8 +54,7 @@ public final class Lease implements AutoCloseable {
       KvClient client, Calls calls, AcquireLeaseRequest.Builder request, Deadline giveUp) {
     do {
       try {
-        var lease =
-            new Lease(client, calls, request.setWaitMs(giveUp.remaining().toMillis()).build());
+        var lease = new Lease(client, calls, request, giveUp);
         if (lease.untilRenewal().isNegative()) {
           lease.renew();
         }

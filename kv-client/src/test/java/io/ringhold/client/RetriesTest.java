@@ -184,6 +184,9 @@ class RetriesTest {
         Status.UNAVAILABLE
             .withDescription("HTTP status code 502\ninvalid content-type: text/html")
             .asRuntimeException(),
+        Status.UNKNOWN
+            .withDescription("HTTP status code 500\ninvalid content-type: text/html")
+            .asRuntimeException(),
         Status.ABORTED.asRuntimeException(),
         Status.CANCELLED.asRuntimeException(),
         Status.DATA_LOSS.asRuntimeException(),
