@@ -326,7 +326,8 @@ class BackupIT extends WithUsers {
             }
           });
       fillAvailable(client);
-      aBackupSparesThePreferredLeaders(client);
+      // During an election the followers may refuse.
+      await().atMost(Faults.TIMEOUT).untilAsserted(() -> aBackupSparesThePreferredLeaders(client));
       ship(client, repository);
       marks.add(backUp(client, repository));
       client.acquire("", "in the log", bytes(""), Duration.ofHours(1));

@@ -136,12 +136,7 @@ class WatchIT extends WithUsers {
       // The block cache alone can grow by 32 MiB.
       assertThat(heap[3]).isLessThan(heap[0] + 60);
 
-      await()
-          .atMost(Faults.TIMEOUT)
-          .pollInterval(Duration.ofSeconds(1))
-          .untilAsserted(() ->
-              assertThat(management("/q/metrics").lines())
-                  .anyMatch(line -> line.matches("ringhold_watch_stalled_total.* 1\\.0")));
+      awaitTheEndOfAStalledWatch(client, stalled.position());
       assertThat(
               Stream.generate(stalled::next)
                   .limit(2_000)
@@ -151,6 +146,19 @@ class WatchIT extends WithUsers {
       assertThat(seen).hasValue(4_000);
       assertThatThrownBy(client.watch("", ScanRange.all(), "B" + stalled.position(), false)::next)
           .hasMessageContaining("position is damaged");
+    }
+  }
+
+  /// With a watch of its own: a node that is short of memory ends a stalled call sooner, uncounted.
+  private void awaitTheEndOfAStalledWatch(KvClient client, String position) {
+    try (Watch watch = client.watch("", ScanRange.prefix(bytes("large")), position, false)) {
+      watch.next();
+      await()
+          .atMost(Faults.TIMEOUT)
+          .pollInterval(Duration.ofSeconds(1))
+          .untilAsserted(() ->
+              assertThat(management("/q/metrics").lines())
+                  .anyMatch(line -> line.matches("ringhold_watch_stalled_total.* [12]\\.0")));
     }
   }
 
