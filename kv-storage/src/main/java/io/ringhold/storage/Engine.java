@@ -215,6 +215,10 @@ public final class Engine implements AutoCloseable {
     names.remove(shard.name());
   }
 
+  int levelZeroTablesMost() {
+    return shards.values().stream().mapToInt(Shard::levelZeroTables).max().orElse(0);
+  }
+
   long memtableBytes() {
     return shards.values().stream().mapToLong(Shard::memtableBytes).sum();
   }

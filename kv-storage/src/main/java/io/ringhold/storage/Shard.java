@@ -281,6 +281,10 @@ public final class Shard implements AutoCloseable {
     return Math.clamp(Math.max(memtables, Math.max(levelZero, budget)), 0, 1);
   }
 
+  int levelZeroTables() {
+    return view.version().level(0).size();
+  }
+
   public ShardStats stats() {
     var now = view;
     var levels =

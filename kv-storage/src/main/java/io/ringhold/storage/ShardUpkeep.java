@@ -44,6 +44,10 @@ final class ShardUpkeep {
   /// Since the last compaction found no room; only the compaction thread looks at it.
   private boolean waitsForRoom;
 
+  /// It has just let a shard with a larger backlog go first; only the compaction thread looks at
+  /// it.
+  private boolean hasYielded;
+
   private record Finished(Compaction compaction, VersionEdit edit) {}
 
   private interface Step {
@@ -114,6 +118,14 @@ final class ShardUpkeep {
 
   private void compact() {
     compactionAsked.set(false);
+    // Else the shards that open first would compact first after each restart, and the last never.
+    hasYielded =
+        !hasYielded
+            && engine.levelZeroTablesMost() > Math.max(stepTables(), shard.levelZeroTables());
+    if (hasYielded) {
+      compactSoon();
+      return;
+    }
     run(
         this::compactOnce,
         full -> {
@@ -124,6 +136,10 @@ final class ShardUpkeep {
           waitsForRoom = true;
           compactAfter(pause());
         });
+  }
+
+  private int stepTables() {
+    return 2 * engine.options().levelZeroTablesMax();
   }
 
   private Duration pause() {
@@ -222,13 +238,15 @@ final class ShardUpkeep {
       // Whoever reads what comes of this has applied at least what is durable.
       long nowMs = shard.durable().timestampMs();
       var keys = kept.of(shard.attachment());
-      var compaction = picker.pick(version, keys, nowMs);
-      if (compaction == null) {
+      var picked = picker.pick(version, keys, nowMs);
+      if (picked == null) {
         return null;
       }
+      var options = engine.options();
+      var compaction = picked.reduced(stepTables(), options.tableBytesMax() / 4);
       if (!compaction.onlyMoves()) {
         long bytes = compaction.inputs().mapToLong(table -> table.info().bytes()).sum();
-        checkRoomFor("a merge of tables", bytes + engine.options().memtableBudgetBytes());
+        checkRoomFor("a merge of tables", bytes + options.memtableBudgetBytes());
       }
       waitsForRoom = false;
       return new Finished(compaction, compactor.compact(version, compaction, keys, nowMs));

@@ -1,10 +1,13 @@
 package io.ringhold.storage;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringhold.storage.io.MemoryFileSystem;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -13,6 +16,11 @@ class MergeTest {
   private static final int KEYS = 140_000;
   private static final EngineOptions OPTIONS =
       new EngineOptions(16 << 20, 64 << 20, 0, 512, 16 << 20, 4, 64 << 20, Duration.ofMillis(1));
+
+  private static final EngineOptions SMALL_TABLES =
+      new EngineOptions(1 << 20, 8 << 20, 0, 512, 8_000, 4, 64_000, Duration.ofMillis(1));
+  private static final Bytes HOT = Bytes.utf8("a");
+  private static final int APPENDED = 40;
 
   /// A table has no more blocks than its index can count, however few bytes they take.
   @Test
@@ -67,6 +75,76 @@ class MergeTest {
       }
     }
     assertThat(failures.all).last().isInstanceOf(StorageException.Failed.class);
+  }
+
+  /// The flushes write each byte once, and so should the merges. Without skipping they write 4
+  /// times as much.
+  @Test
+  void appendedKeysAreNotWrittenAgainAndAgain() {
+    var background = new BackgroundInTurns(new Random(1));
+    var files = new MemoryFileSystem();
+    try (var engine =
+            Engine.open(files, Model.ROOT, SMALL_TABLES, EngineListener.NONE, () -> background);
+        var shard = engine.openShard("s")) {
+      for (int flush = 0; flush < 100; flush++) {
+        appendAndFlush(shard, flush);
+        background.runAll();
+      }
+      var stats = shard.stats();
+      long stored = stats.levels().stream().mapToLong(ShardStats.Level::bytes).sum();
+      assertThat(stats.bytesWritten()).isLessThan(3 * stored);
+      assertAllThere(shard, 100);
+    }
+  }
+
+  @Test
+  void aBacklogIsMergedInStepsAndTheLargestFirst() {
+    var background = new BackgroundInTurns(new Random(1));
+    var files = new MemoryFileSystem();
+    var neverMerges =
+        new EngineOptions(1 << 20, 8 << 20, 0, 512, 8_000, 99, 1 << 20, Duration.ofMillis(1));
+    try (var engine =
+            Engine.open(files, Model.ROOT, neverMerges, EngineListener.NONE, () -> background);
+        var small = engine.openShard("small");
+        var large = engine.openShard("large")) {
+      IntStream.range(0, 5).forEach(flush -> appendAndFlush(small, flush));
+      IntStream.range(0, 20).forEach(flush -> appendAndFlush(large, flush));
+    }
+    try (var engine =
+            Engine.open(files, Model.ROOT, SMALL_TABLES, EngineListener.NONE, () -> background);
+        var small = engine.openShard("small");
+        var large = engine.openShard("large")) {
+      var backlogs = new LinkedHashSet<String>();
+      do {
+        backlogs.add(small.levelZeroTables() + " " + large.levelZeroTables());
+        assertAllThere(large, 20);
+      } while (background.turn());
+      assertThat(backlogs).containsExactly("5 20", "5 12", "0 12", "0 4", "0 0");
+    }
+  }
+
+  /// As a shard with history does: it overwrites a low key, and appends high ones.
+  private static void appendAndFlush(Shard shard, int flush) {
+    var batch = new WriteBatch().put(HOT, key(flush));
+    var random = new Random(flush);
+    for (int i = 0; i < APPENDED; i++) {
+      byte[] value = new byte[100];
+      random.nextBytes(value);
+      batch.put(appended(flush * APPENDED + i), Bytes.wrap(value));
+    }
+    shard.write(batch);
+    shard.flush(Bytes.EMPTY);
+  }
+
+  private static void assertAllThere(Shard shard, int flushes) {
+    assertThat(requireNonNull(shard.get(HOT)).value()).isEqualTo(key(flushes - 1));
+    for (int i = 0; i < flushes * APPENDED; i++) {
+      assertThat(shard.get(appended(i))).as("key %d", i).isNotNull();
+    }
+  }
+
+  private static Bytes appended(int number) {
+    return Bytes.utf8("log-%08d".formatted(number));
   }
 
   /// In scattered order, so that every flushed table overlaps with the others.

@@ -65,7 +65,7 @@ class TableFuzzTest {
     walk(table.cursor(new Span(key(7), key(40), Span.Way.DESCENDING)), Span.Way.DESCENDING);
     walk(table.cursor(Span.all()), Span.Way.ASCENDING);
     table.check();
-    copy(table.cursorPastCache());
+    copy(table.cursorPastCache(Span.all()));
   }
 
   /// Each key once, in their order or against it.

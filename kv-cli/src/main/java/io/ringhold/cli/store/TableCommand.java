@@ -8,6 +8,7 @@ import io.ringhold.cli.console.JsonOption;
 import io.ringhold.cli.console.Utf8;
 import io.ringhold.storage.Versioned;
 import io.ringhold.storage.entry.EntryCursor;
+import io.ringhold.storage.entry.Span;
 import io.ringhold.storage.io.DiskFileSystem;
 import io.ringhold.storage.sstable.Table;
 import io.ringhold.storage.sstable.TableInfo;
@@ -41,7 +42,7 @@ public final class TableCommand {
     var table = Table.of(new DiskFileSystem(), file);
     table.retain();
     try {
-      var entries = table.cursorPastCache();
+      var entries = table.cursorPastCache(Span.all());
       while (entries.next()) {
         taker.take(entries);
       }

@@ -21,7 +21,8 @@ public record Compactor(TableOutput output) {
 
   /// Writes a memtable to tables for level 0.
   public List<VersionEdit.Added> flush(Memtable memtable, long nowMs) throws IOException {
-    return at(0, output.write(memtable.cursor(Span.all(), Long.MAX_VALUE), false, nowMs));
+    return at(
+        0, output.write(memtable.cursor(Span.all(), Long.MAX_VALUE), List.of(), false, nowMs));
   }
 
   /// Merges the inputs, or only moves them; the edit is not yet committed.
@@ -37,7 +38,8 @@ public record Compactor(TableOutput output) {
       var moved = compaction.upper().stream().map(table -> table.info()).toList();
       return new VersionEdit(null, removed, at(target, moved));
     }
-    var merged = output.write(living(version, compaction, kept, nowMs), true, nowMs);
+    var borders = compaction.skipped().stream().map(table -> table.info().firstKey()).toList();
+    var merged = output.write(living(version, compaction, kept, nowMs), borders, true, nowMs);
     return new VersionEdit(null, removed, at(target, merged));
   }
 
@@ -48,7 +50,7 @@ public record Compactor(TableOutput output) {
       throws IOException {
     var sources = new ArrayList<EntryCursor>();
     for (var table : compaction.inputs().toList()) {
-      sources.add(table.cursorPastCache());
+      sources.add(table.cursorPastCache(Span.all()));
     }
     int target = compaction.target();
     var newest = MergingCursor.of(sources, Span.Way.ASCENDING);

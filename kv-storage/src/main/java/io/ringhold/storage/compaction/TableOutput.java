@@ -8,6 +8,7 @@ import io.ringhold.storage.sstable.TableInfo;
 import io.ringhold.storage.sstable.TableWriter;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -29,15 +30,16 @@ public record TableOutput(
 
   /// Writes all of it.
   ///
+  /// @param borders ascending keys that no table may reach across
   /// @param compress not worth its time for tables that are soon merged
   /// @param nowMs what is dead in the tables has been so since then at the earliest
   /// @throws NoSpaceException after all that was written is deleted again
-  public List<TableInfo> write(EntryCursor newest, boolean compress, long nowMs)
-      throws IOException {
+  public List<TableInfo> write(
+      EntryCursor newest, List<byte[]> borders, boolean compress, long nowMs) throws IOException {
     var finished = new ArrayList<TableInfo>();
     var begun = new ArrayList<Path>();
     try {
-      writeAll(newest, compress, nowMs, finished, begun);
+      writeAll(newest, borders, compress, nowMs, finished, begun);
       if (!finished.isEmpty()) {
         files.syncDirectory(directory);
       }
@@ -51,32 +53,36 @@ public record TableOutput(
   }
 
   private void writeAll(
-      EntryCursor newest, boolean compress, long nowMs, List<TableInfo> finished, List<Path> begun)
+      EntryCursor newest,
+      List<byte[]> borders,
+      boolean compress,
+      long nowMs,
+      List<TableInfo> finished,
+      List<Path> begun)
       throws IOException {
-    @Nullable TableWriter writer = null;
-    try {
-      while (newest.next()) {
-        if (cancelled.getAsBoolean()) {
-          throw new CancelledException();
-        }
-        if (writer == null) {
-          writer = begin(compress, begun);
-        }
-        writer.add(newest);
-        if (writer.bytes() >= tableBytesMax || writer.isFull()) {
-          finished.add(writer.finish(nowMs));
-          writer.close();
-          writer = null;
-        }
+    var ahead = new ArrayDeque<>(borders);
+    for (boolean more = newest.next(); more; ) {
+      while (isPast(newest, ahead.peek())) {
+        ahead.remove();
       }
-      if (writer != null) {
+      try (var writer = begin(compress, begun)) {
+        do {
+          if (cancelled.getAsBoolean()) {
+            throw new CancelledException();
+          }
+          writer.add(newest);
+          more = newest.next();
+        } while (more
+            && writer.bytes() < tableBytesMax
+            && !writer.isFull()
+            && !isPast(newest, ahead.peek()));
         finished.add(writer.finish(nowMs));
       }
-    } finally {
-      if (writer != null) {
-        writer.close();
-      }
     }
+  }
+
+  private static boolean isPast(EntryCursor entry, byte @Nullable [] border) {
+    return border != null && entry.compareKey(border) > 0;
   }
 
   private TableWriter begin(boolean compress, List<Path> begun) throws IOException {

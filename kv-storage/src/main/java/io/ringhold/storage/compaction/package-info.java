@@ -1,5 +1,5 @@
-/// Turns memtables into tables and many tables into fewer: what to merge (pure) and the merging
-/// itself.
+/// Turns memtables into tables and many tables into fewer: what to merge (pure), what a merge can
+/// skip, and the merging itself.
 @NullMarked
 package io.ringhold.storage.compaction;
 

@@ -76,11 +76,11 @@ public final class Table {
     return new TableCursor(table, table::block, span);
   }
 
-  /// All entries, for a compaction: it reads everything once and must not push the readers' blocks
-  /// out of the cache.
-  public EntryCursor cursorPastCache() throws IOException {
+  /// For a compaction: it reads everything once and must not push the readers' blocks out of the
+  /// cache.
+  public EntryCursor cursorPastCache(Span span) throws IOException {
     var table = opened();
-    return new TableCursor(table, table::blockOnce, Span.all());
+    return new TableCursor(table, table::blockOnce, span);
   }
 
   /// Whether the block where the key is or would be is in the cache.

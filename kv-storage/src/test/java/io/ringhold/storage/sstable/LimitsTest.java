@@ -12,6 +12,7 @@ import io.ringhold.storage.memtable.Memtable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -108,7 +109,7 @@ class LimitsTest {
     var output =
         new TableOutput(
             files, DIRECTORY, 100, tableBytesMax, numbers::incrementAndGet, () -> false);
-    var tables = output.write(memtable.cursor(Span.all(), Long.MAX_VALUE), true, 0);
+    var tables = output.write(memtable.cursor(Span.all(), Long.MAX_VALUE), List.of(), true, 0);
     assertThat(tables)
         .allSatisfy(table -> assertThat(table.bytes()).isLessThan(2L * tableBytesMax));
     assertThat(tables.stream().mapToLong(table -> table.properties().entries()).sum())
