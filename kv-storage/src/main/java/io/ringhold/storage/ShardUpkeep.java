@@ -44,8 +44,7 @@ final class ShardUpkeep {
   /// Since the last compaction found no room; only the compaction thread looks at it.
   private boolean waitsForRoom;
 
-  /// It has just let a shard with a larger backlog go first; only the compaction thread looks at
-  /// it.
+  /// Whether this shard gave up its last turn; only the compaction thread looks at it.
   private boolean hasYielded;
 
   private record Finished(Compaction compaction, VersionEdit edit) {}
@@ -118,7 +117,8 @@ final class ShardUpkeep {
 
   private void compact() {
     compactionAsked.set(false);
-    // Else the shards that open first would compact first after each restart, and the last never.
+    // Let a shard with a larger backlog go first, but never twice in a row. Otherwise frequent
+    // restarts could starve the shards that open last.
     hasYielded =
         !hasYielded
             && engine.levelZeroTablesMost() > Math.max(stepTables(), shard.levelZeroTables());

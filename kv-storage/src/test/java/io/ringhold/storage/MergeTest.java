@@ -77,8 +77,7 @@ class MergeTest {
     assertThat(failures.all).last().isInstanceOf(StorageException.Failed.class);
   }
 
-  /// The flushes write each byte once, and so should the merges. Without skipping they write 4
-  /// times as much.
+  /// A flush writes each byte once, and a merge once more. Without skipping it is 4.4 times in all.
   @Test
   void appendedKeysAreNotWrittenAgainAndAgain() {
     var background = new BackgroundInTurns(new Random(1));

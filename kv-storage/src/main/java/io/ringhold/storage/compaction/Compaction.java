@@ -12,9 +12,9 @@ import java.util.stream.Stream;
 ///
 /// @param level where the upper tables are
 /// @param target where the result goes: the level below, or the same
-/// @param lower the tables of the level below that overlap them; none when they stay
-/// @param skipped tables of the level below that lie between the keys of the upper ones. They
-///   remain as they are, so no table of the result may reach across one
+/// @param lower the tables of the level below that are merged with them
+/// @param skipped tables of the level below that get no key and stay as they are; no new table may
+///   overlap one
 /// @param forgets it is done for the dead entries that it can drop
 public record Compaction(
     int level,
@@ -28,14 +28,13 @@ public record Compaction(
     this(level, target, upper, lower, List.of(), forgets);
   }
 
-  /// The same compaction with less to write. One that is done for dead entries stays as it is.
+  /// Returns a compaction that writes less. One that forgets or only moves is returned unchanged.
   ///
-  /// It skips lower tables that get no key. That matters where keys are appended, as in a shard's
-  /// history: each flushed table reaches across all that were appended before.
+  /// It skips lower tables that get no key. That matters where keys are appended. A flushed table
+  /// has both user keys and the newest history, so its range covers all tables of older history.
   ///
-  /// It also takes a backlog in level 0 in steps, oldest first. A restart loses the work of the
-  /// running step, so one long merge may never end. But it takes all at once if each step would
-  /// write more old bytes than new ones.
+  /// It merges a backlog in level 0 in steps, oldest tables first, so that a restart loses only one
+  /// step. If a step would rewrite more bytes than it takes from level 0, it merges all at once.
   ///
   /// @param stepTables upper tables in one step
   /// @param skippedBytesMin smaller tables are merged anyway, so that they do not pile up
@@ -44,6 +43,7 @@ public record Compaction(
       return this;
     }
     if (upper.size() > stepTables) {
+      // Level 0 is sorted newest first.
       var step = of(upper.subList(upper.size() - stepTables, upper.size()), skippedBytesMin);
       if (bytes(step.lower) <= bytes(step.upper)) {
         return step;
