@@ -49,6 +49,8 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /// Some callers abuse a node, while another one goes on writing. Prints what each abuse costs; for
 /// figures of a warm JVM, add `-Dringhold.measure=true`.
@@ -85,6 +87,7 @@ class AbuseIT extends WithUsers {
   }
 
   @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "it needs the address 127.0.0.2")
   void aUserIsServedThroughEachAbuse() throws Exception {
     start(1);
     try (KvClient user = admin()) {
@@ -154,9 +157,13 @@ class AbuseIT extends WithUsers {
     write(user, "none");
   }
 
+  /// They come from another address than the test's own requests. The node closes the oldest
+  /// connections of the address that has the most, and it may still be accepting these ones when
+  /// the test asks for metrics.
   private void openIdle(String port) throws IOException {
+    InetAddress abuser = InetAddress.ofLiteral("127.0.0.2");
     for (int i = 0; i < 10_000; i++) {
-      Socket idle = new Socket(InetAddress.getLoopbackAddress(), port(port));
+      Socket idle = new Socket(InetAddress.getLoopbackAddress(), port(port), abuser, 0);
       sockets.add(idle);
       if (i % 2 == 0) {
         idle.getOutputStream().write(22); // the first byte of a handshake
