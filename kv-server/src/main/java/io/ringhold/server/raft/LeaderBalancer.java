@@ -64,15 +64,14 @@ final class LeaderBalancer implements AutoCloseable {
                       && report.voters().contains(preferred)
                       && peer.lastResponseMs() <= Replica.PROMPT_MS
                       && report.committedIndex() - peer.matchIndex() <= Replica.NEAR);
-      if (!couldTakeOver || hasJustComeBack(replica.shard())) {
+      // An overloaded node keeps up in Raft long after it has stopped answering clients in time.
+      if (!couldTakeOver
+          || hasJustComeBack(replica.shard())
+          || !peers.serves(preferred, replica.shard())) {
         goodChecks.remove(replica.shard());
       } else if (goodChecks.merge(replica.shard(), 1, Integer::sum)
           >= checksBefore(replica.shard(), wishes)) {
         goodChecks.remove(replica.shard());
-        // From the beginning of a transfer to its end nobody takes writes.
-        if (!peers.serves(preferred, replica.shard())) {
-          return;
-        }
         givenAtNanos.put(replica.shard(), System.nanoTime());
         Leaderships.transfer(node.server(), replica, RaftPeerId.valueOf(preferred));
         LOG.log(Level.DEBUG, "shard={0} leadership given to peer={1}", replica.shard(), preferred);

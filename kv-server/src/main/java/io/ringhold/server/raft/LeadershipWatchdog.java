@@ -32,12 +32,13 @@ final class LeadershipWatchdog implements AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().name("leadership-watchdog").daemon().factory());
 
-  LeadershipWatchdog(RaftNode node, Duration silenceMax, WedgedFollowers wedged) {
+  LeadershipWatchdog(
+      RaftNode node, Duration silenceMax, WedgedFollowers wedged, ReturningPeers returning) {
     this.node = node;
     this.silenceMsMax = silenceMax.toMillis();
     this.refusingMax = Leaderships.TRANSFER_TIMEOUT.plus(silenceMax);
     this.wedged = wedged;
-    this.silentPeers = new SilentPeers(silenceMax);
+    this.silentPeers = new SilentPeers(silenceMax, returning);
   }
 
   void start() {

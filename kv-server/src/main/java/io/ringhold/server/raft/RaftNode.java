@@ -137,10 +137,14 @@ public final class RaftNode implements AutoCloseable {
     this.groups = new RaftGroups(server);
     this.transfers = new ReplicaTransfers(transfers, this, clock, seams.checkpoints());
     this.confirmation = new TermConfirmation(options.peerId(), peers, TermConfirmation.LATE_AFTER);
-    this.clocks = new PeerClocks(peers, clock, this::neighbours, new ReturningPeers(server)::heard);
+    var returning = new ReturningPeers(server);
+    this.clocks = new PeerClocks(peers, clock, this::neighbours, returning::heard);
     this.watchdog =
         new LeadershipWatchdog(
-            this, seams.silenceMax(), new WedgedFollowers(this, peers, seams.wedgedAfter()));
+            this,
+            seams.silenceMax(),
+            new WedgedFollowers(this, peers, seams.wedgedAfter()),
+            returning);
     this.balancer = new LeaderBalancer(this, peers);
     this.work =
         new ReplicaWork(

@@ -3,8 +3,9 @@ package io.ringhold.server.raft;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.apache.ratis.server.RaftServer;
@@ -14,6 +15,9 @@ import org.apache.ratis.server.RaftServer;
 /// TCP repeats what was sent into a cut network at longer and longer intervals, so the old
 /// connection stays silent for up to as long again as the cut has lasted. In the same way gRPC
 /// waits longer and longer before it tries again to reach a node that is down.
+///
+/// A node is silent only if it answers neither on its gRPC port nor in Raft. Under overload the
+/// gRPC port is late first, and a new Raft connection would only add to the load.
 final class ReturningPeers {
   private static final Logger LOG = System.getLogger(ReturningPeers.class.getName());
 
@@ -23,7 +27,7 @@ final class ReturningPeers {
   private final Consumer<String> renewConnection;
   private final LongSupplier nanos;
   private final long startedAtNanos;
-  private final Map<String, Long> heardAtNanos = new ConcurrentHashMap<>();
+  private final Map<String, Long> heardAtNanos = new HashMap<>();
 
   ReturningPeers(RaftServer server) {
     this(peerId -> Connections.renew(server, peerId), System::nanoTime);
@@ -36,17 +40,23 @@ final class ReturningPeers {
     this.startedAtNanos = nanos.getAsLong();
   }
 
+  /// The peer has just answered.
   void heard(String peerId) {
-    long now = nanos.getAsLong();
-    Long last = heardAtNanos.put(peerId, now);
+    heard(peerId, 0);
+  }
+
+  /// The peer answered `agoMs` ago.
+  synchronized void heard(String peerId, long agoMs) {
+    long answered = nanos.getAsLong() - TimeUnit.MILLISECONDS.toNanos(agoMs);
     // One that was down when this node started has been silent since then.
-    long before = last == null ? startedAtNanos : last;
-    if (now - before > SILENCE_MAX.toNanos()) {
+    long before = heardAtNanos.getOrDefault(peerId, startedAtNanos);
+    heardAtNanos.put(peerId, Math.max(before, answered));
+    if (answered - before > SILENCE_MAX.toNanos()) {
       LOG.log(
           Level.INFO,
           "peer={0} answers after {1,number,#} ms of silence: making a new connection",
           ShardGroup.nodeOf(peerId),
-          (now - before) / 1_000_000);
+          (answered - before) / 1_000_000);
       renewConnection.accept(peerId);
     }
   }

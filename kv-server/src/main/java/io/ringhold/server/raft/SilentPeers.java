@@ -12,14 +12,16 @@ import java.util.TreeMap;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 
 /// Says once that a node has stopped answering this one, and once that it answers again. Ratis
-/// would say so for each shard and all the time.
+/// would say so for each shard and all the time. Also tells [ReturningPeers] who answers in Raft.
 final class SilentPeers {
   private static final Logger LOG = System.getLogger(SilentPeers.class.getName());
 
   private final long silenceMsMax;
+  private final ReturningPeers returning;
   private final Set<String> silent = new HashSet<>();
 
-  SilentPeers(Duration silenceMax) {
+  SilentPeers(Duration silenceMax, ReturningPeers returning) {
+    this.returning = returning;
     this.silenceMsMax = silenceMax.toMillis();
   }
 
@@ -27,7 +29,7 @@ final class SilentPeers {
     silences(replicas).forEach(this::note);
   }
 
-  /// For each node that follows this one, the milliseconds since its last answer, whatever the
+  /// For each peer id that follows this node, the milliseconds since its last answer, whatever the
   /// shard.
   private static Map<String, Long> silences(Collection<Replica> replicas) {
     Map<String, Long> silences = new TreeMap<>();
@@ -36,7 +38,7 @@ final class SilentPeers {
         for (ServerRpcProto follower :
             replica.division().getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList()) {
           silences.merge(
-              ShardGroup.nodeOf(follower.getId().getId().toStringUtf8()),
+              follower.getId().getId().toStringUtf8(),
               follower.getLastRpcElapsedTimeMs(),
               Math::min);
         }
@@ -47,10 +49,15 @@ final class SilentPeers {
     return silences;
   }
 
-  private void note(String peer, long silentMs) {
-    if (silentMs > silenceMsMax && silent.add(peer)) {
+  private void note(String peerId, long silentMs) {
+    // Ratis makes up an answer of 2 s ago for the followers of a new leader.
+    if (silentMs <= Replica.PROMPT_MS) {
+      returning.heard(peerId, silentMs);
+    }
+    String peer = ShardGroup.nodeOf(peerId);
+    if (silentMs > silenceMsMax && silent.add(peerId)) {
       LOG.log(Level.WARNING, "peer={0} has not answered for {1,number,#} ms", peer, silentMs);
-    } else if (silentMs <= silenceMsMax && silent.remove(peer)) {
+    } else if (silentMs <= silenceMsMax && silent.remove(peerId)) {
       LOG.log(Level.INFO, "peer={0} answers again", peer);
     }
   }

@@ -34,6 +34,27 @@ class ReturningPeersTest {
     assertThat(renewed).containsExactly("node-1@disk");
   }
 
+  @Test
+  void aPeerThatAnswersInRaftKeepsItsConnectionWhileItsGrpcPortIsLate() {
+    for (int i = 0; i < 5; i++) {
+      passSeconds(1);
+      peers.heard("node-1@disk", 400);
+    }
+    peers.heard("node-1@disk");
+
+    assertThat(renewed).isEmpty();
+  }
+
+  @Test
+  void aSilenceBeginsWithTheLastAnswerAndNotWhenThatWasNoticed() {
+    passSeconds(2);
+    peers.heard("node-1@disk", 1_000);
+    passSeconds(2);
+    peers.heard("node-1@disk");
+
+    assertThat(renewed).containsExactly("node-1@disk");
+  }
+
   /// Else the two could elect no leader for as long as it had been down.
   @Test
   void aPeerThatWasDownWhenThisNodeStartedGetsANewOne() {
