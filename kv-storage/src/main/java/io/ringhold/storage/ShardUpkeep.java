@@ -245,8 +245,7 @@ final class ShardUpkeep {
       var options = engine.options();
       var compaction = picked.reduced(stepTables(), options.tableBytesMax() / 4);
       if (!compaction.onlyMoves()) {
-        long bytes = compaction.inputs().mapToLong(table -> table.info().bytes()).sum();
-        checkRoomFor("a merge of tables", bytes + options.memtableBudgetBytes());
+        checkRoomFor("a merge of tables", compaction.inputBytes() + options.memtableBudgetBytes());
       }
       waitsForRoom = false;
       return new Finished(compaction, compactor.compact(version, compaction, keys, nowMs));

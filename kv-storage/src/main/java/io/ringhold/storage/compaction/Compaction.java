@@ -78,6 +78,10 @@ public record Compaction(
     return tables.stream().mapToLong(table -> table.info().bytes()).sum();
   }
 
+  public long inputBytes() {
+    return bytes(upper) + bytes(lower);
+  }
+
   public Stream<Table> inputs() {
     return Stream.concat(upper.stream(), lower.stream());
   }

@@ -68,7 +68,7 @@ public class Histories {
             .register(registry);
     stalled =
         Counter.builder("ringhold.watch.stalled")
-            .description("gRPC watches that were ended because their client did not read.")
+            .description("gRPC watches that the node ended because the client stopped reading.")
             .register(registry);
     Gauge.builder("ringhold.watchers", waiting::size)
         .description("Watchers that wait for changes.")
