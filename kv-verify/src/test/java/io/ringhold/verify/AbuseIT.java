@@ -157,9 +157,8 @@ class AbuseIT extends WithUsers {
     write(user, "none");
   }
 
-  /// They come from another address than the test's own requests. The node closes the oldest
-  /// connections of the address that has the most, and it may still be accepting these ones when
-  /// the test asks for metrics.
+  /// Opens them from 127.0.0.2. The node evicts the oldest connections of the address that has the
+  /// most, and could otherwise close the test's request for metrics.
   private void openIdle(String port) throws IOException {
     InetAddress abuser = InetAddress.ofLiteral("127.0.0.2");
     for (int i = 0; i < 10_000; i++) {

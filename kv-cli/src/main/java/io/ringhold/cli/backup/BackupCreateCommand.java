@@ -68,7 +68,7 @@ final class BackupCreateCommand implements Callable<Integer> {
                       Units.bytes(backup.uploadedBytes())));
       if (!backup.leftOut().isEmpty()) {
         console.say(
-            "kv: the backup is incomplete. It lacks only these AVAILABLE keyspaces: %s. They could not be read, or were created after the backup began. No old backup was deleted. Check kv health, and back up again"
+            "kv: the backup is incomplete. Only these keyspaces (mode AVAILABLE) are missing: %s. They could not be read, or were created after the backup began. No old backup was deleted. Check kv health, and back up again"
                 .formatted(String.join(", ", backup.leftOut())));
         return ExitCode.UNAVAILABLE;
       }

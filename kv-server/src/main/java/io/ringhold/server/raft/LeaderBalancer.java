@@ -29,13 +29,15 @@ final class LeaderBalancer implements AutoCloseable {
 
   private final RaftNode node;
   private final Peers peers;
+  private final PeerClocks clocks;
   private final Map<Integer, Integer> goodChecks = new ConcurrentHashMap<>();
   private final Map<Integer, Long> givenAtNanos = new ConcurrentHashMap<>();
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().name("leader-balancer").daemon().factory());
 
-  LeaderBalancer(RaftNode node, Peers peers) {
+  LeaderBalancer(RaftNode node, Peers peers, PeerClocks clocks) {
+    this.clocks = clocks;
     this.node = node;
     this.peers = peers;
   }
@@ -64,14 +66,16 @@ final class LeaderBalancer implements AutoCloseable {
                       && report.voters().contains(preferred)
                       && peer.lastResponseMs() <= Replica.PROMPT_MS
                       && report.committedIndex() - peer.matchIndex() <= Replica.NEAR);
-      // An overloaded node keeps up in Raft long after it has stopped answering clients in time.
-      if (!couldTakeOver
-          || hasJustComeBack(replica.shard())
-          || !peers.serves(preferred, replica.shard())) {
+      // An overloaded node may replicate the log in time and still answer gRPC calls too late.
+      if (!couldTakeOver || !clocks.isPrompt(preferred) || hasJustComeBack(replica.shard())) {
         goodChecks.remove(replica.shard());
       } else if (goodChecks.merge(replica.shard(), 1, Integer::sum)
           >= checksBefore(replica.shard(), wishes)) {
         goodChecks.remove(replica.shard());
+        // From the beginning of a transfer to its end nobody takes writes.
+        if (!peers.serves(preferred, replica.shard())) {
+          return;
+        }
         givenAtNanos.put(replica.shard(), System.nanoTime());
         Leaderships.transfer(node.server(), replica, RaftPeerId.valueOf(preferred));
         LOG.log(Level.DEBUG, "shard={0} leadership given to peer={1}", replica.shard(), preferred);

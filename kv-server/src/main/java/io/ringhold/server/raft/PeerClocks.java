@@ -42,6 +42,9 @@ final class PeerClocks implements AutoCloseable {
   /// Peer ids, as of the last look.
   private volatile Set<String> near = Set.of();
 
+  /// Those of them that answered in time.
+  private volatile Set<String> prompt = Set.of();
+
   private volatile long aheadMs;
 
   /// @param neighbours peer ids of the nodes that this one shares shards with
@@ -107,6 +110,11 @@ final class PeerClocks implements AutoCloseable {
         });
   }
 
+  /// Whether a neighbour answered the last question for its time within a second.
+  boolean isPrompt(String peerId) {
+    return prompt.contains(peerId);
+  }
+
   /// How far this node's clock is ahead of the time that it should show; 0 when it is right.
   Duration ahead() {
     return Duration.ofMillis(aheadMs);
@@ -129,8 +137,10 @@ final class PeerClocks implements AutoCloseable {
   private Duration look() {
     try {
       Set<String> others = neighbours.get();
-      ask(others, heard).join();
+      Set<String> answered = ConcurrentHashMap.newKeySet();
+      ask(others, heard.andThen(answered::add)).join();
       near = others;
+      prompt = answered;
       compare(others);
       return others.isEmpty() ? UNTIL_OPEN : PERIOD;
     } catch (RuntimeException e) {

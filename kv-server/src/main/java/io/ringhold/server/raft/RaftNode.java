@@ -145,7 +145,7 @@ public final class RaftNode implements AutoCloseable {
             seams.silenceMax(),
             new WedgedFollowers(this, peers, seams.wedgedAfter()),
             returning);
-    this.balancer = new LeaderBalancer(this, peers);
+    this.balancer = new LeaderBalancer(this, peers, clocks);
     this.work =
         new ReplicaWork(
             engine,

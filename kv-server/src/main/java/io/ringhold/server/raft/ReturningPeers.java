@@ -3,9 +3,8 @@ package io.ringhold.server.raft;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.apache.ratis.server.RaftServer;
@@ -16,8 +15,8 @@ import org.apache.ratis.server.RaftServer;
 /// connection stays silent for up to as long again as the cut has lasted. In the same way gRPC
 /// waits longer and longer before it tries again to reach a node that is down.
 ///
-/// A node is silent only if it answers neither on its gRPC port nor in Raft. Under overload the
-/// gRPC port is late first, and a new Raft connection would only add to the load.
+/// An overloaded node answers gRPC calls too late while Raft still works. So a peer that keeps
+/// answering this node's log entries and heartbeats does not count as silent.
 final class ReturningPeers {
   private static final Logger LOG = System.getLogger(ReturningPeers.class.getName());
 
@@ -27,7 +26,7 @@ final class ReturningPeers {
   private final Consumer<String> renewConnection;
   private final LongSupplier nanos;
   private final long startedAtNanos;
-  private final Map<String, Long> heardAtNanos = new HashMap<>();
+  private final Map<String, Long> heardAtNanos = new ConcurrentHashMap<>();
 
   ReturningPeers(RaftServer server) {
     this(peerId -> Connections.renew(server, peerId), System::nanoTime);
@@ -40,23 +39,27 @@ final class ReturningPeers {
     this.startedAtNanos = nanos.getAsLong();
   }
 
-  /// The peer has just answered.
-  void heard(String peerId) {
-    heard(peerId, 0);
+  /// A follower answered in Raft `agoMs` ago. That never ends a silence that has begun: heartbeats
+  /// have a connection of their own, and the one for log entries may still be stuck.
+  void followed(String peerId, long agoMs) {
+    long answered = nanos.getAsLong() - Duration.ofMillis(agoMs).toNanos();
+    heardAtNanos.computeIfPresent(
+        peerId,
+        (_, last) -> answered - last > SILENCE_MAX.toNanos() ? last : Math.max(last, answered));
   }
 
-  /// The peer answered `agoMs` ago.
-  synchronized void heard(String peerId, long agoMs) {
-    long answered = nanos.getAsLong() - TimeUnit.MILLISECONDS.toNanos(agoMs);
+  /// A peer has just answered on its gRPC port.
+  void heard(String peerId) {
+    long now = nanos.getAsLong();
+    Long last = heardAtNanos.put(peerId, now);
     // One that was down when this node started has been silent since then.
-    long before = heardAtNanos.getOrDefault(peerId, startedAtNanos);
-    heardAtNanos.put(peerId, Math.max(before, answered));
-    if (answered - before > SILENCE_MAX.toNanos()) {
+    long before = last == null ? startedAtNanos : last;
+    if (now - before > SILENCE_MAX.toNanos()) {
       LOG.log(
           Level.INFO,
           "peer={0} answers after {1,number,#} ms of silence: making a new connection",
           ShardGroup.nodeOf(peerId),
-          (answered - before) / 1_000_000);
+          (now - before) / 1_000_000);
       renewConnection.accept(peerId);
     }
   }

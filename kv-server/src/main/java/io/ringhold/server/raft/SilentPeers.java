@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 
 /// Says once that a node has stopped answering this one, and once that it answers again. Ratis
@@ -29,18 +30,21 @@ final class SilentPeers {
     silences(replicas).forEach(this::note);
   }
 
-  /// For each peer id that follows this node, the milliseconds since its last answer, whatever the
+  /// For each node that follows this one, the milliseconds since its last answer, whatever the
   /// shard.
-  private static Map<String, Long> silences(Collection<Replica> replicas) {
+  private Map<String, Long> silences(Collection<Replica> replicas) {
     Map<String, Long> silences = new TreeMap<>();
     for (Replica replica : replicas) {
       try {
         for (ServerRpcProto follower :
             replica.division().getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList()) {
-          silences.merge(
-              follower.getId().getId().toStringUtf8(),
-              follower.getLastRpcElapsedTimeMs(),
-              Math::min);
+          String peerId = follower.getId().getId().toStringUtf8();
+          long silentMs = follower.getLastRpcElapsedTimeMs();
+          silences.merge(ShardGroup.nodeOf(peerId), silentMs, Math::min);
+          // A new leader initializes each follower's last response to one election timeout ago.
+          if (silentMs < RaftSettings.ELECTION_TIMEOUT_MAX.toLong(TimeUnit.MILLISECONDS)) {
+            returning.followed(peerId, silentMs);
+          }
         }
       } catch (IOException | RuntimeException _) {
         // Closed, now or while we looked: nobody follows it.
@@ -49,15 +53,10 @@ final class SilentPeers {
     return silences;
   }
 
-  private void note(String peerId, long silentMs) {
-    // Ratis makes up an answer of 2 s ago for the followers of a new leader.
-    if (silentMs <= Replica.PROMPT_MS) {
-      returning.heard(peerId, silentMs);
-    }
-    String peer = ShardGroup.nodeOf(peerId);
-    if (silentMs > silenceMsMax && silent.add(peerId)) {
+  private void note(String peer, long silentMs) {
+    if (silentMs > silenceMsMax && silent.add(peer)) {
       LOG.log(Level.WARNING, "peer={0} has not answered for {1,number,#} ms", peer, silentMs);
-    } else if (silentMs <= silenceMsMax && silent.remove(peerId)) {
+    } else if (silentMs <= silenceMsMax && silent.remove(peer)) {
       LOG.log(Level.INFO, "peer={0} answers again", peer);
     }
   }

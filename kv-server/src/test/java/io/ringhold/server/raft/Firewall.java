@@ -7,6 +7,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -29,6 +30,11 @@ final class Firewall implements AutoCloseable {
 
   boolean passes(String from, String to) {
     return !silent && !cut.contains(new Link(from, to)) && !cut.contains(new Link(to, from));
+  }
+
+  /// The sockets of the connections from one node to another that are open now.
+  List<Socket> sockets(String from, String to) {
+    return List.copyOf(Objects.requireNonNull(forwarders.get(new Link(from, to))).open);
   }
 
   /// Cuts a node off from all others, both ways.

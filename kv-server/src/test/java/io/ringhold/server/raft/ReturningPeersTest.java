@@ -35,21 +35,12 @@ class ReturningPeersTest {
   }
 
   @Test
-  void aPeerThatAnswersInRaftKeepsItsConnectionWhileItsGrpcPortIsLate() {
-    for (int i = 0; i < 5; i++) {
-      passSeconds(1);
-      peers.heard("node-1@disk", 400);
-    }
+  void aRaftAnswerDoesNotEndASilence() {
     peers.heard("node-1@disk");
-
+    passSeconds(4);
+    peers.followed("node-1@disk", 0);
     assertThat(renewed).isEmpty();
-  }
 
-  @Test
-  void aSilenceBeginsWithTheLastAnswerAndNotWhenThatWasNoticed() {
-    passSeconds(2);
-    peers.heard("node-1@disk", 1_000);
-    passSeconds(2);
     peers.heard("node-1@disk");
 
     assertThat(renewed).containsExactly("node-1@disk");

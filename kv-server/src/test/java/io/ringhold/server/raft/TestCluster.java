@@ -44,6 +44,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BiPredicate;
 import java.util.function.LongUnaryOperator;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -111,6 +112,9 @@ final class TestCluster implements AutoCloseable {
 
   /// False: as nodes of older builds.
   volatile boolean clocksAreTold = true;
+
+  /// Given the asking and the asked node, whether a question for the time is answered.
+  volatile BiPredicate<String, String> answersTime = (_, _) -> true;
 
   /// What a leader that asks for a term hears of the one that was said.
   volatile LongUnaryOperator heardTerm = LongUnaryOperator.identity();
@@ -496,7 +500,7 @@ final class TestCluster implements AutoCloseable {
     @Override
     public CompletableFuture<OptionalLong> clock(String peerId) {
       String node = ShardGroup.nodeOf(peerId);
-      return reaches(node)
+      return reaches(node) && answersTime.test(self, node)
           ? CompletableFuture.completedFuture(
               clocksAreTold
                   ? OptionalLong.of(TestCluster.this.clock(node).millis())

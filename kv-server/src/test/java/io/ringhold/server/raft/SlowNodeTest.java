@@ -1,0 +1,52 @@
+package io.ringhold.server.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A node replicates the log in time, but misses the question for its clock that comes each second.
+class SlowNodeTest {
+  /// The preferred leader.
+  private static final String SLOW = "node-0";
+
+  @Test
+  void itGetsNoLeadershipAndKeepsItsRaftConnection(@TempDir Path root) throws IOException {
+    try (var cluster =
+        new TestCluster(root, TestCluster.Weakness.none(), TestCluster.othersThan(SLOW))) {
+      String leader = cluster.awaitLeader();
+      cluster.start(SLOW);
+      cluster.awaitFirstEntries();
+      awaitQuestions(cluster, leader, 3, true);
+      List<Socket> sockets =
+          await().until(() -> cluster.firewall().sockets(leader, SLOW), open -> !open.isEmpty());
+
+      awaitQuestions(cluster, leader, LeaderBalancer.checksBefore(0, Map.of(0, SLOW)) + 2, false);
+      assertThat(cluster.awaitLeader()).isEqualTo(leader);
+
+      awaitQuestions(cluster, leader, 3, true);
+      assertThat(sockets).noneMatch(Socket::isClosed);
+    }
+  }
+
+  private static void awaitQuestions(
+      TestCluster cluster, String leader, int count, boolean areAnswered) {
+    var asked = new AtomicInteger();
+    cluster.answersTime =
+        (from, to) -> {
+          if (from.equals(leader) && to.equals(SLOW)) {
+            asked.incrementAndGet();
+            return areAnswered;
+          }
+          return true;
+        };
+    await().atMost(TestCluster.TIMEOUT).until(() -> asked.get() >= count);
+  }
+}
