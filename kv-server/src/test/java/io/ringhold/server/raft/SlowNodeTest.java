@@ -29,9 +29,9 @@ class SlowNodeTest {
           await().until(() -> cluster.firewall().sockets(leader, SLOW), open -> !open.isEmpty());
 
       awaitQuestions(cluster, leader, LeaderBalancer.checksBefore(0, Map.of(0, SLOW)) + 2, false);
-      assertThat(cluster.awaitLeader()).isEqualTo(leader);
-
       awaitQuestions(cluster, leader, 3, true);
+
+      assertThat(cluster.awaitLeader()).isEqualTo(leader);
       assertThat(sockets).noneMatch(Socket::isClosed);
     }
   }
