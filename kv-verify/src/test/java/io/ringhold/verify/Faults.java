@@ -64,6 +64,7 @@ final class Faults implements AutoCloseable {
       awaitProgress(done, goal, workers);
       nemesis.stop();
       log.events().forEach(event -> System.out.println("fault: " + event));
+      nemesis.failures().forEach(failure -> System.out.println("fault did not end: " + failure));
     }
   }
 

@@ -21,8 +21,23 @@ class SplitsIT {
   @Test
   void thirtySplitsUnderLoadLoseNothing() throws Exception {
     ProcessCluster cluster = clusters.three(1);
-    assertThat(contradictions(cluster, 30)).isEmpty();
+    Thread probes = Thread.ofVirtual().start(() -> probeReadiness(cluster));
+    try {
+      assertThat(contradictions(cluster, 30)).isEmpty();
+    } finally {
+      probes.interrupt();
+    }
     assertThat(ReplicaComparison.of(cluster).differences()).isEmpty();
+    assertThat(cluster.nodes().stream().flatMap(node -> node.output().stream()))
+        .filteredOn(line -> line.contains("Error processing Health Checks"))
+        .isEmpty();
+  }
+
+  /// For a moment, a node has a replica of a shard that the cluster's document does not have yet.
+  private static void probeReadiness(ProcessCluster cluster) {
+    while (!Thread.interrupted()) {
+      cluster.nodes().forEach(ServerProcess::isReady);
+    }
   }
 
   /// Nodes that have not heard of the new shard still send its writes to the old one.

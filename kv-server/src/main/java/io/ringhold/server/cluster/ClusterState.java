@@ -54,6 +54,12 @@ public record ClusterState(
     return shard == META ? metaVoters : placement.get(shard);
   }
 
+  /// Whether the shard is placed on this disk. False for a shard that this document does not have
+  /// yet: a split makes the new replicas first, and adds their shard afterwards.
+  public boolean isPlaced(int shard, String storeId) {
+    return shard < shards() && storesOf(shard).contains(storeId);
+  }
+
   public Optional<Member> store(String storeId) {
     return members.stream().filter(member -> member.storeId().equals(storeId)).findFirst();
   }

@@ -87,7 +87,7 @@ public class ServingReadiness implements HealthCheck {
   /// A replica that has just been copied here has no leader before it has a vote, and one that has
   /// lost its vote has none until it is deleted: that takes nothing from the node.
   private static boolean belongs(ServingNode node, Replica replica) {
-    return node.view().state().storesOf(replica.shard()).contains(node.self().storeId());
+    return node.view().state().isPlaced(replica.shard(), node.self().storeId());
   }
 
   /// A node without any replica is new, or has been drained: it can pass requests on.

@@ -310,7 +310,7 @@ public final class NodeReconciler implements AutoCloseable {
       return;
     }
     for (int shard : raft.damaged()) {
-      boolean mine = state.storesOf(shard).contains(self.storeId());
+      boolean mine = state.isPlaced(shard, self.storeId());
       if (mine && state.moves().open().stream().noneMatch(move -> move.shard() == shard)) {
         peerCalls.reportDamage(self, shard);
       }

@@ -54,6 +54,14 @@ class SplitRulesTest {
     assertThat(rebalanced(cluster(5, 12)).shards()).isEqualTo(12);
   }
 
+  @Test
+  void aNewShardIsPlacedOnlyWhenItsSplitIsDone() {
+    ClusterState begun = ((Decision.Accepted) Verbs.on(cluster(3, 1), 0).split(0)).next();
+    ClusterState done = Objects.requireNonNull(begun.split()).done(begun, 0);
+    assertThat(begun.isPlaced(1, States.disk("n0"))).isFalse();
+    assertThat(done.isPlaced(1, States.disk("n0"))).isTrue();
+  }
+
   /// Each would fence the orders of the other, and neither would ever end.
   @Test
   void aMoveThatRunsIsWaitedForAndNoOtherBegins() {
