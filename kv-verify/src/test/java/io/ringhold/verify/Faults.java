@@ -64,7 +64,9 @@ final class Faults implements AutoCloseable {
       awaitProgress(done, goal, workers);
       nemesis.stop();
       log.events().forEach(event -> System.out.println("fault: " + event));
-      nemesis.failures().forEach(failure -> System.out.println("fault did not end: " + failure));
+      nemesis
+          .failures()
+          .forEach(failure -> System.out.println("could not start or undo a fault: " + failure));
     }
   }
 

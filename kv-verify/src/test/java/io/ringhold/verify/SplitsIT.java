@@ -33,7 +33,8 @@ class SplitsIT {
         .isEmpty();
   }
 
-  /// For a moment, a node has a replica of a shard that the cluster's document does not have yet.
+  /// During a split, a node briefly holds a replica whose shard is not in the cluster's state yet.
+  /// This probes without a pause, to hit that moment.
   private static void probeReadiness(ProcessCluster cluster) {
     while (!Thread.interrupted()) {
       cluster.nodes().forEach(ServerProcess::isReady);

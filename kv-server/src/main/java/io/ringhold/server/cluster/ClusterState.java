@@ -54,8 +54,8 @@ public record ClusterState(
     return shard == META ? metaVoters : placement.get(shard);
   }
 
-  /// Whether the shard is placed on this disk. False for a shard that this document does not have
-  /// yet: a split makes the new replicas first, and adds their shard afterwards.
+  /// Whether the shard is placed on this disk. False if the shard is not in this state yet: a split
+  /// creates the replicas of a new shard before it records that shard here.
   public boolean isPlaced(int shard, String storeId) {
     return shard < shards() && storesOf(shard).contains(storeId);
   }
@@ -87,7 +87,7 @@ public record ClusterState(
   public List<Integer> shardsOf(String storeId) {
     List<Integer> held = new ArrayList<>();
     for (int shard = META; shard < shards(); shard++) {
-      if (storesOf(shard).contains(storeId)) {
+      if (isPlaced(shard, storeId)) {
         held.add(shard);
       }
     }

@@ -13,9 +13,7 @@ public final class Rebuilding {
   private Rebuilding() {}
 
   public static Decision rebuild(ClusterState state, String storeId, int shard, long nowMs) {
-    if (shard < ClusterState.META
-        || shard >= state.shards()
-        || !state.storesOf(shard).contains(storeId)) {
+    if (shard < ClusterState.META || !state.isPlaced(shard, storeId)) {
       return refused(
           "NOT_A_REPLICA", "disk %s holds no replica of shard %s", storeId, Verbs.name(shard));
     }

@@ -198,7 +198,7 @@ public final class NodeReconciler implements AutoCloseable {
   private void adoptWhatWasSplitOff(ClusterState state) {
     for (int shard = 0; shard < state.shards(); shard++) {
       if (manifest.held().containsKey(shard)
-          || !state.storesOf(shard).contains(self.storeId())
+          || !state.isPlaced(shard, self.storeId())
           || comes(state, shard)) {
         missingSince.remove(shard);
       } else if (isAdopted(Groups.joined(state.clusterId(), shard))) {
@@ -323,9 +323,7 @@ public final class NodeReconciler implements AutoCloseable {
   }
 
   private boolean belongsHere(ClusterState state, int shard) {
-    return shard >= state.shards()
-        || state.storesOf(shard).contains(self.storeId())
-        || comes(state, shard);
+    return shard >= state.shards() || state.isPlaced(shard, self.storeId()) || comes(state, shard);
   }
 
   private boolean comes(ClusterState state, int shard) {

@@ -172,7 +172,7 @@ final class ClusterVerbs {
     Member to =
         state
             .node(request.getToNode())
-            .filter(member -> state.storesOf(shard).contains(member.storeId()))
+            .filter(member -> state.isPlaced(shard, member.storeId()))
             .orElseThrow(() ->
                 Errors.verbRefused(
                     "NOT_A_REPLICA",
