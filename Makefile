@@ -40,8 +40,10 @@ quick:
 verify:
 	@./kv verify --minutes 12 --nemesis all $(VERIFY)
 
+# Maven does not notice that classes were compiled without the linters. Without its notes it compiles them again.
 check:
-	@$(MVN) -q spotless:check test -Dtest='*ArchitectureTest' -Dsurefire.failIfNoSpecifiedTests=false
+	@rm -rf kv-*/target/maven-status
+	@$(MVN) -q -Plint spotless:check test -Dtest='*ArchitectureTest' -Dsurefire.failIfNoSpecifiedTests=false
 	@tools/manifests --check
 	@tools/charts
 	@tools/alerts
