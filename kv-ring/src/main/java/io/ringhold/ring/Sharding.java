@@ -77,7 +77,12 @@ public final class Sharding {
 
   /// The shard of a key.
   public int shardOf(byte[] key) {
-    int found = Arrays.binarySearch(ordered, KeyHash.of(key) ^ Long.MIN_VALUE);
+    return shardAt(KeyHash.of(key));
+  }
+
+  /// The shard whose arc contains a hash.
+  public int shardAt(long hash) {
+    int found = Arrays.binarySearch(ordered, hash ^ Long.MIN_VALUE);
     return owners[found < 0 ? -found - 2 : found];
   }
 

@@ -38,7 +38,8 @@ class AccessIT extends WithUsers {
           "insert inside",
           "acquire inside",
           "renew inside");
-  private static final List<String> USERS = List.of("ringhold.v1.Kv/ClusterMap");
+  private static final List<String> USERS =
+      List.of("ringhold.v1.Kv/ClusterMap", "ringhold.v1.Kv/Map");
   private static final List<String> OBSERVERS =
       List.of(
           "ringhold.admin.v1.Admin/Status",

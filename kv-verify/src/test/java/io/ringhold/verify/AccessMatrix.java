@@ -83,8 +83,8 @@ final class AccessMatrix {
     Stream.of(AdminGrpc.getServiceDescriptor(), PeerGrpc.getServiceDescriptor())
         .flatMap(service -> service.getMethods().stream())
         .forEach(method -> add(method.getFullMethodName(), method, prototype(method)));
-    var map = KvGrpc.getClusterMapMethod();
-    add(map.getFullMethodName(), map, prototype(map));
+    Stream.of(KvGrpc.getClusterMapMethod(), KvGrpc.getMapMethod())
+        .forEach(method -> add(method.getFullMethodName(), method, prototype(method)));
   }
 
   private void keys(String prefix, String where) {

@@ -31,6 +31,7 @@ enum Need {
           Map.entry(KvGrpc.SERVICE_NAME + "/Update", USER),
           Map.entry(KvGrpc.SERVICE_NAME + "/Sql", USER),
           Map.entry(KvGrpc.SERVICE_NAME + "/ClusterMap", USER),
+          Map.entry(KvGrpc.SERVICE_NAME + "/Map", USER),
           Map.entry("grpc.health.v1.Health/Check", NOTHING),
           Map.entry("grpc.health.v1.Health/Watch", NOTHING),
           Map.entry("grpc.reflection.v1.ServerReflection/ServerReflectionInfo", USER),

@@ -50,6 +50,11 @@ public final class Batches {
       return Responses.batch(node.calls().write(keyspace, write, caller));
     }
     if (request.getScope() != BatchRequest.Scope.PER_SHARD && !haveOneHash(operations)) {
+      // Clients that use `Kv/Map` divide a batch by shard themselves, and name no scope.
+      if (request.getScope() == BatchRequest.Scope.SCOPE_UNSPECIFIED
+          && split(node, operations).size() == 1) {
+        return Responses.batch(node.calls().write(keyspace, write, caller));
+      }
       throw Errors.invalid(
           "CROSS_SHARD_BATCH",
           "the keys of the batch can belong to different shards, and a batch is atomic only within one. Give the keys one {tag}, or ask for scope PER_SHARD");

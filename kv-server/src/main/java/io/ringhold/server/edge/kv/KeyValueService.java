@@ -14,6 +14,8 @@ import io.ringhold.api.v1.GetRequest;
 import io.ringhold.api.v1.GetResponse;
 import io.ringhold.api.v1.GetSiblingsRequest;
 import io.ringhold.api.v1.KvGrpc;
+import io.ringhold.api.v1.MapRequest;
+import io.ringhold.api.v1.MapResponse;
 import io.ringhold.api.v1.PipelineRequest;
 import io.ringhold.api.v1.PipelineResponse;
 import io.ringhold.api.v1.PutRequest;
@@ -136,6 +138,12 @@ public class KeyValueService extends KvGrpc.KvImplBase {
   @Override
   public void clusterMap(ClusterMapRequest request, StreamObserver<ClusterMapResponse> answer) {
     Calls.unary(answer, () -> Maps.of(nodes.serving()));
+  }
+
+  @Override
+  @Deprecated
+  public void map(MapRequest request, StreamObserver<MapResponse> answer) {
+    Calls.unary(answer, () -> EqualArcs.of(Maps.of(nodes.serving())));
   }
 
   @Override
