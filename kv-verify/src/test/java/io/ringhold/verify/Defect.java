@@ -21,18 +21,26 @@ import javax.tools.ToolProvider;
 public record Defect(String file, String right, String wrong) {
   private static final String SOURCES = "kv-server/src/main/java/io/ringhold/server";
 
-  /// Makes a directory that can be `ringhold.home`, with the packaged server but for this defect.
-  public void build(Path home) throws IOException {
-    Path checkout = Path.of(System.getProperty("ringhold.home", ".."));
-    String source = Files.readString(checkout.resolve(SOURCES).resolve(file));
+  /// Today's source of the file, with this defect.
+  public String source() throws IOException {
+    String source = Files.readString(checkout().resolve(SOURCES).resolve(file));
     assertThat(Pattern.compile(right, Pattern.LITERAL).matcher(source).results())
         .as("places in %s with: %s", file, right)
         .hasSize(1);
+    return source.replace(right, wrong);
+  }
+
+  private static Path checkout() {
+    return Path.of(System.getProperty("ringhold.home", ".."));
+  }
+
+  /// Makes a directory that can be `ringhold.home`, with the packaged server but for this defect.
+  public void build(Path home) throws IOException {
     ServerCopy server = ServerCopy.in(home.resolve("kv-server/target/quarkus-app"));
-    Files.copy(checkout.resolve("kv-server/server.jvm"), home.resolve("kv-server/server.jvm"));
+    Files.copy(checkout().resolve("kv-server/server.jvm"), home.resolve("kv-server/server.jvm"));
     Path changed = home.resolve(file);
     Files.createDirectories(changed.getParent());
-    Files.writeString(changed, source.replace(right, wrong));
+    Files.writeString(changed, source());
     Path classes = Files.createDirectory(home.resolve("classes"));
     compile(changed, server.app(), classes);
     server.put(classes);

@@ -32,15 +32,20 @@ public final class Namespaces implements Network, AutoCloseable {
 
   private Namespaces() {}
 
-  /// Whether this process may make namespaces.
+  /// Whether this process may make namespaces. It tries, since root in a container often may not.
   public static boolean arePossible() {
     try {
-      return Shell.run("id", "-u").strip().equals("0")
-          && !Shell.run("ip", "netns", "list").contains("Cannot")
-          && Shell.run("iptables", "-V").startsWith("iptables");
+      String tools = "ip link add probe type bridge && iptables -w -L && tc qdisc show";
+      Shell.run("unshare", "--net", "--mount", "sh", "-c", tools);
+      return true;
     } catch (IOException _) {
       return false;
     }
+  }
+
+  /// What to do where it may not.
+  static String howToGetThem() {
+    return "network faults need root, ip, tc and iptables";
   }
 
   public static Namespaces create() throws IOException {

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// @param foreign whether the cluster was there already, and others may do things to it
 /// @param split whether shards were split meanwhile
 /// @param faultsAsked words of the kinds of faults that were asked for
-/// @param faultsIntended those of these kinds that this run can make
+/// @param faultsLeftOut kinds that would have been asked for if they were possible, and why not
+/// @param faultsIntended those of the asked kinds that this run can make
 /// @param spells what was out of order when
 /// @param sights what the cluster said of itself; empty when nobody looked
 /// @param mishaps why the run may not show what it was meant to show: faults that failed, clients
@@ -30,6 +31,7 @@ public record Evidence(
     boolean split,
     List<Operation> history,
     List<String> faultsAsked,
+    List<String> faultsLeftOut,
     List<Nemesis.Intended> faultsIntended,
     List<FaultLog.Event> faults,
     List<FaultLog.Spell> spells,
@@ -40,6 +42,7 @@ public record Evidence(
   public Evidence {
     history = List.copyOf(history);
     faultsAsked = List.copyOf(faultsAsked);
+    faultsLeftOut = List.copyOf(faultsLeftOut);
     faultsIntended = List.copyOf(faultsIntended);
     faults = List.copyOf(faults);
     spells = List.copyOf(spells);

@@ -71,6 +71,7 @@ public final class HtmlReport {
     if (!summary.notLookedAt().isEmpty()) {
       paragraph("Not looked at: " + String.join("; ", summary.notLookedAt()) + ".");
     }
+    list("Faults that were left out", evidence.faultsLeftOut());
     list("Why it is void", summary.reasons());
     list("Replicas differ", evidence.differences());
     violations();

@@ -35,6 +35,7 @@ public final class SummaryForm {
         .with("by_kind", operations)
         .with("keys", evidence.judgement().keys())
         .with("faults", numbers(summary.faults()))
+        .with("faults_left_out", texts(evidence.faultsLeftOut()))
         .with("longest_write_pause_ms", millis(summary.writePauses()))
         .with("longest_standstill_ms", millis(summary.standstills()))
         .with("replica_differences", texts(evidence.differences()))

@@ -51,6 +51,7 @@ final class AvailableRun {
   private static final int READERS = 64;
 
   /// @param healing how long the replicas took to become equal
+  /// @param asked each of these kinds must be among the faults
   /// @param mishaps why the run does not show all that it should
   record Result(
       long operations,
@@ -58,6 +59,7 @@ final class AvailableRun {
       int keys,
       int siblingsMax,
       Duration healing,
+      FaultChoice asked,
       Map<String, Long> faults,
       List<String> violations,
       List<String> mishaps) {
@@ -65,12 +67,22 @@ final class AvailableRun {
       if (!violations.isEmpty()) {
         return Verdict.VIOLATED;
       }
-      return mishaps.isEmpty() && operations > 0 ? Verdict.OK : Verdict.VOID;
+      return reasons().isEmpty() && operations > 0 ? Verdict.OK : Verdict.VOID;
+    }
+
+    private List<String> reasons() {
+      return Stream.concat(
+              mishaps.stream(),
+              asked.kinds().stream()
+                  .map(Kind::word)
+                  .filter(kind -> !faults.containsKey(kind))
+                  .map(kind -> "no fault of the kind " + kind + " took place"))
+          .toList();
     }
 
     List<String> lines(int violationsShown) {
       List<String> lines = new ArrayList<>(violations.stream().limit(violationsShown).toList());
-      mishaps.forEach(mishap -> lines.add("void: " + mishap));
+      reasons().forEach(reason -> lines.add("void: " + reason));
       lines.add(
           "%s operations answered, %s unknown, on %s keys; at most %d siblings; replicas equal after %s"
               .formatted(
@@ -80,6 +92,7 @@ final class AvailableRun {
                   siblingsMax,
                   Units.duration(healing)));
       lines.add("faults: " + faults);
+      asked.leftOut().forEach(kinds -> lines.add("left out: " + kinds));
       lines.add("%s: %s violations".formatted(verdict(), Units.count(violations.size())));
       return lines;
     }
@@ -95,8 +108,9 @@ final class AvailableRun {
           .with("siblings_max", siblingsMax)
           .with("healing_ms", healing.toMillis())
           .with("faults", counts)
+          .with("faults_left_out", Json.texts(asked.leftOut()))
           .with("violations", Json.texts(violations))
-          .with("void", Json.texts(mishaps));
+          .with("void", Json.texts(reasons()));
     }
   }
 
@@ -112,7 +126,7 @@ final class AvailableRun {
   }
 
   Result carryOut() throws IOException, InterruptedException {
-    return Stage.with(plan, progress::phase, this::on);
+    return Stage.with(plan, this::on);
   }
 
   private Result on(Stage stage) throws IOException, InterruptedException {
@@ -255,6 +269,7 @@ final class AvailableRun {
         byKey.size(),
         history.stream().mapToInt(step -> step.shown().size()).max().orElse(0),
         healing,
+        plan.faults(),
         faults.stream()
             .filter(fault -> !fault.failed())
             .collect(

@@ -30,7 +30,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -38,7 +37,7 @@ import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /// One run: a new cluster, load and faults for a while, then the truth.
-public final class Run {
+final class Run {
   private static final Duration CALM = Duration.ofSeconds(3);
 
   /// Of a run's length, the part at its end in which all is healed and the load goes on.
@@ -49,14 +48,14 @@ public final class Run {
   /// @param length of load and faults together
   /// @param level what the clients' reads ask for, though they are judged as linearizable
   /// @param out directory for history, fault log and the servers' data
-  public record Plan(
+  record Plan(
       String commit,
       @Nullable KvClientOptions foreign,
       int nodes,
       int shards,
       Duration length,
       long seed,
-      Set<Kind> faults,
+      FaultChoice faults,
       int clients,
       int operationsPerSecond,
       ReadLevel level,
@@ -87,7 +86,7 @@ public final class Run {
   }
 
   Summary carryOut() throws IOException, InterruptedException {
-    return plan.foreign == null ? Stage.with(plan, watcher::phase, this::on) : visit(plan.foreign);
+    return plan.foreign == null ? Stage.with(plan, this::on) : visit(plan.foreign);
   }
 
   private Summary on(Stage stage) throws IOException, InterruptedException {
@@ -207,7 +206,8 @@ public final class Run {
             plan.isForeign(),
             split,
             operations,
-            plan.faults.stream().map(Kind::word).sorted().toList(),
+            plan.faults.kinds().stream().map(Kind::word).sorted().toList(),
+            plan.faults.leftOut(),
             intended,
             faults.events(),
             faults.spells(),

@@ -9,11 +9,11 @@ import io.ringhold.verify.nemesis.FaultLog;
 import io.ringhold.verify.nemesis.Kind;
 import io.ringhold.verify.nemesis.Namespaces;
 import io.ringhold.verify.nemesis.Nemesis;
+import io.ringhold.verify.nemesis.OwnSessions;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.function.BooleanSupplier;
+import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A cluster that is not started yet, with the means to harm it that the plan needs and this
@@ -30,23 +30,15 @@ record Stage(
   }
 
   /// Ends all servers afterwards.
-  static <T> T with(Run.Plan plan, Consumer<String> say, Play<T> play)
-      throws IOException, InterruptedException {
+  static <T> T with(Run.Plan plan, Play<T> play) throws IOException, InterruptedException {
     Path data = plan.out().resolve("servers");
     try (var network = Namespaces.arePossible() ? Namespaces.create() : null) {
-      if (network == null) {
-        say.accept("no network faults in this run: they need root, ip and iptables");
-      }
-      Network wires = network == null ? Network.loopback() : network;
-      Disks disks =
-          has(plan, Kind.POWER, Disks::arePossible, Disks::howToGetThem, say)
-              ? Disks.over(wires)
-              : null;
+      Set<Kind> kinds = plan.faults().kinds();
+      Network wires = network == null ? OwnSessions.over(Network.loopback()) : network;
+      Disks disks = kinds.contains(Kind.POWER) && Disks.arePossible() ? Disks.over(wires) : null;
       Network where = disks == null ? wires : disks;
       try (var clocks =
-              has(plan, Kind.CLOCK, Clocks::arePossible, Clocks::howToGetThem, say)
-                  ? Clocks.over(where, data)
-                  : null;
+              kinds.contains(Kind.CLOCK) && Clocks.arePossible() ? Clocks.over(where, data) : null;
           var cluster =
               new ProcessCluster(
                   data, plan.nodes(), plan.shards(), clocks == null ? where : clocks)) {
@@ -55,24 +47,16 @@ record Stage(
     }
   }
 
-  private static boolean has(
-      Run.Plan plan,
-      Kind kind,
-      BooleanSupplier possible,
-      Supplier<String> advice,
-      Consumer<String> say) {
-    if (!plan.faults().contains(kind)) {
-      return false;
-    }
-    boolean isPossible = possible.getAsBoolean();
-    if (!isPossible) {
-      say.accept(advice.get());
-    }
-    return isPossible;
-  }
-
   Nemesis nemesis(Run.Plan plan, FaultLog log, Consumer<Operation> history) {
     return new Nemesis(
-        cluster, network, disks, clocks, log, history, plan.faults(), plan.length(), plan.seed());
+        cluster,
+        network,
+        disks,
+        clocks,
+        log,
+        history,
+        plan.faults().kinds(),
+        plan.length(),
+        plan.seed());
   }
 }

@@ -15,9 +15,7 @@ import io.ringhold.verify.check.SplitHistory;
 import io.ringhold.verify.check.Violation;
 import io.ringhold.verify.history.HistoryReader;
 import io.ringhold.verify.history.Operation;
-import io.ringhold.verify.nemesis.Clocks;
-import io.ringhold.verify.nemesis.Disks;
-import io.ringhold.verify.nemesis.Kind;
+import io.ringhold.verify.nemesis.Need;
 import io.ringhold.verify.report.HtmlReport;
 import io.ringhold.verify.report.Summary;
 import io.ringhold.verify.report.SummaryForm;
@@ -27,7 +25,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -86,12 +83,12 @@ final class VerifyCommand implements Callable<Integer> {
       names = "--nemesis",
       split = ",",
       paramLabel = "KIND",
-      defaultValue = "kill,pause,partition,loss,slow",
       description = {
         "kill, power, pause, partition, loss, slow, wipe, membership, reopen, disk, clock, sessions;",
-        "all: all of these, but clock and power only where they are possible; none: no faults;",
+        "all: those of these that are possible here; none: no faults;",
         "split and grow, which are not part of all.",
-        "Default: ${DEFAULT-VALUE}."
+        "A kind that you name must take place, or the run is VOID.",
+        "Default: kill and pause, and as root also partition, loss and slow."
       })
   private List<String> nemesis = List.of();
 
@@ -185,7 +182,7 @@ final class VerifyCommand implements Callable<Integer> {
     Files.createDirectories(plan.out());
     Summary summary;
     try (var progress = RunProgress.start(console, plan.length())) {
-      progress.phase(describe(plan));
+      announce(plan, progress);
       summary = new Run(plan, progress).carryOut();
     }
     Json.Struct json = SummaryForm.json(summary);
@@ -211,7 +208,7 @@ final class VerifyCommand implements Callable<Integer> {
     Files.createDirectories(plan.out());
     AvailableRun.Result result;
     try (var progress = RunProgress.start(console, plan.length())) {
-      progress.phase(describe(plan));
+      announce(plan, progress);
       result = new AvailableRun(plan, progress).carryOut();
     }
     Files.writeString(plan.out().resolve("summary.json"), result.json() + "\n");
@@ -223,9 +220,13 @@ final class VerifyCommand implements Callable<Integer> {
     return exitCode(result.verdict());
   }
 
-  private String describe(Run.Plan plan) {
-    return "seed %d; %s minutes; faults: %s; everything goes to %s"
-        .formatted(plan.seed(), minutes, String.join(", ", nemesis), plan.out());
+  private void announce(Run.Plan plan, RunProgress progress) {
+    FaultChoice faults = plan.faults();
+    progress.phase(
+        "seed %d; %s minutes; faults: %s; everything goes to %s"
+            .formatted(plan.seed(), minutes, faults.words(), plan.out()));
+    faults.leftOut().forEach(kinds -> progress.phase("left out: " + kinds));
+    faults.inVain().forEach(kinds -> progress.phase("the run will be VOID for lack of " + kinds));
   }
 
   private static int exitCode(Verdict verdict) {
@@ -243,8 +244,8 @@ final class VerifyCommand implements Callable<Integer> {
     if (clients < 1 || clients > 4096) {
       throw Failure.usage("--clients is 1 to 4096, not " + clients);
     }
-    if (minutes < 0.2) {
-      throw Failure.usage("--minutes is at least 0.2, not " + minutes);
+    if (minutes < 0.1) {
+      throw Failure.usage("--minutes is at least 0.1, not " + minutes);
     }
     long chosen = seed == null ? ThreadLocalRandom.current().nextInt(1_000_000) : seed;
     Path directory = out == null ? console.home().resolve("target/verify/" + chosen) : out;
@@ -258,47 +259,13 @@ final class VerifyCommand implements Callable<Integer> {
         shards,
         Duration.ofMillis((long) (minutes * 60_000)),
         chosen,
-        endpoints.isEmpty() ? kinds() : Set.of(),
+        endpoints.isEmpty()
+            ? FaultChoice.of(nemesis, Need.here(nodes))
+            : FaultChoice.exactly(Set.of()),
         clients,
         rate,
         staleReads ? ReadLevel.STALE : ReadLevel.LINEARIZABLE,
         directory.toAbsolutePath().normalize());
-  }
-
-  private Set<Kind> kinds() {
-    Set<Kind> kinds = EnumSet.noneOf(Kind.class);
-    for (String word : nemesis) {
-      switch (word) {
-        case "none" -> {}
-        case "all" -> kinds.addAll(allKinds());
-        default ->
-            kinds.add(
-                Kind.of(word)
-                    .orElseThrow(() ->
-                        Failure.usage(
-                            "--nemesis knows %s, all and none, not '%s'"
-                                .formatted(String.join(", ", Kind.words()), word))));
-      }
-    }
-    return kinds;
-  }
-
-  /// Who names a kind insists on it; who wants all there is gets those that are possible.
-  private Set<Kind> allKinds() {
-    Set<Kind> kinds = EnumSet.allOf(Kind.class);
-    kinds.removeAll(Kind.SPLITTING);
-    if (!Clocks.arePossible()) {
-      leaveOut(kinds, Kind.CLOCK, Clocks.howToGetThem());
-    }
-    if (!Disks.arePossible()) {
-      leaveOut(kinds, Kind.POWER, Disks.howToGetThem());
-    }
-    return kinds;
-  }
-
-  private void leaveOut(Set<Kind> kinds, Kind kind, String reason) {
-    console.say("verify: the fault '%s' is left out: %s".formatted(kind.word(), reason));
-    kinds.remove(kind);
   }
 
   /// Outside of a checkout nobody knows.
@@ -329,6 +296,7 @@ final class VerifyCommand implements Callable<Integer> {
                 Units.duration(summary.longestWritePause()),
                 Units.duration(summary.longestStandstill())));
     console.line("faults: " + summary.faults());
+    summary.evidence().faultsLeftOut().forEach(kinds -> console.line("left out: " + kinds));
     if (!summary.notLookedAt().isEmpty()) {
       console.line("not looked at: " + String.join("; ", summary.notLookedAt()));
     }

@@ -46,6 +46,16 @@ class NotCheckedTest {
   }
 
   @Test
+  void faultsThatWereLeftOutAreNamedWithTheReasonAndSpoilNothing() {
+    run.leftOut = List.of("loss, slow: no root");
+    Summary summary = run.summary();
+    assertThat(summary.verdict()).isEqualTo(Verdict.OK);
+    assertThat(SummaryForm.json(summary).toString())
+        .contains("\"faults_left_out\":[\"loss, slow: no root\"]");
+    assertThat(HtmlReport.of(summary)).contains("left out</h2><ul><li>loss, slow: no root");
+  }
+
+  @Test
   void whatWasDoneIsNotNamed() {
     run.asked = Kind.words();
     add(new Action.Put("ttl/0", "x", Condition.NONE, 60_000), OK);

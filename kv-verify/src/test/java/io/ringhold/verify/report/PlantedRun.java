@@ -26,6 +26,7 @@ final class PlantedRun {
   boolean foreign;
   int nodes = 3;
   List<String> asked = List.of();
+  List<String> leftOut = List.of();
   List<Nemesis.Intended> intended = List.of();
   List<FaultLog.Event> faults = List.of();
   List<Sight> sights = List.of();
@@ -147,6 +148,7 @@ final class PlantedRun {
             false,
             history,
             asked,
+            leftOut,
             intended,
             faults,
             List.of(),
