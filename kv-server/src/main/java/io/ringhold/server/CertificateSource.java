@@ -1,6 +1,7 @@
 package io.ringhold.server;
 
 import io.ringhold.server.disk.StartRefused;
+import io.ringhold.server.time.Timing;
 import io.ringhold.server.tls.Certificates;
 import io.ringhold.server.tls.Plaintext;
 import io.ringhold.server.tokens.TokenIssuers;
@@ -16,19 +17,20 @@ import java.util.Optional;
 public class CertificateSource {
   @Produces
   @Singleton
-  TokenIssuers issuers(ServerConfig config) {
-    return new TokenIssuers(config.tlsDir().map(directory -> Path.of(directory, "issuers.json")));
+  TokenIssuers issuers(ServerConfig config, Timing timing) {
+    return new TokenIssuers(
+        config.tlsDir().map(directory -> Path.of(directory, "issuers.json")), timing);
   }
 
   @Produces
   @Singleton
-  Optional<Certificates> certificates(ServerConfig config) {
+  Optional<Certificates> certificates(ServerConfig config, Timing timing) {
     return config
         .tlsDir()
         .map(directory -> {
           try {
             return new Certificates(
-                Path.of(directory), config.cluster(), Plaintext.of(config.plaintext()));
+                Path.of(directory), config.cluster(), Plaintext.of(config.plaintext()), timing);
           } catch (StartRefused e) {
             System.err.println("ringhold: " + e.why());
             System.exit(Startup.EXIT_REFUSED);

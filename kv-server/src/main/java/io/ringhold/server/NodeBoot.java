@@ -38,6 +38,7 @@ import io.ringhold.server.routing.PeerClients;
 import io.ringhold.server.routing.RemoteCheckpoints;
 import io.ringhold.server.routing.Router;
 import io.ringhold.server.routing.ShardCalls;
+import io.ringhold.server.time.Timing;
 import io.ringhold.server.tls.Certificates;
 import io.ringhold.storage.Engine;
 import io.ringhold.storage.EngineOptions;
@@ -61,6 +62,7 @@ final class NodeBoot {
   private static final Duration ZONE_TIMEOUT = Duration.ofSeconds(60);
 
   private final ServerConfig config;
+  private final Timing timing;
   private final Optional<Certificates> certificates;
   private final NodeHolder holder;
   private final Consumer<String> refused;
@@ -69,10 +71,12 @@ final class NodeBoot {
   /// @param refused is told why a node that has started must not go on
   NodeBoot(
       ServerConfig config,
+      Timing timing,
       Optional<Certificates> certificates,
       NodeHolder holder,
       Consumer<String> refused) {
     this.config = config;
+    this.timing = timing;
     this.certificates = certificates;
     this.holder = holder;
     this.refused = refused;
@@ -207,7 +211,8 @@ final class NodeBoot {
                     config.host(),
                     config.raftPort(),
                     LogDirectories.under(root),
-                    certificates),
+                    certificates,
+                    timing),
                 engine,
                 peers,
                 new ReplicaTransfers.Options(
@@ -248,7 +253,12 @@ final class NodeBoot {
     Mover mover =
         started(
             new Mover(
-                meta, view.state(), parts.peerCalls(), InstantSource.system(), Mover.Seam.NONE));
+                meta,
+                view.state(),
+                parts.peerCalls(),
+                InstantSource.system(),
+                timing,
+                Mover.Seam.NONE));
     NodeReconciler reconciler =
         started(
             new NodeReconciler(

@@ -84,4 +84,8 @@ public interface ServerConfig {
   /// How much of them each shard keeps.
   @WithDefault("256")
   int historyMib();
+
+  /// For tests: see [io.ringhold.server.time.Timing].
+  @WithDefault("1")
+  double timeoutScale();
 }

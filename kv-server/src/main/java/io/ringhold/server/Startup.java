@@ -9,6 +9,7 @@ import io.quarkus.runtime.StartupEvent;
 import io.ringhold.server.disk.StartRefused;
 import io.ringhold.server.edge.kv.HealthAnswers;
 import io.ringhold.server.node.NodeHolder;
+import io.ringhold.server.time.Timing;
 import io.ringhold.server.tls.Certificates;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
@@ -28,13 +29,19 @@ public class Startup {
 
   private final NodeHolder holder = new NodeHolder();
   private final ServerConfig config;
+  private final Timing timing;
   private final HealthAnswers health;
   private final Optional<Certificates> certificates;
   private @Nullable NodeBoot boot;
   private @Nullable Thread booting;
 
-  Startup(ServerConfig config, Optional<Certificates> certificates, HealthAnswers health) {
+  Startup(
+      ServerConfig config,
+      Timing timing,
+      Optional<Certificates> certificates,
+      HealthAnswers health) {
     this.config = config;
+    this.timing = timing;
     this.certificates = certificates;
     this.health = health;
   }
@@ -49,7 +56,7 @@ public class Startup {
     if (LaunchMode.current() == LaunchMode.NORMAL) {
       ApplicationLifecycleManager.setDefaultExitCodeHandler(Startup::end);
     }
-    boot = new NodeBoot(config, certificates, holder, Startup::refuse);
+    boot = new NodeBoot(config, timing, certificates, holder, Startup::refuse);
     health.serving(false);
     // Founding waits for the other nodes, and they ask this one through its services: so not on
     // this

@@ -26,6 +26,7 @@ import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.LogEntry;
 import io.ringhold.server.shard.LogEntryCodec;
 import io.ringhold.server.shard.StorageKeys;
+import io.ringhold.server.time.Timing;
 import io.ringhold.server.tokens.TokenIssuers;
 import io.ringhold.server.wire.Requests;
 import io.ringhold.sql.Sql;
@@ -52,7 +53,7 @@ public class FuzzTest {
   private static final Keyspace KEYSPACE = STATE.keyspaces().getFirst();
   private static final Path RESOURCES = Path.of("src/test/resources");
   private static final TokenIssuers ISSUERS =
-      new TokenIssuers(Optional.of(RESOURCES.resolve("fuzz-issuers.json")));
+      new TokenIssuers(Optional.of(RESOURCES.resolve("fuzz-issuers.json")), Timing.PRODUCTION);
 
   @Test
   void theCorpusIsHandled() throws IOException {

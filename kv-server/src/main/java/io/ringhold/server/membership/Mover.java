@@ -10,6 +10,7 @@ import io.ringhold.server.cluster.Sizes;
 import io.ringhold.server.cluster.Split;
 import io.ringhold.server.raft.Deadline;
 import io.ringhold.server.raft.ShardGroup;
+import io.ringhold.server.time.Timing;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -33,9 +34,6 @@ import org.jspecify.annotations.Nullable;
 /// the same replicas, and goes on.
 public final class Mover implements AutoCloseable {
   private static final Logger LOG = System.getLogger(Mover.class.getName());
-  private static final Duration PERIOD = Duration.ofMillis(250);
-  private static final Duration MEND_PERIOD = Duration.ofSeconds(10);
-  private static final Duration QUOTA_PERIOD = Duration.ofSeconds(2);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /// Where tests stop a mover, as a kill would.
@@ -75,7 +73,12 @@ public final class Mover implements AutoCloseable {
 
   /// @param founding the document to begin with when there is none
   public Mover(
-      MetaGroup meta, ClusterState founding, PeerCalls peerCalls, InstantSource clock, Seam seam) {
+      MetaGroup meta,
+      ClusterState founding,
+      PeerCalls peerCalls,
+      InstantSource clock,
+      Timing timing,
+      Seam seam) {
     this.meta = meta;
     this.founding = founding;
     this.peerCalls = peerCalls;
@@ -86,11 +89,13 @@ public final class Mover implements AutoCloseable {
         List.of(
             Thread.ofVirtual()
                 .name("quotas")
-                .unstarted(() -> run(quotas::check, QUOTA_PERIOD, KeyspaceQuotas::areSet)),
-            Thread.ofVirtual().name("mover").unstarted(() -> run(this::move, PERIOD, Mover::isDue)),
+                .unstarted(() -> run(quotas::check, timing.quotaPeriod(), KeyspaceQuotas::areSet)),
+            Thread.ofVirtual()
+                .name("mover")
+                .unstarted(() -> run(this::move, timing.clusterPeriod(), Mover::isDue)),
             Thread.ofVirtual()
                 .name("mender")
-                .unstarted(() -> run(this::mend, MEND_PERIOD, _ -> true)));
+                .unstarted(() -> run(this::mend, timing.mendPeriod(), _ -> true)));
   }
 
   public void start() {

@@ -11,7 +11,6 @@ import io.ringhold.server.raft.ShardGroup;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,9 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class NodeReconciler implements AutoCloseable {
   private static final Logger LOG = System.getLogger(NodeReconciler.class.getName());
   private static final int ROUNDS_PER_REPORT = 8;
-  private static final Duration PERIOD = Duration.ofMillis(250);
   private static final int ASK_ANYBODY_EVERY = 8;
-  private static final Duration MISSING_MAX = Duration.ofSeconds(30);
 
   private final Member self;
   private final ClusterView view;
@@ -84,7 +81,7 @@ public final class NodeReconciler implements AutoCloseable {
     try {
       while (!closed) {
         round();
-        look.tryAcquire(PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+        look.tryAcquire(raft.timing().clusterPeriod().toMillis(), TimeUnit.MILLISECONDS);
         look.drainPermits();
       }
     } catch (InterruptedException _) {
@@ -203,7 +200,8 @@ public final class NodeReconciler implements AutoCloseable {
         missingSince.remove(shard);
       } else if (isAdopted(Groups.joined(state.clusterId(), shard))) {
         LOG.log(Level.INFO, "shard={0} is here since another one was split", shard);
-      } else if (missingSince.computeIfAbsent(shard, _ -> System.nanoTime()) + MISSING_MAX.toNanos()
+      } else if (missingSince.computeIfAbsent(shard, _ -> System.nanoTime())
+              + raft.timing().missingShard().toNanos()
           < System.nanoTime()) {
         missingSince.remove(shard);
         peerCalls.reportDamage(self, shard);

@@ -2,7 +2,6 @@ package io.ringhold.server.raft;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
@@ -18,8 +17,6 @@ import org.apache.ratis.protocol.RaftPeerId;
 /// one that is stopping or has just come back is left alone.
 final class LeaderBalancer implements AutoCloseable {
   private static final Logger LOG = System.getLogger(LeaderBalancer.class.getName());
-  private static final long PERIOD_MS = 1_000;
-  private static final Duration BETWEEN_GIFTS_MIN = Duration.ofSeconds(30);
 
   /// Longer than a stopping node, which has given its leaderships away, stays open.
   private static final int CHECKS_IN_A_ROW = 10;
@@ -43,12 +40,10 @@ final class LeaderBalancer implements AutoCloseable {
   }
 
   void start() {
+    long periodMs = node.timing().replicaPeriod().toMillis();
     var _ =
         timer.scheduleWithFixedDelay(
-            () -> node.replicas().forEach(this::check),
-            PERIOD_MS,
-            PERIOD_MS,
-            TimeUnit.MILLISECONDS);
+            () -> node.replicas().forEach(this::check), periodMs, periodMs, TimeUnit.MILLISECONDS);
   }
 
   private void check(Replica replica) {
@@ -64,7 +59,7 @@ final class LeaderBalancer implements AutoCloseable {
               .anyMatch(peer ->
                   peer.peerId().equals(preferred)
                       && report.voters().contains(preferred)
-                      && peer.lastResponseMs() <= Replica.PROMPT_MS
+                      && peer.lastResponseMs() <= node.timing().prompt().toMillis()
                       && report.committedIndex() - peer.matchIndex() <= Replica.NEAR);
       // An overloaded node may replicate the log in time and still answer gRPC calls too late.
       if (!couldTakeOver || !clocks.isPrompt(preferred) || hasJustComeBack(replica.shard())) {
@@ -77,7 +72,7 @@ final class LeaderBalancer implements AutoCloseable {
           return;
         }
         givenAtNanos.put(replica.shard(), System.nanoTime());
-        Leaderships.transfer(node.server(), replica, RaftPeerId.valueOf(preferred));
+        node.leaderships().transfer(replica, RaftPeerId.valueOf(preferred));
         LOG.log(Level.DEBUG, "shard={0} leadership given to peer={1}", replica.shard(), preferred);
       }
     } catch (Exception e) {
@@ -100,7 +95,7 @@ final class LeaderBalancer implements AutoCloseable {
   /// The preferred node has its reasons to give a leadership back, a full disk for one.
   private boolean hasJustComeBack(int shard) {
     Long given = givenAtNanos.get(shard);
-    return given != null && System.nanoTime() - given < BETWEEN_GIFTS_MIN.toNanos();
+    return given != null && System.nanoTime() - given < node.timing().betweenHandovers().toNanos();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.ringhold.server.raft;
 
+import io.ringhold.server.time.Timing;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -20,10 +21,9 @@ import org.apache.ratis.server.RaftServer;
 /// ever, see [RefusedWrites].
 final class LeadershipWatchdog implements AutoCloseable {
   private static final Logger LOG = System.getLogger(LeadershipWatchdog.class.getName());
-  private static final long PERIOD_MS = 500;
-  static final Duration SILENCE_MAX = Duration.ofSeconds(3);
 
   private final RaftNode node;
+  private final boolean forcesDown;
   private final long silenceMsMax;
   private final Duration refusingMax;
   private final SilentPeers silentPeers;
@@ -32,25 +32,31 @@ final class LeadershipWatchdog implements AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().name("leadership-watchdog").daemon().factory());
 
+  /// @param forcesDown see [RaftNode.Seams]
   LeadershipWatchdog(
-      RaftNode node, Duration silenceMax, WedgedFollowers wedged, ReturningPeers returning) {
+      RaftNode node, boolean forcesDown, WedgedFollowers wedged, ReturningPeers returning) {
+    Timing timing = node.timing();
     this.node = node;
-    this.silenceMsMax = silenceMax.toMillis();
-    this.refusingMax = Leaderships.TRANSFER_TIMEOUT.plus(silenceMax);
+    this.forcesDown = forcesDown;
+    this.silenceMsMax = timing.majoritySilence().toMillis();
+    this.refusingMax = timing.handover().plus(timing.majoritySilence());
     this.wedged = wedged;
-    this.silentPeers = new SilentPeers(silenceMax, returning);
+    this.silentPeers = new SilentPeers(timing, returning);
   }
 
   void start() {
+    long periodMs = node.timing().watchdogPeriod().toMillis();
     var _ =
         timer.scheduleWithFixedDelay(
             () -> {
-              node.replicas().forEach(this::check);
+              if (forcesDown) {
+                node.replicas().forEach(this::check);
+              }
               silentPeers.look(node.replicas());
               wedged.look(node.replicas());
             },
-            PERIOD_MS,
-            PERIOD_MS,
+            periodMs,
+            periodMs,
             TimeUnit.MILLISECONDS);
   }
 
@@ -62,7 +68,7 @@ final class LeadershipWatchdog implements AutoCloseable {
             "shard={0} this node leads it but a majority has been silent for {1} ms: stepping down",
             replica.shard(),
             silenceMsMax);
-        Leaderships.stepDown(node.server(), replica);
+        node.leaderships().stepDown(replica);
       } else if (replica.refusedWrites().lasted().compareTo(refusingMax) > 0) {
         replica.refusedWrites().end();
         LOG.log(
@@ -70,7 +76,7 @@ final class LeadershipWatchdog implements AutoCloseable {
             "shard={0} this node leads it but has refused all writes for {1} ms, for a handover that does not end: stepping down",
             replica.shard(),
             refusingMax.toMillis());
-        Leaderships.stepDown(node.server(), replica);
+        node.leaderships().stepDown(replica);
       }
     } catch (IOException | RuntimeException e) {
       LOG.log(Level.DEBUG, "shard={0} not checked: {1}", replica.shard(), e.getMessage());

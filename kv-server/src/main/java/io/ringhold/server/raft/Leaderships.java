@@ -1,9 +1,9 @@
 package io.ringhold.server.raft;
 
+import io.ringhold.server.time.Timing;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -20,21 +20,23 @@ import org.jspecify.annotations.Nullable;
 final class Leaderships {
   private static final Logger LOG = System.getLogger(Leaderships.class.getName());
 
-  /// So long a leader may refuse writes for a follower that does not take over.
-  static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
-
-  private static final long FOLLOWER_ALIVE_MS = 1_500;
   private static final ClientId CLIENT = ClientId.randomId();
   private static final AtomicLong CALL_IDS = new AtomicLong();
 
-  private Leaderships() {}
+  private final RaftServer server;
+  private final Timing timing;
+
+  Leaderships(RaftServer server, Timing timing) {
+    this.server = server;
+    this.timing = timing;
+  }
 
   /// All that this node leads, each to the follower that answered last; in parallel, and over when
   /// all are done.
-  static void handOverAll(RaftServer server, Collection<Replica> replicas) {
+  void handOverAll(Collection<Replica> replicas) {
     List<Thread> transfers =
         replicas.stream()
-            .map(replica -> Thread.startVirtualThread(() -> handOver(server, replica)))
+            .map(replica -> Thread.startVirtualThread(() -> handOver(replica)))
             .toList();
     for (Thread transfer : transfers) {
       try {
@@ -47,7 +49,7 @@ final class Leaderships {
   }
 
   /// To the follower that answered last, if this node leads the shard and any is alive.
-  static void handOver(RaftServer server, Replica replica) {
+  void handOver(Replica replica) {
     try {
       RaftServer.Division division = replica.division();
       if (!division.getInfo().isLeader()) {
@@ -55,11 +57,11 @@ final class Leaderships {
       }
       Optional<RaftPeerId> successor =
           division.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList().stream()
-              .filter(follower -> follower.getLastRpcElapsedTimeMs() < FOLLOWER_ALIVE_MS)
+              .filter(follower -> follower.getLastRpcElapsedTimeMs() < timing.prompt().toMillis())
               .min(Comparator.comparingLong(ServerRpcProto::getLastRpcElapsedTimeMs))
               .map(follower -> RaftPeerId.valueOf(follower.getId().getId()));
       if (successor.isPresent()) {
-        transfer(server, replica, successor.get());
+        transfer(replica, successor.get());
       }
     } catch (IOException | RuntimeException e) {
       LOG.log(
@@ -71,12 +73,11 @@ final class Leaderships {
   }
 
   /// Makes this node stop leading a shard whose majority it cannot reach.
-  static void stepDown(RaftServer server, Replica replica) throws IOException {
-    transfer(server, replica, null);
+  void stepDown(Replica replica) throws IOException {
+    transfer(replica, null);
   }
 
-  static void transfer(RaftServer server, Replica replica, @Nullable RaftPeerId successor)
-      throws IOException {
+  void transfer(Replica replica, @Nullable RaftPeerId successor) throws IOException {
     server.transferLeadership(
         new TransferLeadershipRequest(
             CLIENT,
@@ -84,6 +85,6 @@ final class Leaderships {
             replica.groupId(),
             CALL_IDS.incrementAndGet(),
             successor,
-            TRANSFER_TIMEOUT.toMillis()));
+            timing.handover().toMillis()));
   }
 }

@@ -31,7 +31,6 @@ import org.jspecify.annotations.Nullable;
 /// one.
 final class LocalReplica {
   private static final Logger LOG = System.getLogger(LocalReplica.class.getName());
-  private static final Duration PAUSE = Duration.ofSeconds(10);
 
   /// Puts a newer state in the place of a closed replica's own.
   interface Installation {
@@ -196,7 +195,7 @@ final class LocalReplica {
     int waiting = state.incarnation();
     try {
       while (state instanceof ReplicaState.Failed && !work.hasRoom()) {
-        TimeUnit.SECONDS.sleep(1);
+        Thread.sleep(work.timing().replicaPeriod());
       }
       return new Event.Room(waiting);
     } catch (IOException e) {
@@ -210,9 +209,10 @@ final class LocalReplica {
   /// Ends early when something else becomes of the replica.
   private synchronized @Nullable Event pause() {
     int waiting = state.incarnation();
-    long end = System.nanoTime() + PAUSE.toNanos();
+    long pause = work.timing().mendPeriod().toNanos();
+    long end = System.nanoTime() + pause;
     try {
-      for (long left = PAUSE.toNanos();
+      for (long left = pause;
           left > 0 && state instanceof ReplicaState.Damaged;
           left = end - System.nanoTime()) {
         TimeUnit.NANOSECONDS.timedWait(this, left);

@@ -1,6 +1,7 @@
 package io.ringhold.server.raft;
 
 import io.ringhold.server.shard.Command;
+import io.ringhold.server.time.Timing;
 import io.ringhold.server.tls.Certificates;
 import io.ringhold.server.transfer.Checkpoints;
 import io.ringhold.storage.Bytes;
@@ -50,7 +51,8 @@ public final class RaftNode implements AutoCloseable {
       String raftHost,
       int raftPort,
       LogDirectories logs,
-      Optional<Certificates> certificates) {
+      Optional<Certificates> certificates,
+      Timing timing) {
     String peerId() {
       return new ShardGroup.Member(node, storeId, "").peerId();
     }
@@ -61,6 +63,7 @@ public final class RaftNode implements AutoCloseable {
   private final Peers peers;
   private final RaftServer server;
   private final RaftGroups groups;
+  private final Leaderships leaderships;
   private final ReplicaTransfers transfers;
   private final TermConfirmation confirmation;
   private final PeerClocks clocks;
@@ -87,25 +90,22 @@ public final class RaftNode implements AutoCloseable {
   /// Where tests take a protection away, to see that another test notices.
   ///
   /// @param proposers wraps each lane's way into the log
-  /// @param silenceMax how long a leader's majority may be silent before the leader is forced down
+  /// @param watchdog whether a leader that serves nobody is forced down
   /// @param checkpoints how a store's checkpoint is made
   /// @param logBytesForLate see [LogKeeping]
-  /// @param wedgedAfter see [WedgedFollowers]
   /// @param fences whether an order of an old epoch is refused
   record Seams(
       UnaryOperator<CommandLane.Proposer> proposers,
-      Duration silenceMax,
+      boolean watchdog,
       Checkpoints.Maker checkpoints,
       long logBytesForLate,
-      Duration wedgedAfter,
       boolean fences) {
     static final Seams NONE =
         new Seams(
             UnaryOperator.identity(),
-            LeadershipWatchdog.SILENCE_MAX,
+            true,
             Checkpoints.Maker.HONEST,
             LogKeeping.BYTES_FOR_LATE_MAX,
-            WedgedFollowers.SILENCE_MAX,
             true);
   }
 
@@ -122,7 +122,8 @@ public final class RaftNode implements AutoCloseable {
     this.seams = seams;
     options.logs().parkAll();
     RaftProperties settings =
-        RaftSettings.of(options.logs().served(), options.raftHost(), options.raftPort());
+        RaftSettings.of(
+            options.logs().served(), options.raftHost(), options.raftPort(), options.timing());
     RaftSettings.requireSafe(settings);
     RaftPeerId self = RaftPeerId.valueOf(options.peerId());
     RaftCallFilter filter = new RaftCallFilter(self, this::isOpen, options.logs()::force);
@@ -135,16 +136,13 @@ public final class RaftNode implements AutoCloseable {
             .setOption(RaftStorage.StartupOption.RECOVER)
             .build();
     this.groups = new RaftGroups(server);
+    this.leaderships = new Leaderships(server, options.timing());
     this.transfers = new ReplicaTransfers(transfers, this, clock, seams.checkpoints());
     this.confirmation = new TermConfirmation(options.peerId(), peers, TermConfirmation.LATE_AFTER);
     var returning = new ReturningPeers(server);
     this.clocks = new PeerClocks(peers, clock, this::neighbours, returning::heard);
     this.watchdog =
-        new LeadershipWatchdog(
-            this,
-            seams.silenceMax(),
-            new WedgedFollowers(this, peers, seams.wedgedAfter()),
-            returning);
+        new LeadershipWatchdog(this, seams.watchdog(), new WedgedFollowers(this, peers), returning);
     this.balancer = new LeaderBalancer(this, peers, clocks);
     this.work =
         new ReplicaWork(
@@ -162,7 +160,7 @@ public final class RaftNode implements AutoCloseable {
                 () -> featureLevel >= LEVEL_THAT_LIMITS_ANSWERS,
                 this::splitOff));
     this.locals = new LocalReplicas(group -> new LocalReplica(group, work, this.transfers, aside));
-    this.supervisor = new ReplicaSupervisor(this::replicas, options.logs());
+    this.supervisor = new ReplicaSupervisor(this::replicas, options.logs(), options.timing());
     server.start();
     clocks.start();
     watchdog.start();
@@ -268,7 +266,7 @@ public final class RaftNode implements AutoCloseable {
   public void passLeadership(int shard, String peerId) throws IOException {
     Replica replica = replica(shard);
     if (replica != null) {
-      Leaderships.transfer(server, replica, RaftPeerId.valueOf(peerId));
+      leaderships.transfer(replica, RaftPeerId.valueOf(peerId));
     }
   }
 
@@ -375,7 +373,7 @@ public final class RaftNode implements AutoCloseable {
 
   /// Passes on what this node leads, to followers that are alive; it may lead again later.
   public void giveLeadershipsAway() {
-    Leaderships.handOverAll(server, replicas());
+    leaderships.handOverAll(replicas());
   }
 
   /// Leads nothing any more when it returns, as far as other replicas are able to take over; at
@@ -383,7 +381,15 @@ public final class RaftNode implements AutoCloseable {
   public void handOverLeaderships() {
     watchdog.close();
     balancer.close();
-    Leaderships.handOverAll(server, replicas());
+    leaderships.handOverAll(replicas());
+  }
+
+  public Timing timing() {
+    return options.timing();
+  }
+
+  Leaderships leaderships() {
+    return leaderships;
   }
 
   RaftServer server() {

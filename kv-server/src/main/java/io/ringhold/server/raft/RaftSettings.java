@@ -1,7 +1,9 @@
 package io.ringhold.server.raft;
 
+import io.ringhold.server.time.Timing;
 import java.io.File;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.RaftConfigKeys;
@@ -24,12 +26,10 @@ final class RaftSettings {
   static final int ENTRIES_PER_SYNC_MAX = 8;
 
   static final int SEGMENT_BYTES = 8 * 1024 * 1024;
-  static final TimeDuration ELECTION_TIMEOUT_MIN = millis(1000);
-  static final TimeDuration ELECTION_TIMEOUT_MAX = millis(2000);
 
   private RaftSettings() {}
 
-  static RaftProperties of(Path storage, String host, int port) {
+  static RaftProperties of(Path storage, String host, int port, Timing timing) {
     RaftProperties settings = new RaftProperties();
     List<File> dirs = List.of(storage.toFile());
     RaftServerConfigKeys.setStorageDir(settings, dirs);
@@ -37,7 +37,7 @@ final class RaftSettings {
     GrpcConfigKeys.Server.setHost(settings, host);
     GrpcConfigKeys.Server.setPort(settings, port);
     GrpcConfigKeys.setMessageSizeMax(settings, SizeInBytes.valueOf(2L * ENTRY_BYTES_MAX));
-    timing(settings);
+    timing(settings, timing);
     log(settings);
     memory(settings);
     durability(settings);
@@ -45,22 +45,24 @@ final class RaftSettings {
     return settings;
   }
 
-  private static void timing(RaftProperties settings) {
-    RaftServerConfigKeys.Rpc.setTimeoutMin(settings, ELECTION_TIMEOUT_MIN);
-    RaftServerConfigKeys.Rpc.setTimeoutMax(settings, ELECTION_TIMEOUT_MAX);
-    RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(settings, millis(300));
-    RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(settings, millis(1500));
+  private static void timing(RaftProperties settings, Timing timing) {
+    RaftServerConfigKeys.Rpc.setTimeoutMin(settings, time(timing.electionMin()));
+    RaftServerConfigKeys.Rpc.setTimeoutMax(settings, time(timing.electionMax()));
+    RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(settings, time(timing.firstElectionMin()));
+    RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(settings, time(timing.firstElectionMax()));
     RaftServerConfigKeys.LeaderElection.setPreVote(settings, true);
     // After a lost majority a node would sit out elections for 10 s; with three replicas that can
     // be the one that is needed.
-    RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(settings, millis(2000));
+    RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
+        settings, time(timing.electionMax()));
     // A long pause of the process must not close the Raft server inside a living process; the
     // step-down it causes is enough.
-    RaftServerConfigKeys.setCloseThreshold(settings, TimeDuration.valueOf(300, TimeUnit.SECONDS));
-    RaftServerConfigKeys.Log.Appender.setWaitTimeMin(settings, millis(0));
+    RaftServerConfigKeys.setCloseThreshold(settings, time(Duration.ofMinutes(5)));
+    RaftServerConfigKeys.Log.Appender.setWaitTimeMin(settings, TimeDuration.ZERO);
     // A silent follower is tried every second. By default a node that comes back would hear of its
     // leaders only after 5 s, and after an hour and a half it would be tried without any pause.
-    RaftServerConfigKeys.Log.Appender.setRetryPolicy(settings, "1ms,10, 1s,2000000000");
+    RaftServerConfigKeys.Log.Appender.setRetryPolicy(
+        settings, "1ms,10, " + timing.replicaPeriod().toMillis() + "ms,2000000000");
   }
 
   private static void log(RaftProperties settings) {
@@ -82,7 +84,7 @@ final class RaftSettings {
     RaftServerConfigKeys.Log.setQueueByteLimit(settings, SizeInBytes.valueOf("16MB"));
     RaftServerConfigKeys.Write.setByteLimit(settings, SizeInBytes.valueOf("32MB"));
     RaftServerConfigKeys.Write.setElementLimit(settings, 512);
-    RaftServerConfigKeys.RetryCache.setExpiryTime(settings, millis(5000));
+    RaftServerConfigKeys.RetryCache.setExpiryTime(settings, time(Duration.ofSeconds(5)));
   }
 
   private static void durability(RaftProperties settings) {
@@ -133,7 +135,7 @@ final class RaftSettings {
     }
   }
 
-  private static TimeDuration millis(long millis) {
-    return TimeDuration.valueOf(millis, TimeUnit.MILLISECONDS);
+  private static TimeDuration time(Duration time) {
+    return TimeDuration.valueOf(time.toMillis(), TimeUnit.MILLISECONDS);
   }
 }

@@ -7,14 +7,19 @@ import java.time.Duration;
 /// Ratis 3.3.0 forgets to end a handover that fails at once, as when its target has just gone
 /// (`TransferLeadership.start`): such a leader stays the leader and takes no write any more.
 final class RefusedWrites {
+  private final Duration handover;
   private long firstNanos;
   private long lastNanos;
   private boolean any;
 
+  RefusedWrites(Duration handover) {
+    this.handover = handover;
+  }
+
   synchronized void refused() {
     long now = System.nanoTime();
     // Those that are further apart may be of two handovers.
-    if (!any || now - lastNanos > Leaderships.TRANSFER_TIMEOUT.toNanos()) {
+    if (!any || now - lastNanos > handover.toNanos()) {
       firstNanos = now;
     }
     any = true;

@@ -29,9 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /// This node's replica of one shard: writes through the log, reads at the level asked for.
 public final class Replica implements TermConfirmation.Leader, ShardReplica {
-  /// A follower this prompt and this near can take over at once.
-  static final long PROMPT_MS = 1_500;
-
+  /// A prompt follower this near can take over at once.
   static final long NEAR = 64;
 
   private final int shard;
@@ -47,7 +45,8 @@ public final class Replica implements TermConfirmation.Leader, ShardReplica {
   private final TermConfirmation confirmation;
   private final Freshness freshness;
   private final CommandLane lane;
-  private final RefusedWrites refusedWrites = new RefusedWrites();
+  private final RefusedWrites refusedWrites;
+  private final long promptMs;
   private final ReentrantLock votersChange = new ReentrantLock();
   private volatile RaftServer.@Nullable Division division;
 
@@ -73,6 +72,8 @@ public final class Replica implements TermConfirmation.Leader, ShardReplica {
     this.node = common.options().node();
     this.peerId = common.options().peerId();
     this.group = group;
+    this.refusedWrites = new RefusedWrites(common.options().timing().handover());
+    this.promptMs = common.options().timing().prompt().toMillis();
     this.groupId = RaftGroupId.valueOf(group.id());
     this.parts = parts;
     this.applied = parts.applied();
@@ -235,7 +236,7 @@ public final class Replica implements TermConfirmation.Leader, ShardReplica {
       List<String> inReach =
           ReplicaReport.PeerProgress.of(division.getInfo()).stream()
               .filter(peer ->
-                  peer.lastResponseMs() <= PROMPT_MS && committed - peer.matchIndex() <= NEAR)
+                  peer.lastResponseMs() <= promptMs && committed - peer.matchIndex() <= NEAR)
               .map(ReplicaReport.PeerProgress::peerId)
               .toList();
       return new GroupReport.Confirmed(

@@ -1,5 +1,6 @@
 package io.ringhold.server.raft;
 
+import io.ringhold.server.time.Timing;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -18,10 +19,10 @@ import org.apache.ratis.util.LifeCycle;
 /// Looks at the Raft groups of this node's replicas, and says which have closed themselves.
 final class ReplicaSupervisor implements AutoCloseable {
   private static final Logger LOG = System.getLogger(ReplicaSupervisor.class.getName());
-  private static final long PERIOD_MS = 1_000;
 
   private final Supplier<List<Replica>> replicas;
   private final LogDirectories logs;
+  private final long periodMs;
 
   /// What the last look saw; only its own thread uses it.
   private final Map<Integer, Committed> committed = new HashMap<>();
@@ -30,7 +31,8 @@ final class ReplicaSupervisor implements AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().name("replica-supervisor").daemon().factory());
 
-  ReplicaSupervisor(Supplier<List<Replica>> replicas, LogDirectories logs) {
+  ReplicaSupervisor(Supplier<List<Replica>> replicas, LogDirectories logs, Timing timing) {
+    this.periodMs = timing.replicaPeriod().toMillis();
     this.replicas = replicas;
     this.logs = logs;
   }
@@ -38,7 +40,7 @@ final class ReplicaSupervisor implements AutoCloseable {
   void start() {
     var _ =
         timer.scheduleWithFixedDelay(
-            () -> replicas.get().forEach(this::look), PERIOD_MS, PERIOD_MS, TimeUnit.MILLISECONDS);
+            () -> replicas.get().forEach(this::look), periodMs, periodMs, TimeUnit.MILLISECONDS);
   }
 
   /// Ratis closes a group by itself, for instance when it could not apply or flush, and says so

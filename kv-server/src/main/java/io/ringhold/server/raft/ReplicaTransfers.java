@@ -20,7 +20,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import org.apache.ratis.server.RaftServer;
@@ -35,8 +34,6 @@ public final class ReplicaTransfers implements AutoCloseable {
 
   /// Replicas of this node that catch up at the same time; the others wait their turn.
   private static final int AT_ONCE_MAX = 2;
-
-  private static final long RETRY_AFTER_MS = 1_000;
 
   /// @param root the node's data directory
   /// @param source how other nodes are asked
@@ -261,7 +258,7 @@ public final class ReplicaTransfers implements AutoCloseable {
         leader,
         String.valueOf(why.getMessage()));
     try {
-      TimeUnit.MILLISECONDS.sleep(RETRY_AFTER_MS);
+      Thread.sleep(node.timing().replicaPeriod());
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }

@@ -2,6 +2,7 @@ package io.ringhold.server.raft;
 
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.ShardMachine;
+import io.ringhold.server.time.Timing;
 import io.ringhold.server.transfer.Staging;
 import io.ringhold.server.transfer.TransferProgress;
 import io.ringhold.storage.Bytes;
@@ -42,6 +43,10 @@ final class ReplicaWork {
     this.groups = groups;
     this.transfers = transfers;
     this.assembly = assembly;
+  }
+
+  Timing timing() {
+    return assembly.options().timing();
   }
 
   /// Whether there is something to open, founded here or copied to its end.

@@ -1,15 +1,14 @@
 package io.ringhold.server.raft;
 
+import io.ringhold.server.time.Timing;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 
 /// Says once that a node has stopped answering this one, and once that it answers again. Ratis
@@ -18,12 +17,14 @@ final class SilentPeers {
   private static final Logger LOG = System.getLogger(SilentPeers.class.getName());
 
   private final long silenceMsMax;
+  private final long electionMsMax;
   private final ReturningPeers returning;
   private final Set<String> silent = new HashSet<>();
 
-  SilentPeers(Duration silenceMax, ReturningPeers returning) {
+  SilentPeers(Timing timing, ReturningPeers returning) {
     this.returning = returning;
-    this.silenceMsMax = silenceMax.toMillis();
+    this.silenceMsMax = timing.majoritySilence().toMillis();
+    this.electionMsMax = timing.electionMax().toMillis();
   }
 
   void look(Collection<Replica> replicas) {
@@ -42,7 +43,7 @@ final class SilentPeers {
           long silentMs = follower.getLastRpcElapsedTimeMs();
           silences.merge(ShardGroup.nodeOf(peerId), silentMs, Math::min);
           // A new leader initializes each follower's last response to one election timeout ago.
-          if (silentMs < RaftSettings.ELECTION_TIMEOUT_MAX.toLong(TimeUnit.MILLISECONDS)) {
+          if (silentMs < electionMsMax) {
             returning.followed(peerId, silentMs);
           }
         }

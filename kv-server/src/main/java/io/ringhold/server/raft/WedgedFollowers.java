@@ -18,7 +18,6 @@ import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 /// a follower that answers: whatever is stuck here is not stuck there.
 final class WedgedFollowers {
   private static final Logger LOG = System.getLogger(WedgedFollowers.class.getName());
-  static final Duration SILENCE_MAX = Duration.ofSeconds(10);
   private static final int REBUILDS_MAX = 2;
 
   private record Follower(int shard, String peerId) {}
@@ -32,10 +31,10 @@ final class WedgedFollowers {
 
   private final Map<Follower, Tried> tried = new ConcurrentHashMap<>();
 
-  WedgedFollowers(RaftNode node, Peers peers, Duration silenceMax) {
+  WedgedFollowers(RaftNode node, Peers peers) {
     this.node = node;
     this.peers = peers;
-    this.silenceMax = silenceMax;
+    this.silenceMax = node.timing().followerSilence();
   }
 
   void look(Collection<Replica> replicas) {
@@ -94,7 +93,7 @@ final class WedgedFollowers {
           "shard={0} peer={1} answers but does not follow, new connections did not help: giving the leadership away",
           replica.shard(),
           peerId);
-      Leaderships.handOver(node.server(), replica);
+      node.leaderships().handOver(replica);
     }
   }
 }

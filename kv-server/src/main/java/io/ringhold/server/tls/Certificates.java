@@ -11,6 +11,7 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.ringhold.server.access.Identity;
 import io.ringhold.server.disk.StartRefused;
+import io.ringhold.server.time.Timing;
 import io.ringhold.server.tls.Credentials.Unusable;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -41,7 +42,6 @@ import javax.net.ssl.X509ExtendedTrustManager;
 /// to others.
 public final class Certificates {
   private static final Logger LOG = System.getLogger(Certificates.class.getName());
-  private static final long LOOK_AGAIN_SECONDS = 5;
 
   /// The type of a URI among the subject alternative names, see RFC 5280.
   private static final Integer URI = 6;
@@ -70,7 +70,8 @@ public final class Certificates {
 
   /// @param cluster its name
   /// @throws StartRefused when the files cannot be used
-  public Certificates(Path directory, String cluster, Plaintext plaintext) throws StartRefused {
+  public Certificates(Path directory, String cluster, Plaintext plaintext, Timing timing)
+      throws StartRefused {
     this.plaintext = plaintext;
     this.directory = directory;
     this.home = "ringhold://" + cluster + "/";
@@ -94,9 +95,9 @@ public final class Certificates {
           Level.WARNING,
           "callers without TLS can still read and change everything; remove ringhold.plaintext when all nodes and clients use TLS");
     }
+    long periodMs = timing.reloadPeriod().toMillis();
     var _ =
-        rereading.scheduleWithFixedDelay(
-            this::reread, LOOK_AGAIN_SECONDS, LOOK_AGAIN_SECONDS, TimeUnit.SECONDS);
+        rereading.scheduleWithFixedDelay(this::reread, periodMs, periodMs, TimeUnit.MILLISECONDS);
   }
 
   /// @throws StartRefused when the files cannot be used

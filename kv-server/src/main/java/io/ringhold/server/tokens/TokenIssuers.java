@@ -3,6 +3,7 @@ package io.ringhold.server.tokens;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.proc.BadJOSEException;
 import io.ringhold.server.access.Identity;
+import io.ringhold.server.time.Timing;
 import io.ringhold.server.tokens.Issuer.Verified;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -11,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.text.ParseException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,23 +34,24 @@ import java.util.function.LongSupplier;
 /// subject.
 public final class TokenIssuers {
   private static final Logger LOG = System.getLogger(TokenIssuers.class.getName());
-  private static final long LOOK_AGAIN_MS = Duration.ofSeconds(5).toMillis();
 
   /// A signature takes much longer to check than a call may cost.
   private static final int REMEMBERED_MAX = 10_000;
 
   private final Optional<Path> file;
+  private final long lookAgainMs;
   private final LongSupplier clockMs;
   private volatile Believed believed = new Believed(List.of());
   private String text = "";
   private volatile long lookedAtMs;
 
   /// @param file empty: nobody's tokens are believed
-  public TokenIssuers(Optional<Path> file) {
-    this(file, System::currentTimeMillis);
+  public TokenIssuers(Optional<Path> file, Timing timing) {
+    this(file, timing, System::currentTimeMillis);
   }
 
-  TokenIssuers(Optional<Path> file, LongSupplier clockMs) {
+  TokenIssuers(Optional<Path> file, Timing timing, LongSupplier clockMs) {
+    this.lookAgainMs = timing.reloadPeriod().toMillis();
     this.file = file;
     this.clockMs = clockMs;
     reread();
@@ -76,7 +77,7 @@ public final class TokenIssuers {
   public Identity identity(String token) throws Refused {
     long now = clockMs.getAsLong();
     // The clock may have been set back.
-    if (Math.abs(now - lookedAtMs) >= LOOK_AGAIN_MS) {
+    if (Math.abs(now - lookedAtMs) >= lookAgainMs) {
       lookedAtMs = now;
       reread();
     }

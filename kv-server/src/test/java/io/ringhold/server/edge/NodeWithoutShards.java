@@ -21,6 +21,7 @@ import io.ringhold.server.routing.RemoteCheckpoints;
 import io.ringhold.server.routing.Router;
 import io.ringhold.server.routing.ShardCalls;
 import io.ringhold.server.routing.UnreachableNodes;
+import io.ringhold.server.time.Timing;
 import io.ringhold.storage.Engine;
 import io.ringhold.storage.EngineListener;
 import io.ringhold.storage.EngineOptions;
@@ -49,7 +50,13 @@ public final class NodeWithoutShards implements AutoCloseable {
     this.raft =
         new RaftNode(
             new RaftNode.Options(
-                "a", "disk", "127.0.0.1", 0, LogDirectories.under(root), Optional.empty()),
+                "a",
+                "disk",
+                "127.0.0.1",
+                0,
+                LogDirectories.under(root),
+                Optional.empty(),
+                Timing.PRODUCTION),
             engine,
             peers,
             new ReplicaTransfers.Options(root, new RemoteCheckpoints(peers, "a"), () -> 0),
@@ -71,7 +78,8 @@ public final class NodeWithoutShards implements AutoCloseable {
         peers,
         disk,
         meta,
-        new Mover(meta, view.state(), peerCalls, InstantSource.system(), Mover.Seam.NONE),
+        new Mover(
+            meta, view.state(), peerCalls, InstantSource.system(), raft.timing(), Mover.Seam.NONE),
         new NodeReconciler(self, view, meta, raft, ReplicaManifest.under(root), peerCalls, _ -> {}),
         peerCalls,
         new AvailableNode(

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A disk votes for itself alone, whoever else is thought to be at its address.
+@SideBySide
 class AddressedVotesTest {
   @TempDir Path root;
 

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A replica that was away for so long that the others' logs do not reach back to it.
+@SideBySide
 class CatchUpTest {
   private static final List<String> NODES = List.of("node-0", "node-1", "node-2");
   private static final int VALUE_BYTES = 256 * 1024;

@@ -37,8 +37,6 @@ import io.ringhold.storage.io.FileSystem;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -54,7 +52,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
@@ -135,19 +132,7 @@ final class ElasticCluster implements AutoCloseable {
   private static Member member(String name, String storeId) {
     String grpc = name + ":7400";
     return new Member(
-        name, storeId, grpc, "127.0.0.1:" + freePort(), "", "1.0", 1, Member.State.ACTIVE);
-  }
-
-  /// One that no outgoing connection is given while its node is stopped.
-  private static int freePort() {
-    while (true) {
-      int port = ThreadLocalRandom.current().nextInt(10_000, 15_000);
-      try (ServerSocket _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-        return port;
-      } catch (IOException _) {
-        // Taken: another one.
-      }
-    }
+        name, storeId, grpc, "127.0.0.1:" + FreePorts.next(), "", "1.0", 1, Member.State.ACTIVE);
   }
 
   /// A node with an empty disk; under a name that is taken it waits.
@@ -187,7 +172,8 @@ final class ElasticCluster implements AutoCloseable {
                 "127.0.0.1",
                 port,
                 LogDirectories.under(home),
-                Optional.empty()),
+                Optional.empty(),
+                TestCluster.TIMING),
             engine,
             new InProcess.Asking(this, name, protection.addressed()),
             new ReplicaTransfers.Options(home, new InProcess.Copying(this, name), () -> 0),
@@ -201,10 +187,9 @@ final class ElasticCluster implements AutoCloseable {
                       }
                       return outcomes;
                     },
-                LeadershipWatchdog.SILENCE_MAX,
+                true,
                 Checkpoints.Maker.HONEST,
                 LogKeeping.BYTES_FOR_LATE_MAX,
-                WedgedFollowers.SILENCE_MAX,
                 protection.fences()));
     manifest
         .held()
@@ -216,7 +201,8 @@ final class ElasticCluster implements AutoCloseable {
     MetaGroup meta = new MetaGroup(raft, view);
     InProcess.Calls peerCalls = new InProcess.Calls(this);
     Mover mover =
-        new Mover(meta, founding, peerCalls, InstantSource.system(), new Death(name, end));
+        new Mover(
+            meta, founding, peerCalls, InstantSource.system(), raft.timing(), new Death(name, end));
     NodeReconciler reconciler =
         new NodeReconciler(self, view, meta, raft, manifest, peerCalls, _ -> {});
     running.put(name, new Node(self, engine, raft, view, manifest, meta, mover, reconciler, end));

@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@SideBySide
 class ElasticClusterTest {
   private static final int SHARD = 0;
   private static final int META = ClusterState.META;

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A retried write is applied once: at once, after the leader changed, and after a restart from
 /// flushed tables.
+@SideBySide
 class ExactlyOnceTest {
   private static final int REQUESTS = 100;
   private static final Bytes CLIENT = Bytes.wrap(new byte[RequestIdentity.CLIENT_ID_BYTES]);
@@ -35,9 +36,7 @@ class ExactlyOnceTest {
 
   @Test
   void withoutSessionsTheRetriesAreCaughtBeingAppliedAgain() throws Exception {
-    var weakness =
-        new TestCluster.Weakness(
-            ExactlyOnceTest::forgetIdentities, false, LeadershipWatchdog.SILENCE_MAX);
+    var weakness = new TestCluster.Weakness(ExactlyOnceTest::forgetIdentities, false, true);
     try (TestCluster cluster = new TestCluster(root, weakness)) {
       List<List<Outcome>> tries = writeThreeTimes(cluster);
       assertThat(tries.get(1)).isNotEqualTo(tries.get(0));
@@ -56,7 +55,7 @@ class ExactlyOnceTest {
                   return real.propose(entry);
                 },
             false,
-            LeadershipWatchdog.SILENCE_MAX);
+            true);
     try (TestCluster cluster = new TestCluster(root, listening)) {
       String leader = cluster.awaitLeader();
       cluster.raft(leader).use(1);

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Linearizable reads that a follower answers.
+@SideBySide
 class FollowerReadTest {
   private static final ReadLevel LINEARIZABLE = new ReadLevel.Linearizable();
   private static final Duration TIMEOUT = TestCluster.TIMEOUT;
@@ -57,8 +58,7 @@ class FollowerReadTest {
 
   @Test
   void aFollowerThatDoesNotAskIsCaughtServingAStaleRead() throws Exception {
-    var weakness =
-        new TestCluster.Weakness(UnaryOperator.identity(), true, LeadershipWatchdog.SILENCE_MAX);
+    var weakness = new TestCluster.Weakness(UnaryOperator.identity(), true, true);
     try (TestCluster cluster = new TestCluster(root, weakness)) {
       // On a busy machine the follower may have noticed the cut before it is asked.
       await()

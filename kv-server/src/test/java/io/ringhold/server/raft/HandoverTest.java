@@ -17,8 +17,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A handover that fails at once. Ratis 3.3.0 never ends it: the leader stays and refuses all
 /// writes.
+@SideBySide
 class HandoverTest {
-  private static final Duration NEVER = Duration.ofDays(1);
+  private static final boolean NO_WATCHDOG = false;
   private static final Duration SHORT = Duration.ofSeconds(2);
 
   @TempDir Path root;
@@ -36,11 +37,11 @@ class HandoverTest {
 
   @Test
   void withoutTheWatchdogItRefusesThem() throws Exception {
-    var weakness = new TestCluster.Weakness(UnaryOperator.identity(), false, NEVER);
+    var weakness = new TestCluster.Weakness(UnaryOperator.identity(), false, NO_WATCHDOG);
     try (TestCluster cluster = new TestCluster(root, weakness)) {
       failHandover(cluster);
       Duration longerThanTheWatchdogTakes =
-          Leaderships.TRANSFER_TIMEOUT.plus(LeadershipWatchdog.SILENCE_MAX.multipliedBy(2));
+          TestCluster.TIMING.handover().plus(TestCluster.TIMING.majoritySilence().multipliedBy(2));
       await()
           .during(longerThanTheWatchdogTakes)
           .atMost(TestCluster.TIMEOUT)

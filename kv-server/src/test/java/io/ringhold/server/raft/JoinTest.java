@@ -22,15 +22,15 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.util.CodeInjectionForTesting;
 import org.apache.ratis.util.LifeCycle;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A replica that is copied to a node that had none, takes the place of another, and is given up
 /// again.
+@SideBySide
 class JoinTest {
-  private static final String NEW = "node-3";
+  static final String NEW = "node-3";
 
   @TempDir Path root;
 
@@ -259,38 +259,7 @@ class JoinTest {
     }
   }
 
-  /// Ratis opens a group on a thread of its own, also when nobody waits for it any more.
-  @Test
-  void aCopyThatIsCancelledWhileItsGroupOpensCanBeMadeAgain() throws Exception {
-    try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
-      String leader = cluster.awaitLeader();
-      CatchUpTest.fill(cluster, leader, "before", 2);
-      RaftNode joining = cluster.startEmpty(NEW);
-      Thread copying = Thread.currentThread();
-      CodeInjectionForTesting.put(
-          "RaftServerImpl.startComplete",
-          (_, _, _) -> {
-            copying.interrupt();
-            while (copying.isInterrupted()) {
-              Thread.onSpinWait();
-            }
-            return true;
-          });
-      try {
-        assertThatThrownBy(() -> joining.copyShard(cluster.group(), () -> leader))
-            .isInstanceOf(InterruptedException.class);
-        assertThat(Thread.currentThread().isInterrupted()).isFalse();
-      } finally {
-        CodeInjectionForTesting.remove("RaftServerImpl.startComplete");
-      }
-      joining.copyShard(cluster.group(), () -> leader);
-      List<String> voters = List.of(leader, TestCluster.othersThan(leader).getFirst(), NEW);
-      cluster.vote(leader, voters);
-      assertEqual(cluster, voters);
-    }
-  }
-
-  private static void assertEqual(TestCluster cluster, List<String> nodes) throws Exception {
+  static void assertEqual(TestCluster cluster, List<String> nodes) throws Exception {
     long index = cluster.markDigest(nodes);
     List<Digests.Digest> digests = new ArrayList<>();
     for (String node : nodes) {

@@ -13,11 +13,9 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongUnaryOperator;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -25,21 +23,22 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A leader that was cut off must neither answer reads nor acknowledge writes. Each protection is
 /// also taken away once, to see that the test would notice.
+@SideBySide
 class PartitionTest {
   private static final Duration SHORT = Duration.ofMillis(400);
-  private static final Duration NEVER = Duration.ofDays(1);
+  static final boolean NO_WATCHDOG = false;
 
   @TempDir Path root;
 
   @Test
   void aDeposedLeaderServesNoLinearizableRead() throws Exception {
-    var weakness = new TestCluster.Weakness(UnaryOperator.identity(), false, NEVER);
+    var weakness = new TestCluster.Weakness(UnaryOperator.identity(), false, NO_WATCHDOG);
     assertThat(readFromDeposedLeader(weakness)).isInstanceOf(Answer.Refused.class);
   }
 
   @Test
   void withoutTermConfirmationTheDeposedLeaderIsCaughtServingAStaleRead() throws Exception {
-    var weakness = new TestCluster.Weakness(UnaryOperator.identity(), true, NEVER);
+    var weakness = new TestCluster.Weakness(UnaryOperator.identity(), true, NO_WATCHDOG);
     assertThat(TestCluster.text(readFromDeposedLeader(weakness))).isEqualTo("old");
   }
 
@@ -66,54 +65,9 @@ class PartitionTest {
     }
   }
 
-  /// The voters that elected the next leader are a majority. One of them that has just been started
-  /// has not read yet how it voted.
-  @Test
-  void aVoterThatIsReadingItsLogConfirmsNoDeposedLeader() throws Exception {
-    assertThat(readWhileAVoterReadsItsLog(LongUnaryOperator.identity()))
-        .isInstanceOf(Answer.Refused.class);
-  }
-
-  @Test
-  void aTermThatIsTakenForTheFirstUntilItIsReadIsCaughtServingAStaleRead() throws Exception {
-    assertThat(TestCluster.text(readWhileAVoterReadsItsLog(term -> Math.max(1, term))))
-        .isEqualTo("old");
-  }
-
-  private Answer readWhileAVoterReadsItsLog(LongUnaryOperator heardTerm) throws Exception {
-    var weakness = new TestCluster.Weakness(UnaryOperator.identity(), false, NEVER);
-    try (TestCluster cluster = new TestCluster(root, weakness)) {
-      String old = cluster.awaitLeader();
-      assertThat(cluster.put(old, "key", "old", TestCluster.TIMEOUT))
-          .isInstanceOf(Outcome.Written.class);
-      cluster.awaitFirstEntries();
-      cluster.firewall().isolate(old);
-      try (var _ = keepBusy(cluster, old)) {
-        List<String> others = TestCluster.othersThan(old);
-        String next = cluster.awaitLeader(others);
-        assertThat(cluster.put(next, "key", "new", TestCluster.TIMEOUT))
-            .isInstanceOf(Outcome.Written.class);
-        String voter = others.get(1 - others.indexOf(next));
-        cluster.stop(voter);
-        cluster.firewall().heal(old, voter);
-        cluster.heardTerm = heardTerm;
-        try (ExecutorService starting = Executors.newVirtualThreadPerTaskExecutor();
-            HeldOpening opening = new HeldOpening(voter)) {
-          var _ =
-              starting.submit(() -> {
-                cluster.start(voter);
-                return voter;
-              });
-          opening.awaitReading();
-          return cluster.get(old, "key", new ReadLevel.Linearizable(), TestCluster.TIMEOUT);
-        }
-      }
-    }
-  }
-
   /// Proposes without end, but slowly enough to stay below Ratis' bound of pending writes during a
   /// test.
-  private static ScheduledExecutorService keepBusy(TestCluster cluster, String node) {
+  static ScheduledExecutorService keepBusy(TestCluster cluster, String node) {
     LogEntry nothing = new LogEntry(0, List.of(), false);
     ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     var _ =
@@ -135,9 +89,7 @@ class PartitionTest {
 
   @Test
   void acknowledgingBeforeTheCommitIsCaughtLosingTheWrite() throws Exception {
-    var weakness =
-        new TestCluster.Weakness(
-            PartitionTest::acknowledgeAtOnce, false, LeadershipWatchdog.SILENCE_MAX);
+    var weakness = new TestCluster.Weakness(PartitionTest::acknowledgeAtOnce, false, true);
     Lost lost = writeToIsolatedLeader(weakness);
     assertThat(lost.acknowledged()).isInstanceOf(Outcome.Written.class);
     assertThat(lost.readAfterHealing()).isNull();

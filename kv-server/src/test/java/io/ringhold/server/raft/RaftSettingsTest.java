@@ -3,6 +3,7 @@ package io.ringhold.server.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import io.ringhold.server.time.Timing;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -79,6 +80,6 @@ class RaftSettingsTest {
   }
 
   private static RaftProperties settings() {
-    return RaftSettings.of(Path.of("/nowhere"), "127.0.0.1", 0);
+    return RaftSettings.of(Path.of("/nowhere"), "127.0.0.1", 0, Timing.PRODUCTION);
   }
 }

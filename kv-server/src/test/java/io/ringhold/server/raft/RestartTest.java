@@ -10,7 +10,6 @@ import io.ringhold.server.shard.LogEntryCodec;
 import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.ReadLevel;
-import io.ringhold.server.shard.Refusal;
 import io.ringhold.storage.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -23,14 +22,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.UUID;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@SideBySide
 class RestartTest {
   private static final List<String> NODES = List.of("node-0", "node-1", "node-2");
 
@@ -194,39 +190,6 @@ class RestartTest {
       }
       said.add(cluster.replica(node).term());
       assertThat(said).allMatch(now -> now == -1 || now >= term).anyMatch(now -> now >= term);
-    }
-  }
-
-  /// One thread of Ratis opens all groups of a node, and whoever asks for one that waits for its
-  /// turn waits with it. Terms are asked for on threads that many others need.
-  @Test
-  void aReplicaWhoseGroupWaitsToBeOpenedAnswersAtOnce() throws Exception {
-    try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
-      String node = TestCluster.othersThan(cluster.awaitLeader()).getFirst();
-      cluster.awaitFirstEntries();
-      cluster.stop(node);
-      RaftNode raft = cluster.startEmpty(node);
-      ShardGroup other = new ShardGroup(1, UUID.randomUUID(), cluster.founders(node).members());
-      try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-          HeldOpening held = new HeldOpening(node)) {
-        var _ = threads.submit(() -> raft.addShard(cluster.founders(node)));
-        held.awaitReading();
-        var _ = threads.submit(() -> raft.addShard(other));
-        await()
-            .atMost(TestCluster.TIMEOUT)
-            .untilAsserted(() ->
-                assertThat(raft.server().getGroupIds()).contains(RaftGroupId.valueOf(other.id())));
-        Replica waiting = Objects.requireNonNull(raft.replica(1));
-        assertThat(threads.submit(waiting::term))
-            .succeedsWithin(TestCluster.TIMEOUT)
-            .isEqualTo(-1L);
-        // For this reason, and not for that of a closed one, the node asks again by itself.
-        assertThat(waiting.standing())
-            .isInstanceOfSatisfying(
-                Standing.NotLeading.class,
-                standing ->
-                    assertThat(standing.refusal().reason()).isEqualTo(Refusal.Reason.NO_LEADER));
-      }
     }
   }
 

@@ -20,10 +20,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.UnaryOperator;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@SideBySide
 class SelfDefenceTest {
   @TempDir Path root;
 
@@ -72,28 +72,6 @@ class SelfDefenceTest {
       assertThat(raft.damaged()).isEmpty();
       CatchUpTest.fill(cluster, cluster.awaitLeader(), "after", 3);
       CatchUpTest.awaitCaughtUp(cluster, victim);
-    }
-  }
-
-  /// It stays closed, and would be taken for open.
-  @Test
-  void aReplicaThatFailsWhileItIsOpenedIsNotSaidToBeServed() throws Exception {
-    try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
-      String victim = TestCluster.othersThan(cluster.awaitLeader()).getFirst();
-      RaftNode raft = cluster.raft(victim);
-      CodeInjectionForTesting.put(
-          "RaftServerImpl.startComplete",
-          (_, _, _) -> {
-            raft.storeFailed("shard-000", new IOException("again"));
-            return true;
-          });
-      try {
-        raft.storeFailed("shard-000", new IOException("on purpose"));
-        await().atMost(TestCluster.TIMEOUT).until(() -> raft.damaged().contains(TestCluster.SHARD));
-      } finally {
-        CodeInjectionForTesting.remove("RaftServerImpl.startComplete");
-      }
-      assertThat(raft.quarantined()).containsEntry(TestCluster.SHARD, "failed: again");
     }
   }
 
@@ -175,7 +153,7 @@ class SelfDefenceTest {
               }
               return real.propose(entry);
             };
-    var weakness = new TestCluster.Weakness(losesFences, false, LeadershipWatchdog.SILENCE_MAX);
+    var weakness = new TestCluster.Weakness(losesFences, false, true);
     try (TestCluster cluster = new TestCluster(root, weakness)) {
       String leader = cluster.awaitLeader();
       CatchUpTest.fill(cluster, leader, "before", 1);

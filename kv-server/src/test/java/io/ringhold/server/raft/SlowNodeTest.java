@@ -3,6 +3,7 @@ package io.ringhold.server.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ringhold.server.time.Timing;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -13,14 +14,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A node replicates the log in time, but misses the question for its clock that comes each second.
+@SideBySide
 class SlowNodeTest {
   /// The preferred leader.
   private static final String SLOW = "node-0";
 
   @Test
   void itGetsNoLeadershipAndKeepsItsRaftConnection(@TempDir Path root) throws IOException {
+    // It counts questions for the clock as checks of the balancer: in production both come each
+    // second.
     try (var cluster =
-        new TestCluster(root, TestCluster.Weakness.none(), TestCluster.othersThan(SLOW))) {
+        new TestCluster(
+            root, TestCluster.Weakness.none(), TestCluster.othersThan(SLOW), Timing.PRODUCTION)) {
       String leader = cluster.awaitLeader();
       cluster.start(SLOW);
       cluster.awaitFirstEntries();

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A node dies at each step of a split, while somebody writes. The others end the split without it,
 /// and it ends with the same when it is back.
+@SideBySide
 class SplitDeathsTest {
   private static final int KEYS = 32;
   private static final Duration TIMEOUT = ElasticCluster.TIMEOUT;

@@ -27,6 +27,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@SideBySide
 class SplitTest {
   private static final int KEYS = 16;
   private static final int FEATURE_LEVEL = 3;

@@ -10,6 +10,7 @@ import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.RequestIdentity;
+import io.ringhold.server.time.Timing;
 import io.ringhold.server.transfer.CheckpointFile;
 import io.ringhold.server.transfer.CheckpointList;
 import io.ringhold.server.transfer.CheckpointSource;
@@ -22,8 +23,6 @@ import io.ringhold.storage.EngineOptions;
 import io.ringhold.storage.LogPosition;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,7 +42,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiPredicate;
 import java.util.function.LongUnaryOperator;
 import java.util.function.UnaryOperator;
@@ -59,35 +57,37 @@ import org.jspecify.annotations.Nullable;
 final class TestCluster implements AutoCloseable {
   static final int SHARD = 0;
   static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  /// Half of production: an election timeout must still outlast the pauses of a busy machine.
+  static final Timing TIMING =
+      Boolean.getBoolean("ringhold.soak") ? Timing.PRODUCTION : new Timing(0.5);
+
   private static final List<String> NAMES = List.of("node-0", "node-1", "node-2");
 
   /// Takes protections away. @param confirmsAlways peers confirm any leader, even through a cut
   record Weakness(
       UnaryOperator<CommandLane.Proposer> proposers,
       boolean confirmsAlways,
-      Duration silenceMax,
+      boolean watchdog,
       Checkpoints.Maker checkpoints,
       long logBytesForLate) {
     Weakness(
-        UnaryOperator<CommandLane.Proposer> proposers,
-        boolean confirmsAlways,
-        Duration silenceMax) {
+        UnaryOperator<CommandLane.Proposer> proposers, boolean confirmsAlways, boolean watchdog) {
       this(
           proposers,
           confirmsAlways,
-          silenceMax,
+          watchdog,
           Checkpoints.Maker.HONEST,
           LogKeeping.BYTES_FOR_LATE_MAX);
     }
 
     static Weakness none() {
-      return new Weakness(UnaryOperator.identity(), false, LeadershipWatchdog.SILENCE_MAX);
+      return new Weakness(UnaryOperator.identity(), false, true);
     }
 
     /// The log is cut behind each flush, so that whoever was away needs a checkpoint.
     static Weakness shortLogs(Checkpoints.Maker maker) {
-      return new Weakness(
-          UnaryOperator.identity(), false, LeadershipWatchdog.SILENCE_MAX, maker, 0);
+      return new Weakness(UnaryOperator.identity(), false, true, maker, 0);
     }
   }
 
@@ -95,6 +95,7 @@ final class TestCluster implements AutoCloseable {
 
   private final Path root;
   private final Weakness weakness;
+  private final Timing timing;
   private final UUID groupId = UUID.randomUUID();
   private final Firewall firewall = new Firewall();
   private final Map<String, Integer> ports = new TreeMap<>();
@@ -125,26 +126,18 @@ final class TestCluster implements AutoCloseable {
 
   /// @param first those of the three that are started now
   TestCluster(Path root, Weakness weakness, List<String> first) throws IOException {
+    this(root, weakness, first, TIMING);
+  }
+
+  TestCluster(Path root, Weakness weakness, List<String> first, Timing timing) throws IOException {
+    this.timing = timing;
     this.root = root;
     this.weakness = weakness;
     for (String name : NAMES) {
-      ports.put(name, freePort());
+      ports.put(name, FreePorts.next());
     }
     for (String name : first) {
       start(name);
-    }
-  }
-
-  /// One that no outgoing connection is given while its node is stopped: a Raft server that cannot
-  /// bind ends the process.
-  private static int freePort() {
-    while (true) {
-      int port = ThreadLocalRandom.current().nextInt(15_000, 30_000);
-      try (ServerSocket _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-        return port;
-      } catch (IOException _) {
-        // Taken: another one.
-      }
     }
   }
 
@@ -167,7 +160,7 @@ final class TestCluster implements AutoCloseable {
   RaftNode startEmpty(String name, String storeId) throws IOException {
     Path home = root.resolve(name);
     if (!ports.containsKey(name)) {
-      ports.put(name, freePort());
+      ports.put(name, FreePorts.next());
     }
     Flushes flushes = new Flushes();
     Engine engine =
@@ -184,7 +177,8 @@ final class TestCluster implements AutoCloseable {
                 "127.0.0.1",
                 port(name),
                 LogDirectories.under(home),
-                Optional.empty()),
+                Optional.empty(),
+                timing),
             engine,
             new LocalPeers(name),
             new ReplicaTransfers.Options(home, new LocalCheckpoints(name), () -> 0),
@@ -194,10 +188,9 @@ final class TestCluster implements AutoCloseable {
                   proposers.put(name, real);
                   return weakness.proposers().apply(real);
                 },
-                weakness.silenceMax(),
+                weakness.watchdog(),
                 weakness.checkpoints(),
                 weakness.logBytesForLate(),
-                Duration.ofSeconds(4),
                 true));
     flushes.raft = raft;
     running.put(name, new Running(raft, engine));

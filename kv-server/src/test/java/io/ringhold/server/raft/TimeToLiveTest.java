@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A value that expires in a shard that nobody writes to.
+@SideBySide
 class TimeToLiveTest {
   private static final Duration TTL = Duration.ofMinutes(10);
   private static final Duration TIMEOUT = TestCluster.TIMEOUT;

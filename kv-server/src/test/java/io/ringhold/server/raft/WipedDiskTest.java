@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A write is acknowledged by two of three disks; then one of the two is emptied and the other is
 /// away, while the third starts for the first time.
+@SideBySide
 class WipedDiskTest {
   private static final String LATE = "node-2";
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// One of three clocks is wrong, and it is that of the leader.
+@SideBySide
 class WrongClockTest {
   private static final Bytes CLIENT = Bytes.wrap(new byte[RequestIdentity.CLIENT_ID_BYTES]);
   private static final Duration TTL = Duration.ofHours(1);

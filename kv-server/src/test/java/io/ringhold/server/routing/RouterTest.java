@@ -9,6 +9,7 @@ import io.ringhold.server.raft.Peers;
 import io.ringhold.server.raft.RaftNode;
 import io.ringhold.server.raft.ReplicaTransfers;
 import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.time.Timing;
 import io.ringhold.storage.Engine;
 import io.ringhold.storage.EngineListener;
 import io.ringhold.storage.EngineOptions;
@@ -50,7 +51,13 @@ class RouterTest {
     raft =
         new RaftNode(
             new RaftNode.Options(
-                "a", "disk", "127.0.0.1", 0, LogDirectories.under(root), Optional.empty()),
+                "a",
+                "disk",
+                "127.0.0.1",
+                0,
+                LogDirectories.under(root),
+                Optional.empty(),
+                Timing.PRODUCTION),
             engine,
             new NoPeers(),
             new ReplicaTransfers.Options(

@@ -16,6 +16,7 @@ import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
 import io.ringhold.server.access.Identity;
+import io.ringhold.server.time.Timing;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,7 +50,7 @@ class TokenIssuersTest {
     key = key("1");
     believe("", key);
     nowMs = System.currentTimeMillis();
-    issuers = new TokenIssuers(Optional.of(file), () -> nowMs);
+    issuers = new TokenIssuers(Optional.of(file), Timing.PRODUCTION, () -> nowMs);
   }
 
   private static ECKey key(String id) throws JOSEException {

@@ -13,6 +13,7 @@ import io.quarkus.grpc.GlobalInterceptor;
 import io.quarkus.grpc.api.ServerBuilderCustomizer;
 import io.quarkus.grpc.runtime.config.GrpcServerConfiguration;
 import io.ringhold.api.v1.KvGrpc;
+import io.ringhold.server.time.Timing;
 import io.ringhold.server.wire.Errors;
 import io.vertx.grpc.VertxServerBuilder;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -28,26 +29,22 @@ public class CallLimits
     implements ServerBuilderCustomizer<VertxServerBuilder>, ServerInterceptor, Prioritized {
   private static final int CALLS_PER_CONNECTION_MAX = 4_096;
 
-  /// A connection that does not answer pings is closed after both; also one that never said
-  /// anything.
-  private static final long PING_AFTER_SECONDS = 20;
-
-  private static final long PONG_WITHIN_SECONDS = 10;
-
   private static final long CONNECTION_IDLE_MINUTES_MAX = 10;
 
   private final MemoryBudget budget;
+  private final Timing timing;
 
   @Inject
-  CallLimits(MeterRegistry registry) {
-    this(MemoryBudget.ofHeap());
+  CallLimits(MeterRegistry registry, Timing timing) {
+    this(MemoryBudget.ofHeap(timing), timing);
     Gauge.builder("ringhold.calls.memory", budget::taken)
         .baseUnit("bytes")
         .description("Memory of requests and answers under way.")
         .register(registry);
   }
 
-  CallLimits(MemoryBudget budget) {
+  CallLimits(MemoryBudget budget, Timing timing) {
+    this.timing = timing;
     this.budget = budget;
   }
 
@@ -68,8 +65,9 @@ public class CallLimits
         // CallMemory has a limit of its own: gRPC's would refuse without an ErrorInfo.
         .maxInboundMessageSize(Integer.MAX_VALUE)
         .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
-        .keepAliveTime(PING_AFTER_SECONDS, TimeUnit.SECONDS)
-        .keepAliveTimeout(PONG_WITHIN_SECONDS, TimeUnit.SECONDS)
+        // Also closes a connection that never said anything.
+        .keepAliveTime(timing.pingAfter().toMillis(), TimeUnit.MILLISECONDS)
+        .keepAliveTimeout(timing.pongWithin().toMillis(), TimeUnit.MILLISECONDS)
         .maxConnectionIdle(CONNECTION_IDLE_MINUTES_MAX, TimeUnit.MINUTES);
   }
 

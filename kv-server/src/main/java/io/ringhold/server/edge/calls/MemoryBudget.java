@@ -2,6 +2,7 @@ package io.ringhold.server.edge.calls;
 
 import io.ringhold.server.access.Identity;
 import io.ringhold.server.raft.Deadline;
+import io.ringhold.server.time.Timing;
 import io.ringhold.server.wire.Errors;
 import java.time.Duration;
 import java.util.Collections;
@@ -46,8 +47,8 @@ final class MemoryBudget {
   }
 
   /// The budget of this process: the rest of the heap is for the storage engine and the logs.
-  static MemoryBudget ofHeap() {
-    return new MemoryBudget(Runtime.getRuntime().maxMemory() / 4, Duration.ofSeconds(10));
+  static MemoryBudget ofHeap(Timing timing) {
+    return new MemoryBudget(Runtime.getRuntime().maxMemory() / 4, timing.stallUnderPressure());
   }
 
   Duration stallTimeout() {

@@ -43,7 +43,6 @@ import java.util.concurrent.TimeUnit;
 public final class Watcher {
   private static final Duration PROGRESS = Duration.ofMillis(750);
   private static final Duration AFTER_FAILURE = Duration.ofSeconds(3);
-  private static final Duration STALL_MAX = Duration.ofSeconds(30);
 
   /// After this time the client has to log in again.
   private static final Duration LIFETIME = Duration.ofMinutes(5);
@@ -144,7 +143,7 @@ public final class Watcher {
   public void sendTo(AnswerStream<WatchResponse> responses) throws InterruptedException {
     responses.sendNow(progress().toBuilder().setBeganAfterVersion(beginsAfterVersion).build());
     while (hasNext()) {
-      if (!responses.isTakenWithin(STALL_MAX)) {
+      if (!responses.isTakenWithin(node.raft().timing().stall())) {
         histories.stalled.increment();
         return;
       }

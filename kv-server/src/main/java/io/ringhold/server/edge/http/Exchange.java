@@ -13,6 +13,7 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.net.impl.ConnectionBase;
+import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -26,16 +27,16 @@ final class Exchange {
   /// Many clients read the refusal only after they have sent their whole body.
   private static final int DISCARDED_BYTES_MAX = 16 << 20;
 
-  private static final int WRITE_TIMEOUT_SECONDS = 30;
-
   private final HttpServerRequest http;
   private final HttpServerResponse response;
+  private final Duration stallMax;
   private Buffer body = Buffer.buffer();
   private long received;
   private @Nullable Endpoint endpoint;
   private HttpCalls.@Nullable Call call;
 
-  Exchange(HttpServerRequest http) {
+  Exchange(HttpServerRequest http, Duration stallMax) {
+    this.stallMax = stallMax;
     this.http = http;
     this.response = http.response().putHeader("Cache-Control", "no-store");
   }
@@ -118,7 +119,7 @@ final class Exchange {
             .write(counted(part))
             .toCompletionStage()
             .toCompletableFuture()
-            .get(WRITE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            .get(stallMax.toMillis(), TimeUnit.MILLISECONDS);
         requireNonNull(call).memory().ourTurn();
       } catch (ExecutionException | TimeoutException _) {
         throw Status.CANCELLED

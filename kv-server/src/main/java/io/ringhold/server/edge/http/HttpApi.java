@@ -12,6 +12,7 @@ import io.ringhold.server.edge.admin.AdminService;
 import io.ringhold.server.edge.calls.HttpCalls;
 import io.ringhold.server.edge.history.Histories;
 import io.ringhold.server.node.NodeHolder;
+import io.ringhold.server.time.Timing;
 import io.ringhold.server.wire.Errors;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
@@ -35,6 +36,7 @@ class HttpApi {
 
   private final HttpCalls calls;
   private final boolean isOnLoopback;
+  private final Timing timing;
 
   /// By path, then by method. A star stands for the rest of the path.
   private final Map<String, Map<String, Endpoint>> endpoints = new HashMap<>();
@@ -44,7 +46,9 @@ class HttpApi {
       HttpCalls calls,
       Histories histories,
       @GrpcService AdminService admin,
-      @ConfigProperty(name = "quarkus.http.host") String host) {
+      @ConfigProperty(name = "quarkus.http.host") String host,
+      Timing timing) {
+    this.timing = timing;
     this.calls = calls;
     this.isOnLoopback = Browsers.isLoopback(host);
     var siblings = new SiblingEndpoints(nodes);
@@ -159,7 +163,7 @@ class HttpApi {
   }
 
   private void serve(HttpServerRequest http) {
-    var exchange = new Exchange(http);
+    var exchange = new Exchange(http, timing.stall());
     try {
       Browsers.requireOwnPage(http, isOnLoopback);
       Endpoint endpoint = find(http);

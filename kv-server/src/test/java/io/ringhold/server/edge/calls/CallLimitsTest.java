@@ -25,6 +25,7 @@ import io.ringhold.api.v1.PutRequest;
 import io.ringhold.api.v1.PutResponse;
 import io.ringhold.api.v1.ScanPage;
 import io.ringhold.api.v1.ScanRequest;
+import io.ringhold.server.time.Timing;
 import io.ringhold.server.wire.ErrorReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -97,7 +98,7 @@ class CallLimitsTest {
   @BeforeEach
   void start() throws Exception {
     streams.setLevel(Level.SEVERE);
-    CallLimits limits = new CallLimits(budget);
+    CallLimits limits = new CallLimits(budget, Timing.PRODUCTION);
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .addService(ServerInterceptors.intercept(new Values(), limits));

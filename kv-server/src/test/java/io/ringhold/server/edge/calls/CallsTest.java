@@ -15,6 +15,7 @@ import io.ringhold.api.v1.PutRequest;
 import io.ringhold.api.v1.PutResponse;
 import io.ringhold.server.raft.Deadline;
 import io.ringhold.server.routing.PeerError;
+import io.ringhold.server.time.Timing;
 import io.ringhold.server.wire.ErrorReader;
 import io.ringhold.server.wire.Errors;
 import java.net.InetAddress;
@@ -43,7 +44,7 @@ class CallsTest {
                     Calls.unary(answer, work);
                   }
                 });
-    new CallLimits(MemoryBudget.ofHeap()).limit(builder);
+    new CallLimits(MemoryBudget.ofHeap(Timing.PRODUCTION), Timing.PRODUCTION).limit(builder);
     server = builder.build().start();
     channel = NettyChannelBuilder.forAddress("127.0.0.1", server.getPort()).usePlaintext().build();
   }

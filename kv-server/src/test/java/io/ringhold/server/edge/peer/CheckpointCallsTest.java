@@ -28,6 +28,7 @@ import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.Outcome;
+import io.ringhold.server.time.Timing;
 import io.ringhold.server.transfer.CheckpointFile;
 import io.ringhold.server.transfer.CheckpointList;
 import io.ringhold.storage.Bytes;
@@ -82,7 +83,13 @@ class CheckpointCallsTest {
     raft =
         new RaftNode(
             new RaftNode.Options(
-                "a", "disk", "127.0.0.1", port, LogDirectories.under(root), Optional.empty()),
+                "a",
+                "disk",
+                "127.0.0.1",
+                port,
+                LogDirectories.under(root),
+                Optional.empty(),
+                Timing.PRODUCTION),
             engine,
             peers,
             new ReplicaTransfers.Options(root, remote, () -> 0),

@@ -1,0 +1,122 @@
+package io.ringhold.server.time;
+
+import java.time.Duration;
+
+/// The times that a node waits out before it acts. They depend on each other, so they shrink only
+/// together. No promise about data rests on them: shorter ones only make a node less patient.
+///
+/// Deadlines of calls are not here. They depend on the speed of the machine, and nobody waits for
+/// them while calls are answered.
+///
+/// @param scale 1 in production, less in tests
+public record Timing(double scale) {
+  public static final Timing PRODUCTION = new Timing(1);
+  private static final double SCALE_MIN = 0.05;
+
+  public Timing {
+    if (!(scale >= SCALE_MIN && scale <= 1)) {
+      throw new IllegalArgumentException(
+          "ringhold.timeout-scale is %s; %s to 1 are possible".formatted(scale, SCALE_MIN));
+    }
+  }
+
+  /// A follower that hears no leader begins an election after a time between this and
+  /// [#electionMax]. A leader sends two heartbeats in it.
+  public Duration electionMin() {
+    return millis(1_000);
+  }
+
+  public Duration electionMax() {
+    return millis(2_000);
+  }
+
+  /// For a replica that has just been opened.
+  public Duration firstElectionMin() {
+    return millis(300);
+  }
+
+  public Duration firstElectionMax() {
+    return millis(1_500);
+  }
+
+  /// A follower that has answered within this time is alive, and can take over at once.
+  public Duration prompt() {
+    return millis(1_500);
+  }
+
+  /// A leader whose majority is silent for longer is forced down.
+  public Duration majoritySilence() {
+    return millis(3_000);
+  }
+
+  /// So long a leader may refuse writes for a follower that does not take over.
+  public Duration handover() {
+    return millis(3_000);
+  }
+
+  /// A follower that is silent for longer, though its node answers, gets a new connection.
+  public Duration followerSilence() {
+    return millis(10_000);
+  }
+
+  public Duration watchdogPeriod() {
+    return millis(500);
+  }
+
+  /// How often a node looks after its replicas, and tries again what has failed.
+  public Duration replicaPeriod() {
+    return millis(1_000);
+  }
+
+  /// A leadership that came back from its preferred node is not given to it again sooner.
+  public Duration betweenHandovers() {
+    return millis(30_000);
+  }
+
+  /// How often a node looks at the cluster document, and the mover at its moves.
+  public Duration clusterPeriod() {
+    return millis(250);
+  }
+
+  /// How often damaged replicas are tried again, and the mover looks for shards to mend or split.
+  public Duration mendPeriod() {
+    return millis(10_000);
+  }
+
+  public Duration quotaPeriod() {
+    return millis(2_000);
+  }
+
+  /// A node that lacks the new shard of a split for so long copies it.
+  public Duration missingShard() {
+    return millis(30_000);
+  }
+
+  /// A client that takes nothing for so long loses its answer when others need the memory.
+  public Duration stallUnderPressure() {
+    return millis(10_000);
+  }
+
+  /// A watcher or an HTTP client that takes nothing for so long is let go.
+  public Duration stall() {
+    return millis(30_000);
+  }
+
+  /// A connection is pinged after this silence, and closed when [#pongWithin] has passed, too.
+  public Duration pingAfter() {
+    return millis(20_000);
+  }
+
+  public Duration pongWithin() {
+    return millis(10_000);
+  }
+
+  /// How often the files of certificates and token issuers are read again.
+  public Duration reloadPeriod() {
+    return millis(5_000);
+  }
+
+  private Duration millis(long inProduction) {
+    return Duration.ofMillis(Math.round(inProduction * scale));
+  }
+}

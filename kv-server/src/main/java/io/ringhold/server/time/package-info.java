@@ -1,0 +1,5 @@
+/// How long a node waits.
+@NullMarked
+package io.ringhold.server.time;
+
+import org.jspecify.annotations.NullMarked;
