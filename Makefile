@@ -1,11 +1,13 @@
 # Bare `make` prints the menu. Every target finds a JDK 25 or newer and Maven by itself, or fetches them, or says how to get them.
 MVN := tools/mvn
 .DEFAULT_GOAL := menu
-.PHONY: menu run test quick verify check fmt bench bench-storage image manifests alerts crds e2e sbom fuzz interfaces
+.PHONY: menu run test test-processes soak quick verify check fmt bench bench-storage image manifests alerts crds e2e sbom fuzz interfaces
 
 menu:
 	@echo "make run     3 nodes on this machine in the foreground, data in data/local, with commands to try"
-	@echo "make test    all tests that need no Kubernetes"
+	@echo "make test    all tests inside one process, and real servers for the main job"
+	@echo "make test-processes  the other tests with real servers"
+	@echo "make soak    both at full size and with the timeouts of production, and upgrades from released commits"
 	@echo "make quick   the tests of single rules alone, in under a minute"
 	@echo "make verify  12 minutes of load and faults on real servers, every answer judged (as root also network faults)"
 	@echo "make interfaces  tests of the console in a browser, the shell and the HTTP API; need chromium and Python"
@@ -25,16 +27,28 @@ menu:
 run:
 	@./kv local up --nodes 3 --data data/local
 
-test:
-	@$(MVN) verify
+# Tests start hundreds of servers and need a quick start, not hot code: so their build trains briefly. Maven then runs no phase that would
+# package again. TESTS and ITS choose some, as -Dtest and -Dit.test do.
+test test-processes soak e2e interfaces: export KV_TRAINING ?= 1000
+FAILSAFE := failsafe:integration-test failsafe:verify $(if $(ITS),-Dit.test='$(ITS)' -Dfailsafe.failIfNoSpecifiedTests=false)
 
-# The packages whose tests need no nodes, no disk and no waiting, without the tests that are long for all that. A JVM that lives for a second or
-# two spends half of its time on compiling well: so it does not.
+test:
+	@tools/build kv-verify
+	@$(MVN) test $(FAILSAFE) -Dit.tags=main
+
+test-processes:
+	@tools/build kv-verify
+	@$(MVN) -pl kv-verify -am test-compile $(FAILSAFE) $(if $(ITS),,-Dit.excludedTags=main,soak)
+
+soak:
+	@tools/build kv-verify
+	@$(MVN) test $(FAILSAFE) -Dringhold.soak=true $(if $(TESTS),-Dtest='$(TESTS)' -Dsurefire.failIfNoSpecifiedTests=false) $(SOAK)
+
+# The packages whose tests need no nodes, no disk and no waiting, without the tests that are long for all that.
 PURE := ring|available|cluster|shard|routing|health|entry|memtable|sstable|manifest|compaction|client|console|command|bench|plan|objects|observe|report|check|history|workload
 LONG := Architecture|AtScale|Properties|Sequences|Simulation|Gossip|Determinism|EveryStep|Memtable|ShardMachine|ScatterScan|CheckOfTheChecker|IndependentJudges|Transport|Retries|PeerClients|ClusterReader|Nodes
 quick:
-	@$(MVN) -q test -Dtest='%regex[.*/($(PURE))/\w+Test.class],!%regex[.*($(LONG))Test.class]' -Dsurefire.failIfNoSpecifiedTests=false \
-	  -Dtest.jvm='-XX:TieredStopAtLevel=1 -XX:+UseSerialGC'
+	@$(MVN) -q test -Dtest='%regex[.*/($(PURE))/\w+Test.class],!%regex[.*($(LONG))Test.class]' -Dsurefire.failIfNoSpecifiedTests=false
 
 # make verify VERIFY="--minutes 60 --seed 7"
 verify:

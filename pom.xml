@@ -36,9 +36,17 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- The same sources make the same jars. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
-    <!-- More flags for the test JVM, from the command line; other plugins (coverage) may add theirs to @{argLine}. -->
-    <test.jvm />
+    <!-- Flags for the test JVM; other plugins (coverage) may add theirs to @{argLine}. Short tests end before the full compiler pays. -->
+    <test.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm>
     <argLine>${test.jvm}</argLine>
+    <!-- Of one test. A test that hangs fails by its name, with a dump of all threads. -->
+    <test.timeout>5m</test.timeout>
+    <!-- Of all tests of a module: for code that does not heed an interrupt. -->
+    <test.module.seconds>2400</test.module.seconds>
+
+    <!-- Which *IT run: see docs/testing.md. -->
+    <it.tags />
+    <it.excludedTags>soak</it.excludedTags>
 
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>
@@ -226,14 +234,26 @@
         <configuration>
           <argLine>@{argLine} --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED --add-opens=java.base/java.lang=ALL-UNNAMED -XX:+EnableDynamicAgentLoading</argLine>
           <trimStackTrace>false</trimStackTrace>
+          <forkedProcessTimeoutInSeconds>${test.module.seconds}</forkedProcessTimeoutInSeconds>
+          <systemPropertyVariables>
+            <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
+            <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
+          <groups>${it.tags}</groups>
+          <excludedGroups>${it.excludedTags}</excludedGroups>
           <argLine>@{argLine} --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED --add-opens=java.base/java.lang=ALL-UNNAMED -XX:+EnableDynamicAgentLoading</argLine>
           <trimStackTrace>false</trimStackTrace>
+          <forkedProcessTimeoutInSeconds>${test.module.seconds}</forkedProcessTimeoutInSeconds>
+          <systemPropertyVariables>
+            <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
+            <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
+          </systemPropertyVariables>
         </configuration>
         <executions>
           <execution>
@@ -288,6 +308,21 @@
   </build>
 
   <profiles>
+    <!-- The tests themselves read the property: full sizes, and the timeouts of production. -->
+    <profile>
+      <id>soak</id>
+      <activation>
+        <property>
+          <name>ringhold.soak</name>
+        </property>
+      </activation>
+      <properties>
+        <test.jvm />
+        <test.timeout>1h</test.timeout>
+        <test.module.seconds>0</test.module.seconds>
+        <it.excludedTags />
+      </properties>
+    </profile>
     <!-- Error Prone and NullAway take longer than the compiler itself, so only `make check` runs them. -->
     <profile>
       <id>lint</id>

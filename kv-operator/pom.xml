@@ -116,6 +116,10 @@
     <!-- Needs a Kubernetes with the operator in it: `make e2e`. -->
     <profile>
       <id>e2e</id>
+      <properties>
+        <test.timeout>30m</test.timeout>
+        <test.module.seconds>0</test.module.seconds>
+      </properties>
       <build>
         <plugins>
           <plugin>

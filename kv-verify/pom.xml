@@ -55,37 +55,6 @@
           </execution>
         </executions>
       </plugin>
-      <!-- The tests start hundreds of servers. With a trained cache each starts in half the time, as it does for users. -->
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <version>3.6.4</version>
-        <executions>
-          <execution>
-            <id>train-the-server</id>
-            <phase>pre-integration-test</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <skip>${skipTests}</skip>
-              <executable>${project.basedir}/../kv-server/train</executable>
-              <arguments>
-                <argument>${project.basedir}/../kv-server/target/quarkus-app</argument>
-                <argument>${project.basedir}/../kv-server/server.jvm</argument>
-                <argument>${java.home}/bin/java</argument>
-                <argument>-XX:TieredStopAtLevel=1</argument>
-                <argument>-cp</argument>
-                <classpath />
-                <argument>io.ringhold.cli.Main</argument>
-              </arguments>
-              <outputFile>${project.build.directory}/train.log</outputFile>
-              <!-- The tests also run without the cache. -->
-              <successCodes>0,1,2,3,4</successCodes>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
