@@ -15,11 +15,6 @@ import java.util.regex.Pattern;
 
 /// The verbs on users and roles.
 public final class AccessVerbs {
-  /// Older builds would lose the users when they write the document.
-  static final int FEATURE_LEVEL = 4;
-
-  private static final int AUDIT_FEATURE_LEVEL = 5;
-
   private static final Pattern ROLE = Pattern.compile("[a-z0-9]([-_.a-z0-9]{0,61}[a-z0-9])?");
 
   /// Also those of service accounts and of e-mail addresses.
@@ -55,7 +50,7 @@ public final class AccessVerbs {
           name);
     }
     for (Grant grant : grants) {
-      if (grant.permission() == Permission.AUDIT && state.featureLevel() < AUDIT_FEATURE_LEVEL) {
+      if (grant.permission() == Permission.AUDIT && !state.allows(Feature.QUOTAS_AND_AUDIT)) {
         return refused(
             "BUILD_TOO_OLD", "some nodes run a version that cannot audit keys; upgrade them first");
       }
@@ -167,7 +162,7 @@ public final class AccessVerbs {
   }
 
   private Decision changed(Map<String, List<Grant>> roles, Map<String, Access.User> users) {
-    if (state.featureLevel() < FEATURE_LEVEL) {
+    if (!state.allows(Feature.USERS)) {
       return refused(
           "BUILD_TOO_OLD",
           "some nodes run a version that does not know users and roles; upgrade them first");

@@ -45,6 +45,10 @@ public record ClusterState(
     keyspaces = List.copyOf(keyspaces);
   }
 
+  public boolean allows(Feature feature) {
+    return feature.isOnAt(featureLevel);
+  }
+
   public int shards() {
     return placement.size();
   }

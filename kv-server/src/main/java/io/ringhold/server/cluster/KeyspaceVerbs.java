@@ -17,11 +17,6 @@ public final class KeyspaceVerbs {
   private static final Pattern NAME = Pattern.compile("[a-z0-9]([-_a-z0-9]{0,61}[a-z0-9])?");
   private static final int KEYSPACES_MAX = 1_000;
 
-  /// Older builds would lose the quotas when they write the document.
-  private static final int QUOTA_FEATURE_LEVEL = 5;
-
-  private static final int AVAILABLE_FEATURE_LEVEL = 7;
-
   /// Each has eight shards with a Merkle tree and with room for hints.
   private static final int AVAILABLE_MAX = 16;
 
@@ -83,11 +78,11 @@ public final class KeyspaceVerbs {
     if (!(created instanceof Decision.Accepted(var next))) {
       return created;
     }
-    if (state.featureLevel() < AVAILABLE_FEATURE_LEVEL) {
+    if (!state.allows(Feature.AVAILABLE_KEYSPACES)) {
       return refused(
           "BUILD_TOO_OLD",
           "AVAILABLE keyspaces work once all nodes have reported feature level %d. A new cluster needs a few seconds for that; upgrade an old one",
-          AVAILABLE_FEATURE_LEVEL);
+          Feature.AVAILABLE_KEYSPACES.level());
     }
     if (AvailablePlans.where(state, _ -> true).size() >= AVAILABLE_MAX) {
       return refused(
@@ -187,7 +182,7 @@ public final class KeyspaceVerbs {
     if (quota.bytes() < 0 || quota.keys() < 0) {
       return refused("LIMIT_EXCEEDED", "a limit cannot be negative; 0 means no limit");
     }
-    if (state.featureLevel() < QUOTA_FEATURE_LEVEL) {
+    if (!state.allows(Feature.QUOTAS_AND_AUDIT)) {
       return refused(
           "BUILD_TOO_OLD",
           "some nodes run a version that does not know quotas of keyspaces; upgrade them first");

@@ -16,9 +16,6 @@ import java.util.stream.IntStream;
 /// @param spreads whether others follow until there is a shard for each node, and then all replicas
 ///   are spread over the nodes
 public record Split(int shard, long border, boolean spreads) {
-  /// From this level on every build knows what a split is.
-  static final int FEATURE_LEVEL = 3;
-
   /// Splits a shard in two halves, and nothing else.
   static ClusterState half(ClusterState state, int shard) {
     long border = state.sharding().arcOf(shard).behind(1, 2);
@@ -34,9 +31,9 @@ public record Split(int shard, long border, boolean spreads) {
 
   /// How many shards are missing.
   public static int missing(ClusterState state) {
-    return state.featureLevel() < FEATURE_LEVEL
-        ? 0
-        : Math.max(0, shardsFor(state.active().size(), state.replication()) - state.shards());
+    return state.allows(Feature.SPLITS)
+        ? Math.max(0, shardsFor(state.active().size(), state.replication()) - state.shards())
+        : 0;
   }
 
   /// Begins to make the shards that are missing. The borders are chosen so that in the end all are

@@ -402,7 +402,7 @@ public final class Verbs {
       return refused(
           "UNKNOWN_SHARD", "there is no shard %d; there are 0 to %d", shard, state.shards() - 1);
     }
-    if (state.featureLevel() < Split.FEATURE_LEVEL) {
+    if (!state.allows(Feature.SPLITS)) {
       return refused(
           "BUILD_TOO_OLD", "some nodes run a version that cannot split shards; upgrade them first");
     }

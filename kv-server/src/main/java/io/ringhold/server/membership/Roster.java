@@ -6,6 +6,7 @@ import io.ringhold.ring.PlacementPlanner;
 import io.ringhold.ring.Sharding;
 import io.ringhold.server.access.Access;
 import io.ringhold.server.cluster.ClusterState;
+import io.ringhold.server.cluster.Feature;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.cluster.Member;
 import io.ringhold.server.cluster.Moves;
@@ -31,9 +32,6 @@ public record Roster(
   private static final String FILE = "roster";
   private static final int META_VOTERS = 3;
 
-  /// Until the nodes say what their builds understand.
-  private static final int FEATURE_LEVEL = 1;
-
   public Roster {
     nodes = List.copyOf(nodes);
   }
@@ -50,6 +48,8 @@ public record Roster(
   ///
   /// @param keyspace the default one
   public ClusterState firstState(Keyspace keyspace) {
+    // Until the nodes say what their builds understand.
+    int featureLevel = Feature.CLUSTER_DOCUMENT.level();
     List<Member> members =
         nodes.stream()
             .map(node ->
@@ -60,14 +60,14 @@ public record Roster(
                     node.raftAddress(),
                     node.zone(),
                     "",
-                    FEATURE_LEVEL,
+                    featureLevel,
                     Member.State.ACTIVE))
             .toList();
     return new ClusterState(
         cluster,
         clusterId,
         1,
-        FEATURE_LEVEL,
+        featureLevel,
         replication,
         members,
         placement().replicas().stream()

@@ -1,5 +1,6 @@
 package io.ringhold.server.raft;
 
+import io.ringhold.server.cluster.Feature;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.time.Timing;
 import io.ringhold.server.tls.Certificates;
@@ -38,9 +39,6 @@ import org.jspecify.annotations.Nullable;
 public final class RaftNode implements AutoCloseable {
   private static final Logger LOG = System.getLogger(RaftNode.class.getName());
   private static final Duration CLOSE_TIME_MAX = Duration.ofSeconds(10);
-
-  /// See [io.ringhold.server.shard.LogEntry#limitsAnswers].
-  private static final int LEVEL_THAT_LIMITS_ANSWERS = 2;
 
   /// @param raftHost interface to listen on
   /// @param logs directory of the Raft logs of the shards that are served
@@ -157,7 +155,7 @@ public final class RaftNode implements AutoCloseable {
                 confirmation,
                 clocks,
                 this.transfers.checkpoints(),
-                () -> featureLevel >= LEVEL_THAT_LIMITS_ANSWERS,
+                () -> Feature.LIMITED_ANSWERS.isOnAt(featureLevel),
                 this::splitOff));
     this.locals = new LocalReplicas(group -> new LocalReplica(group, work, this.transfers, aside));
     this.supervisor = new ReplicaSupervisor(this::replicas, options.logs(), options.timing());

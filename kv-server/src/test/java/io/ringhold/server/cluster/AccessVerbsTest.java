@@ -109,7 +109,7 @@ class AccessVerbsTest {
 
   @Test
   void olderBuildsWouldLoseUsers() {
-    state = state.withFeatureLevel(AccessVerbs.FEATURE_LEVEL - 1);
+    state = state.withFeatureLevel(Feature.USERS.level() - 1);
     refused("BUILD_TOO_OLD", verbs -> verbs.setUser("alice", List.of()));
   }
 

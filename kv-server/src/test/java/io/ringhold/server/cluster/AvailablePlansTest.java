@@ -18,7 +18,7 @@ class AvailablePlansTest {
               3,
               List.of("a", "b", "c", "d"),
               List.of(List.of("a", "b", "c"), List.of("b", "c", "d")))
-          .withFeatureLevel(7);
+          .withFeatureLevel(Feature.AVAILABLE_KEYSPACES.level());
 
   private KeyspaceVerbs verbs() {
     return KeyspaceVerbs.on(state, CEILING);

@@ -24,7 +24,7 @@ class SplitRulesTest {
   private static ClusterState cluster(int nodes, int shards) {
     List<String> names = IntStream.range(0, nodes).mapToObj(i -> "n" + i).toList();
     return States.of(3, names, Collections.nCopies(shards, names.subList(0, 3)))
-        .withFeatureLevel(Split.FEATURE_LEVEL);
+        .withFeatureLevel(Feature.SPLITS.level());
   }
 
   /// Carries out a rebalance up to its moves.
@@ -187,7 +187,7 @@ class SplitRulesTest {
                 splitting,
                 state.withMoves(Moves.NONE.withOpen(List.of(move))),
                 state.withMoves(Moves.NONE.withPaused(true)),
-                state.withFeatureLevel(Split.FEATURE_LEVEL - 1)))
+                state.withFeatureLevel(Feature.SPLITS.level() - 1)))
         .allMatch(now -> sizes(15, 20).split(now, _ -> true).isEmpty());
   }
 

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Decision;
+import io.ringhold.server.cluster.Feature;
 import io.ringhold.server.cluster.Joining;
 import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
@@ -30,7 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 @SideBySide
 class SplitTest {
   private static final int KEYS = 16;
-  private static final int FEATURE_LEVEL = 3;
   private static final Duration TIMEOUT = ElasticCluster.TIMEOUT;
 
   @TempDir Path root;
@@ -132,7 +132,8 @@ class SplitTest {
         .atMost(TIMEOUT)
         .until(() ->
             cluster
-                .tryToChange(state -> new Decision.Accepted(Joining.raised(state, FEATURE_LEVEL)))
+                .tryToChange(
+                    state -> new Decision.Accepted(Joining.raised(state, Feature.SPLITS.level())))
                 .isPresent());
   }
 

@@ -1,0 +1,36 @@
+package io.ringhold.server.cluster;
+
+/// What each feature level allows. A cluster uses a feature once all its nodes understand it.
+///
+/// Nodes store the numbers and tell them to each other, so a number never changes. A new feature
+/// takes the next one, and raises the level in `ringhold-build.properties`.
+public enum Feature {
+  /// Members, placement, moves and keyspaces. Every build understands these.
+  CLUSTER_DOCUMENT(1),
+  /// A shard remembers a limited amount of answers. Older builds cannot read such log entries.
+  LIMITED_ANSWERS(2),
+  /// Older builds do not know the log entry that splits a shard.
+  SPLITS(3),
+  /// Older builds would lose the users when they write the document.
+  USERS(4),
+  /// Older builds would lose the quotas of keyspaces, and do not know the permission to audit.
+  QUOTAS_AND_AUDIT(5),
+  /// Watch, leases and backup. Older builds cannot read their log entries.
+  HISTORY_AND_LEASES(6),
+  /// Older builds would take such a keyspace for a STRONG one.
+  AVAILABLE_KEYSPACES(7);
+
+  private final int level;
+
+  Feature(int level) {
+    this.level = level;
+  }
+
+  public int level() {
+    return level;
+  }
+
+  public boolean isOnAt(int clusterLevel) {
+    return clusterLevel >= level;
+  }
+}

@@ -1,0 +1,37 @@
+package io.ringhold.server.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringhold.server.node.Build;
+import java.util.Arrays;
+import org.junit.jupiter.api.Test;
+
+class FeatureTest {
+  /// Released builds have stored these numbers. Only add to the list.
+  @Test
+  void theNumbersStay() {
+    assertThat(Feature.values())
+        .extracting(feature -> feature.level() + " " + feature)
+        .containsExactly(
+            "1 CLUSTER_DOCUMENT",
+            "2 LIMITED_ANSWERS",
+            "3 SPLITS",
+            "4 USERS",
+            "5 QUOTAS_AND_AUDIT",
+            "6 HISTORY_AND_LEASES",
+            "7 AVAILABLE_KEYSPACES");
+  }
+
+  @Test
+  void thisBuildReportsTheLevelOfItsNewestFeature() {
+    assertThat(Build.current().featureLevel())
+        .isEqualTo(Arrays.asList(Feature.values()).getLast().level());
+  }
+
+  @Test
+  void aFeatureIsOnFromItsLevel() {
+    assertThat(Feature.values())
+        .filteredOn(feature -> feature.isOnAt(3))
+        .containsExactly(Feature.CLUSTER_DOCUMENT, Feature.LIMITED_ANSWERS, Feature.SPLITS);
+  }
+}
