@@ -83,7 +83,7 @@ public final class Cli {
   private final CommandLine commands;
   private final Map<String, String> defaults;
 
-  Cli(Console console) {
+  public Cli(Console console) {
     this(console, Map.of());
   }
 
