@@ -19,6 +19,12 @@
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+      <version>1.82</version>
+      <scope>test</scope>
+    </dependency>
     <!-- Only for the order of the build: the servers are started from what kv-server has packaged. -->
     <dependency>
       <groupId>io.ringhold</groupId>

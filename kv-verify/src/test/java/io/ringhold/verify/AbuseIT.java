@@ -216,9 +216,7 @@ class AbuseIT extends WithUsers {
 
   private void slowClients(KvClient user) throws Exception {
     SSLContext editor =
-        authority.trusting(
-            authority.identity(clusters.directory(), "uri:ringhold://verify/user/editor"),
-            "TLSv1.3");
+        authority.trusting(authority.identity("uri:ringhold://verify/user/editor"), "TLSv1.3");
     for (int i = 0; i < 100; i++) {
       OutputStream out = connect(editor).getOutputStream();
       out.write(TlsIT.HELLO);

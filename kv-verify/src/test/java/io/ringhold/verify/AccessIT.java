@@ -95,7 +95,7 @@ class AccessIT extends WithUsers {
   @Test
   void aRevokedCertificateIsRefusedAlsoOnAConnectionThatIsOpen() throws Exception {
     start(1);
-    Identity stolen = authority.identity(clusters.directory(), "uri:ringhold://verify/node");
+    Identity stolen = authority.identity("uri:ringhold://verify/node");
     int raftPort = TlsIT.port(cluster.node(0), "RAFT");
     assertThat(TlsIT.secure(raftPort, authority.trusting(stolen, "TLSv1.3"))).isTrue();
     var open = channel("admin");

@@ -1,92 +1,115 @@
 package io.ringhold.verify;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
+import java.math.BigInteger;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
 import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.util.ArrayList;
+import java.security.PrivateKey;
+import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Base64;
-import java.util.List;
+import java.util.Date;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
+import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.OperatorCreationException;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.jspecify.annotations.Nullable;
 
-/// Makes certificates for a test, with the keytool of this JDK.
+/// Makes certificates for a test. All authorities have the same name, so a node can tell them apart
+/// only by their keys.
 final class Authority {
+  private static final String NAME = "CN=authority";
+  private static final Duration VALIDITY = Duration.ofDays(30);
   private static final char[] PASSWORD = "changeit".toCharArray();
   private static final Base64.Encoder PEM = Base64.getMimeEncoder(64, new byte[] {'\n'});
 
-  private final Path store;
+  private final KeyPair keys = newKeys();
+  private final X509Certificate own;
 
-  Authority(Path directory) throws IOException, InterruptedException {
-    store = directory.resolve("authority.p12");
-    generate(store, "CN=authority", "-ext", "bc:c", "-validity", "30");
+  Authority() throws IOException, GeneralSecurityException {
+    var mayIssue = Extension.create(Extension.basicConstraints, true, new BasicConstraints(true));
+    own = sign(NAME, keys, Instant.now(), mayIssue);
+  }
+
+  Authority(Path unused) throws IOException, GeneralSecurityException {
+    this();
+  }
+
+  Identity identity(Path unused, String names) throws IOException, GeneralSecurityException {
+    return identity(names);
   }
 
   /// A certificate and its key, for which this authority vouches.
   ///
   /// @param names such as `uri:ringhold://orders/node,ip:127.0.0.1`
-  /// @param validity words for keytool: from when, and for how many days
-  Identity identity(Path directory, String names, String... validity)
-      throws IOException, InterruptedException {
-    Path own = directory.resolve("identity.p12");
-    Path request = directory.resolve("request");
-    Path answer = directory.resolve("answer");
-    Path root = directory.resolve("root");
-    generate(own, "CN=" + names.replaceAll("[^a-z]", ""), "-validity", "30");
-    keytool(own, "-certreq", "-file", request.toString());
-    var signing =
-        new ArrayList<>(
-            List.of("-gencert", "-infile", request.toString(), "-outfile", answer.toString()));
-    signing.addAll(List.of("-rfc", "-ext", "san=" + names));
-    signing.addAll(List.of(validity));
-    keytool(store, signing.toArray(String[]::new));
-    keytool(store, "-exportcert", "-rfc", "-file", root.toString());
-    keytool(own, "-importcert", "-noprompt", "-alias", "root", "-file", root.toString());
-    keytool(own, "-importcert", "-noprompt", "-file", answer.toString());
-    return new Identity(own);
+  Identity identity(String names) throws IOException, GeneralSecurityException {
+    return identity(names, Instant.now());
   }
 
-  String pem() throws IOException, GeneralSecurityException {
-    return Authority.pem("CERTIFICATE", load(store).getCertificate("it").getEncoded());
+  Identity expired(String names) throws IOException, GeneralSecurityException {
+    return identity(names, Instant.now().minus(VALIDITY.multipliedBy(2)));
+  }
+
+  private Identity identity(String names, Instant from)
+      throws IOException, GeneralSecurityException {
+    var all = Stream.of(names.split(",")).map(Authority::name).toArray(GeneralName[]::new);
+    var isFor = Extension.create(Extension.subjectAlternativeName, false, new GeneralNames(all));
+    KeyPair pair = newKeys();
+    return new Identity(
+        sign("CN=" + names.replaceAll("[^a-z]", ""), pair, from, isFor), pair.getPrivate());
+  }
+
+  private static GeneralName name(String name) {
+    int kind =
+        name.startsWith("ip:") ? GeneralName.iPAddress : GeneralName.uniformResourceIdentifier;
+    return new GeneralName(kind, name.substring(name.indexOf(':') + 1));
+  }
+
+  String pem() throws GeneralSecurityException {
+    return pem("CERTIFICATE", own.getEncoded());
   }
 
   SSLContext trusting(@Nullable Identity shown, String protocol)
       throws IOException, GeneralSecurityException {
-    var trusted = KeyStore.getInstance("PKCS12");
-    trusted.load(null, null);
-    trusted.setCertificateEntry("authority", load(store).getCertificate("it"));
+    // JKS, because PKCS12 hashes the password ten thousand times.
+    var store = KeyStore.getInstance("JKS");
+    store.load(null, null);
+    store.setCertificateEntry("authority", own);
     var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-    trust.init(trusted);
-    var keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-    keys.init(shown == null ? null : load(shown.store()), PASSWORD);
+    trust.init(store);
+    if (shown != null) {
+      store.setKeyEntry("own", shown.secret(), PASSWORD, new X509Certificate[] {shown.signed()});
+    }
+    var identities = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+    identities.init(store, PASSWORD);
     var context = SSLContext.getInstance(protocol);
-    context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
+    context.init(identities.getKeyManagers(), trust.getTrustManagers(), null);
     return context;
   }
 
-  record Identity(Path store) {
-    String certificate() throws IOException, GeneralSecurityException {
-      Certificate own = load(store).getCertificate("it");
-      return pem("CERTIFICATE", own.getEncoded());
+  record Identity(X509Certificate signed, PrivateKey secret) {
+    String certificate() throws GeneralSecurityException {
+      return pem("CERTIFICATE", signed.getEncoded());
     }
 
-    String key() throws IOException, GeneralSecurityException {
-      return pem("PRIVATE KEY", load(store).getKey("it", PASSWORD).getEncoded());
+    String key() {
+      return pem("PRIVATE KEY", secret.getEncoded());
     }
-  }
-
-  private static KeyStore load(Path store) throws IOException, GeneralSecurityException {
-    var keys = KeyStore.getInstance("PKCS12");
-    try (InputStream in = Files.newInputStream(store)) {
-      keys.load(in, PASSWORD);
-    }
-    return keys;
   }
 
   private static String pem(String what, byte[] content) {
@@ -94,27 +117,38 @@ final class Authority {
         .formatted(what, PEM.encodeToString(content), what);
   }
 
-  private static void generate(Path store, String subject, String... further)
-      throws IOException, InterruptedException {
-    Files.deleteIfExists(store);
-    var command = new ArrayList<>(List.of("-genkeypair", "-keyalg", "EC", "-dname", subject));
-    command.addAll(List.of(further));
-    keytool(store, command.toArray(String[]::new));
+  private static KeyPair newKeys() throws GeneralSecurityException {
+    var generator = KeyPairGenerator.getInstance("EC");
+    generator.initialize(256);
+    return generator.generateKeyPair();
   }
 
-  private static void keytool(Path store, String... words)
-      throws IOException, InterruptedException {
-    var command = new ArrayList<String>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
-    command.addAll(List.of(words));
-    if (!command.contains("-alias")) {
-      command.addAll(List.of("-alias", "it"));
-    }
-    command.addAll(List.of("-keystore", store.toString(), "-storepass", new String(PASSWORD)));
-    Process keytool = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String said = new String(keytool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    if (keytool.waitFor() != 0) {
-      throw new IOException(String.join(" ", words) + ": " + said);
+  @SuppressWarnings("JavaUtilDate") // the library's own
+  private X509Certificate sign(String subject, KeyPair of, Instant from, Extension purpose)
+      throws IOException, GeneralSecurityException {
+    var identifiers = new JcaX509ExtensionUtils();
+    var certificate =
+        new JcaX509v3CertificateBuilder(
+                new X500Name(NAME),
+                new BigInteger(127, new SecureRandom()),
+                Date.from(from),
+                Date.from(from.plus(VALIDITY)),
+                new X500Name(subject),
+                of.getPublic())
+            .addExtension(purpose)
+            .addExtension(
+                Extension.subjectKeyIdentifier,
+                false,
+                identifiers.createSubjectKeyIdentifier(of.getPublic()))
+            .addExtension(
+                Extension.authorityKeyIdentifier,
+                false,
+                identifiers.createAuthorityKeyIdentifier(keys.getPublic()));
+    try {
+      var signer = new JcaContentSignerBuilder("SHA256withECDSA").build(keys.getPrivate());
+      return new JcaX509CertificateConverter().getCertificate(certificate.build(signer));
+    } catch (OperatorCreationException e) {
+      throw new GeneralSecurityException(e);
     }
   }
 }

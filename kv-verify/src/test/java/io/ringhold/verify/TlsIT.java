@@ -58,8 +58,8 @@ class TlsIT {
   @BeforeEach
   void start() throws Exception {
     files = clusters.directory();
-    authority = new Authority(clusters.directory());
-    install(authority.identity(clusters.directory(), NODE), authority.pem());
+    authority = new Authority();
+    install(authority.identity(NODE), authority.pem());
     cluster = clusters.prepare(3, 2);
     for (ServerProcess node : cluster.nodes()) {
       node.set("RINGHOLD_TLS_DIR", files.toString());
@@ -94,12 +94,11 @@ class TlsIT {
 
   @Test
   void everyPortRefusesWhoeverHasNoRightToIt() throws Exception {
-    Identity node = authority.identity(clusters.directory(), NODE);
-    Identity guest = authority.identity(clusters.directory(), "uri:ringhold://verify/guest");
-    Identity otherCluster = authority.identity(clusters.directory(), "uri:ringhold://other/node");
-    Identity expired =
-        authority.identity(clusters.directory(), NODE, "-startdate", "-9d", "-validity", "3");
-    Identity stranger = new Authority(clusters.directory()).identity(clusters.directory(), NODE);
+    Identity node = authority.identity(NODE);
+    Identity guest = authority.identity("uri:ringhold://verify/guest");
+    Identity otherCluster = authority.identity("uri:ringhold://other/node");
+    Identity expired = authority.expired(NODE);
+    Identity stranger = new Authority().identity(NODE);
 
     var answers = new TreeMap<String, List<String>>();
     for (var port :
@@ -234,11 +233,11 @@ class TlsIT {
               }
             });
 
-    var next = new Authority(clusters.directory());
-    Identity old = authority.identity(clusters.directory(), NODE);
-    Identity renewed = next.identity(clusters.directory(), NODE);
+    var next = new Authority();
+    Identity old = authority.identity(NODE);
+    Identity renewed = next.identity(NODE);
 
-    install(authority.identity(clusters.directory(), "ip:127.0.0.1"), authority.pem());
+    install(authority.identity("ip:127.0.0.1"), authority.pem());
     await()
         .atMost(Duration.ofSeconds(30))
         .until(() ->
@@ -269,7 +268,7 @@ class TlsIT {
   @ParameterizedTest
   @ValueSource(strings = {"GRPC", "RAFT"})
   void noSessionIsResumed(String port) throws Exception {
-    Identity node = authority.identity(clusters.directory(), NODE);
+    Identity node = authority.identity(NODE);
     var remembering = authority.trusting(node, "TLSv1.3");
     long first = sessionBegan(port(cluster.node(0), port), remembering);
     assertThat(sessionBegan(port(cluster.node(0), port), remembering)).isGreaterThan(first);

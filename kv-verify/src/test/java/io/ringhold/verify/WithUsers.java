@@ -53,7 +53,7 @@ abstract class WithUsers {
 
   void makeCertificates() throws Exception {
     files = clusters.directory();
-    authority = new Authority(clusters.directory());
+    authority = new Authority();
     Files.writeString(files.resolve("ca.crt"), authority.pem());
     write("tls", "uri:ringhold://verify/node,ip:127.0.0.1");
     write("admin", "uri:ringhold://verify/admin");
@@ -90,7 +90,7 @@ abstract class WithUsers {
   }
 
   void write(String name, String names) throws Exception {
-    Identity identity = authority.identity(clusters.directory(), names);
+    Identity identity = authority.identity(names);
     Files.writeString(files.resolve(name + ".crt"), identity.certificate());
     Files.writeString(files.resolve(name + ".key"), identity.key());
   }
