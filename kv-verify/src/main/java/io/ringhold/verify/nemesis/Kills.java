@@ -1,10 +1,13 @@
 package io.ringhold.verify.nemesis;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
 import io.ringhold.verify.ServerProcess;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /// Nodes that end without a warning, and start again: the one that leads most, any, all at once.
@@ -77,7 +80,7 @@ final class Kills {
     }
   }
 
-  private void all(Fault fault, Random random) throws IOException, InterruptedException {
+  private void all(Fault fault, Random random) throws IOException {
     List<Victims.Claim> claims = victims.all();
     try {
       if (!claims.isEmpty()) {
@@ -88,19 +91,26 @@ final class Kills {
     }
   }
 
-  private void strike(Fault fault, List<ServerProcess> nodes, Random random)
-      throws IOException, InterruptedException {
+  /// Goes to its end also when interrupted. If the outage ended with the interrupt, the time that
+  /// the nodes need to start would count as a standstill of a cluster that has them all.
+  private void strike(Fault fault, List<ServerProcess> nodes, Random random) throws IOException {
+    var afterAWhile =
+        CompletableFuture.delayedExecutor(
+            random.nextInt(DOWN_MILLIS_MAX), MILLISECONDS, Thread::startVirtualThread);
     try (var _ = log.begin(fault, names(nodes), Outage.of(nodes))) {
       try {
         blow.strike(nodes);
-        Thread.sleep(random.nextInt(DOWN_MILLIS_MAX));
       } finally {
-        nodes.forEach(ServerProcess::awaitGone);
-        nodes.forEach(ServerProcess::start);
+        CompletableFuture.runAsync(() -> revive(nodes), afterAWhile).join();
       }
-      // Before that it is as good as down, and another one that is killed would be one too many.
-      nodes.forEach(ServerProcess::awaitServing);
     }
+  }
+
+  private static void revive(List<ServerProcess> nodes) {
+    nodes.forEach(ServerProcess::awaitGone);
+    nodes.forEach(ServerProcess::start);
+    // Before that it is as good as down, and another one that is killed would be one too many.
+    nodes.forEach(ServerProcess::awaitServing);
   }
 
   private static String names(List<ServerProcess> nodes) {

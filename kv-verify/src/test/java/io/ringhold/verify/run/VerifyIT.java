@@ -6,6 +6,7 @@ import io.ringhold.cli.console.Console;
 import io.ringhold.cli.console.ExitCode;
 import io.ringhold.cli.console.Json;
 import io.ringhold.verify.Seeds;
+import io.ringhold.verify.Soak;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -15,8 +16,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,17 +28,16 @@ class VerifyIT {
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
   @Test
-  void killsUnderLoadLeaveNothingThatCannotBeTrue() throws Exception {
-    // A machine that is busy with other things may be too slow for a verdict, or let a shard stand
-    // still for longer than 10 s.
-    int exitCode = verify("--nemesis", "kill", "--minutes", "0.5");
-    Set<String> found = checkersThatFoundSomething();
-    assertThat(found).isSubsetOf("standstill");
-    if (found.isEmpty()) {
-      assertThat(exitCode).isIn(ExitCode.OK, ExitCode.UNAVAILABLE);
-    }
-    assertThat(out.toString(StandardCharsets.UTF_8)).contains("\"replica_differences\":[]");
+  void killsUnderLoadEndOk() throws Exception {
+    assertThat(verify(load("--nemesis", "kill", "--minutes", Soak.or("0.3", "0.5"))))
+        .isEqualTo(ExitCode.OK);
+    assertThat(out.toString(StandardCharsets.UTF_8))
+        .contains("\"verdict\":\"OK\"", "\"kill\":", "\"replica_differences\":[]");
     assertThat(directory.resolve("report.html")).content().contains("<svg", "kill leader");
+    assertThat(directory.resolve("faults.jsonl"))
+        .content()
+        .as("the kill that is under way at the end of the faults is not broken off")
+        .doesNotContain("\"failed\"");
     Path history = directory.resolve("history.jsonl");
     assertThat(Main.run(console(), "--check", history.toString())).isEqualTo(ExitCode.OK);
   }
@@ -47,7 +45,9 @@ class VerifyIT {
   /// The negative control: reads that ask for less than they are judged by.
   @Test
   void readsThatAreNotConfirmedAreCaught() throws Exception {
-    assertThat(verify("--stale-reads", "--nemesis", "pause", "--minutes", "0.5"))
+    assertThat(
+            verify(
+                load("--stale-reads", "--nemesis", "pause", "--minutes", Soak.or("0.15", "0.5"))))
         .isEqualTo(ExitCode.REFUSED);
     assertThat(out.toString(StandardCharsets.UTF_8))
         .contains("\"verdict\":\"VIOLATED\"", "\"linearizability\":");
@@ -55,21 +55,27 @@ class VerifyIT {
 
   @Test
   void aRunWithTooLittleLoadIsVoid() throws Exception {
-    assertThat(verify("--nemesis", "none", "--rate", "20", "--minutes", "0.2"))
+    String size =
+        Soak.or(
+            "--nodes 1 --shards 1 --clients 32 --rate 2 --minutes 0.1", "--rate 20 --minutes 0.2");
+    assertThat(verify(List.of(("--nemesis none " + size).split(" "))))
         .isEqualTo(ExitCode.UNAVAILABLE);
-    assertThat(out.toString(StandardCharsets.UTF_8)).contains("\"verdict\":\"VOID\"");
+    assertThat(out.toString(StandardCharsets.UTF_8))
+        .contains("\"verdict\":\"VOID\"", "operations per second and client");
   }
 
-  private Set<String> checkersThatFoundSomething() throws Exception {
-    var summary =
-        (Json.Struct) Json.parse(Files.readString(directory.resolve("summary.json")).strip());
-    return ((Json.Struct) Objects.requireNonNull(summary.get("violations_by_checker")))
-        .members()
-        .keySet();
-  }
-
-  private int verify(String... arguments) throws Exception {
+  /// 32 clients are the fewest that have all workloads at once. Their rate leaves two processors
+  /// room for a node that starts.
+  private static List<String> load(String... arguments) {
     var all = new ArrayList<>(List.of(arguments));
+    if (!Soak.isOn()) {
+      all.addAll(List.of("--shards", "2", "--clients", "32", "--rate", "640"));
+    }
+    return all;
+  }
+
+  private int verify(List<String> arguments) throws Exception {
+    var all = new ArrayList<>(arguments);
     all.addAll(
         List.of(
             "--json",
