@@ -76,7 +76,9 @@ final class Authority {
 
   private static GeneralName name(String name) {
     int kind =
-        name.startsWith("ip:") ? GeneralName.iPAddress : GeneralName.uniformResourceIdentifier;
+        name.startsWith("ip:")
+            ? GeneralName.iPAddress
+            : name.startsWith("dns:") ? GeneralName.dNSName : GeneralName.uniformResourceIdentifier;
     return new GeneralName(kind, name.substring(name.indexOf(':') + 1));
   }
 
