@@ -1,6 +1,7 @@
 """Tests of what people use: the console in a browser, the shell on a terminal, and the examples of the docs.
 
 `make interfaces` runs them. With REWRITE=1 they also write the pictures and the recording in docs/.
+With RINGHOLD_SOAK=true they run at their full sizes.
 """
 import json
 import os
@@ -17,6 +18,7 @@ from playwright.sync_api import expect, sync_playwright
 
 ROOT = Path(__file__).parents[4]
 REWRITE = bool(os.environ.get("REWRITE"))
+SOAK = os.environ.get("RINGHOLD_SOAK") == "true"
 TIMEOUT_SECONDS = 120
 expect.set_options(timeout=TIMEOUT_SECONDS * 1000)
 

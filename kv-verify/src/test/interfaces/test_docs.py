@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pexpect
 import pyte
-from conftest import REWRITE, ROOT, until
+from conftest import REWRITE, ROOT, SOAK, until
 
 
 def test_the_recording_of_the_shell(cluster):
@@ -55,9 +55,6 @@ def test_the_table_for_users_of_other_stores(cluster):
     wrong = []
     for command, answer in rows:
         program = command.split()[0]
-        if program == "grpcurl" and cluster.attempt("command -v grpcurl").returncode:
-            print("skipped, because grpcurl is not installed:", command)
-            continue
         result = cluster.attempt(f"{places}; {command}") if program in ("curl", "grpcurl", "kv") else cluster.attempt("kv", command)
         if answer not in result.stdout + result.stderr:
             wrong.append(result)
@@ -66,5 +63,5 @@ def test_the_table_for_users_of_other_stores(cluster):
 
 def test_the_api_keeps_to_its_description(cluster, tmp_path):
     cluster.run(f"""cd {tmp_path} && {Path(sys.executable).parent}/schemathesis run {cluster.url}/openapi.yaml \
-        --url {cluster.url}/api/v1 --exclude-path /watch --max-examples 20 --phases examples,coverage,fuzzing \
+        --url {cluster.url}/api/v1 --exclude-path /watch --max-examples {20 if SOAK else 5} --phases examples,coverage,fuzzing \
         --checks not_a_server_error,status_code_conformance,content_type_conformance,response_schema_conformance""")

@@ -2,6 +2,7 @@
 
 These tests run only on demand:
 
+    RESTORE_GB=0.02 tools/interfaces -k destroyed
     RESTORE_GB=5 DATA=FILE tools/interfaces -s -k destroyed
     RESTORE_GB=0.2 tools/interfaces -s -k throughput
 
