@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -32,6 +33,7 @@ public final class ProcessCluster implements AutoCloseable {
   private final AtomicInteger numbers = new AtomicInteger();
   private final List<ServerProcess> nodes = new CopyOnWriteArrayList<>();
   private final List<ServerProcess> strays = new CopyOnWriteArrayList<>();
+  private final Map<String, String> settings = new ConcurrentHashMap<>();
   private final Thread killer = new Thread(this::killAll, "kill-servers");
 
   /// A cluster on loopback that is not started yet.
@@ -55,6 +57,12 @@ public final class ProcessCluster implements AutoCloseable {
     String members = members(this.nodes);
     this.nodes.forEach(node -> node.set("RINGHOLD_MEMBERS", members));
     Runtime.getRuntime().addShutdownHook(killer);
+  }
+
+  /// For all nodes from their next start on, also for those that are added later.
+  void set(String variable, String value) {
+    settings.put(variable, value);
+    nodes.forEach(node -> node.set(variable, value));
   }
 
   /// One more node, not started yet, which asks the others to be let in.
@@ -85,7 +93,7 @@ public final class ProcessCluster implements AutoCloseable {
 
   private ServerProcess place(Network.Place place) {
     String name = "node-" + numbers.getAndIncrement();
-    var environment = new HashMap<String, String>();
+    var environment = new HashMap<>(settings);
     environment.put("RINGHOLD_CLUSTER", "verify");
     environment.put("RINGHOLD_NODE", name);
     environment.put("RINGHOLD_DATA_DIR", root.resolve(name).toString());

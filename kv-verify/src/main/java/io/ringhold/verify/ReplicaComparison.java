@@ -72,6 +72,7 @@ public record ReplicaComparison(
   private static <T> T retry(String what, Callable<T> ask, Predicate<T> does) {
     return await(what)
         .atMost(TIMEOUT)
+        .pollDelay(Duration.ZERO)
         .ignoreExceptionsInstanceOf(KvException.class)
         .until(ask, does);
   }

@@ -52,8 +52,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/// Some callers abuse a node, while another one goes on writing. Prints what each abuse costs; for
-/// figures of a warm JVM, add `-Dringhold.measure=true`.
+/// Some callers abuse a node, while another one goes on writing. A soak prints what each abuse
+/// costs; `-Dringhold.measure=true` prints the figures of a warm JVM.
 class AbuseIT extends WithUsers {
   private static final int HEADERS = 1;
   private static final int RESET = 3;
@@ -68,7 +68,10 @@ class AbuseIT extends WithUsers {
   private static final long FLOOD_BYTES = 32 << 20;
 
   private static final boolean MEASURES = Boolean.getBoolean("ringhold.measure");
-  private static final int PUTS = MEASURES ? 1_500 : 200;
+  private static final int PUTS = MEASURES ? 1_500 : Soak.or(30, 200);
+
+  /// More than the 1,000 that a node keeps.
+  private static final int IDLE = MEASURES ? 10_000 : Soak.or(1_500, 10_000);
 
   /// Without the full compiler, a thousand of them take a minute.
   private static final int HANDSHAKES = MEASURES ? 1_100 : 10;
@@ -89,7 +92,7 @@ class AbuseIT extends WithUsers {
   @Test
   @EnabledOnOs(value = OS.LINUX, disabledReason = "it needs the address 127.0.0.2")
   void aUserIsServedThroughEachAbuse() throws Exception {
-    start(1);
+    start(1, Timeouts.FULL);
     try (KvClient user = admin()) {
       for (int i = 0; i < (MEASURES ? 6 : 1); i++) {
         write(user, "warm-up");
@@ -103,12 +106,14 @@ class AbuseIT extends WithUsers {
       }
     }
     assertThat(metric("ringhold_connections_evicted_total{login=\"yes\"")).isZero();
-    assertThat(cluster.node(0).output()).as("the log is not flooded").hasSizeLessThan(200);
+    assertThat(log()).as("the log is not flooded").hasSizeLessThan(200);
   }
 
   @Test
   void aNodeThatLetsStrangersSendWithoutLimitIsCaught() throws Exception {
-    start(new Defect("edge/calls/Connection.java", "unpaidBytes > bytesAtOnce", "false"));
+    start(
+        new Defect("edge/calls/Connection.java", "unpaidBytes > bytesAtOnce", "false"),
+        Timeouts.HALF);
     try (KvClient user = admin()) {
       assertThatThrownBy(
               () -> flood(user, "flood without the limit", _ -> frame(99, 0, 0, new byte[1_000])))
@@ -119,14 +124,13 @@ class AbuseIT extends WithUsers {
   private void abuse(KvClient user) throws Exception {
     write(user, "none");
 
-    openIdle("GRPC");
+    openIdleUntilEvicted("GRPC");
     assertThat(metric("ringhold_connections{login=\"no\"")).isLessThanOrEqualTo(1_000);
-    assertThat(metric("ringhold_connections_evicted_total{login=\"no\"")).isPositive();
     try (KvClient newcomer = admin()) {
       // Far more than a connection may send before its login.
       newcomer.put("", new byte[1], new byte[1 << 20], Condition.NONE);
     }
-    write(user, "10,000 idle connections");
+    write(user, IDLE + " idle connections");
     closeSockets();
 
     flood(user, "SETTINGS flood", _ -> frame(SETTINGS, 0, 0, new byte[0]));
@@ -141,14 +145,12 @@ class AbuseIT extends WithUsers {
                 : frame(RESET, 0, i, new byte[4]));
     flood(user, "frames of no known type", _ -> frame(99, 0, 0, new byte[1_000]));
     for (String port : List.of("RAFT", "HTTP", "MANAGEMENT")) {
-      double evicted = metric("ringhold_connections_evicted_total{login=\"no\"");
-      openIdle(port);
-      if (!port.equals("RAFT")) {
-        assertThat(metric("ringhold_connections_evicted_total{login=\"no\""))
-            .as(port)
-            .isGreaterThan(evicted);
+      if (port.equals("RAFT")) {
+        openIdle(port);
+      } else {
+        openIdleUntilEvicted(port);
       }
-      write(user, "10,000 idle on " + port);
+      write(user, IDLE + " idle on " + port);
       closeSockets();
     }
     slowClients(user);
@@ -157,11 +159,21 @@ class AbuseIT extends WithUsers {
     write(user, "none");
   }
 
+  /// They may all wait in the kernel before the node has seen one.
+  private void openIdleUntilEvicted(String port) throws Exception {
+    String evicted = "ringhold_connections_evicted_total{login=\"no\"";
+    double before = metric(evicted);
+    openIdle(port);
+    await("evictions on " + port)
+        .atMost(Duration.ofSeconds(60))
+        .until(() -> metric(evicted) > before);
+  }
+
   /// Opens them from 127.0.0.2. The node evicts the oldest connections of the address that has the
   /// most, and could otherwise close the test's request for metrics.
   private void openIdle(String port) throws IOException {
     InetAddress abuser = InetAddress.ofLiteral("127.0.0.2");
-    for (int i = 0; i < 10_000; i++) {
+    for (int i = 0; i < IDLE; i++) {
       Socket idle = new Socket(InetAddress.getLoopbackAddress(), port(port), abuser, 0);
       sockets.add(idle);
       if (i % 2 == 0) {
@@ -171,7 +183,7 @@ class AbuseIT extends WithUsers {
   }
 
   private void strangersDoNotLockOutHttp() throws Exception {
-    SSLContext stranger = authority.trusting(null, "TLSv1.3");
+    SSLContext stranger = AUTHORITY.trusting(null, "TLSv1.3");
     for (int i = 0; i < HANDSHAKES; i++) {
       SSLSocket socket = TlsIT.connect(port("HTTP"), stranger);
       sockets.add(socket);
@@ -193,7 +205,7 @@ class AbuseIT extends WithUsers {
   }
 
   private void unreadMetrics() throws Exception {
-    SSLSocket socket = TlsIT.connect(port("MANAGEMENT"), authority.trusting(null, "TLSv1.3"));
+    SSLSocket socket = TlsIT.connect(port("MANAGEMENT"), AUTHORITY.trusting(null, "TLSv1.3"));
     sockets.add(socket);
     SSLParameters withoutHttp2 = socket.getSSLParameters();
     withoutHttp2.setApplicationProtocols(new String[0]);
@@ -216,7 +228,7 @@ class AbuseIT extends WithUsers {
 
   private void slowClients(KvClient user) throws Exception {
     SSLContext editor =
-        authority.trusting(authority.identity("uri:ringhold://verify/user/editor"), "TLSv1.3");
+        AUTHORITY.trusting(AUTHORITY.identity("uri:ringhold://verify/user/editor"), "TLSv1.3");
     for (int i = 0; i < 100; i++) {
       OutputStream out = connect(editor).getOutputStream();
       out.write(TlsIT.HELLO);
@@ -324,13 +336,13 @@ class AbuseIT extends WithUsers {
               1_000 / perSecond,
               TimeUnit.MILLISECONDS);
       write(user, "%s, %d/s".formatted(name, perSecond));
+      await().atMost(Duration.ofSeconds(60)).until(() -> !answers.isEmpty());
     }
-    assertThat(answers).isNotEmpty();
     return answers;
   }
 
   private void flood(KvClient user, String name, IntFunction<byte[]> frames) throws Exception {
-    Socket socket = connect(authority.trusting(null, "TLSv1.3"));
+    Socket socket = connect(AUTHORITY.trusting(null, "TLSv1.3"));
     socket.getOutputStream().write(TlsIT.HELLO);
     AtomicLong sent = new AtomicLong();
     Thread flooder =
@@ -370,6 +382,12 @@ class AbuseIT extends WithUsers {
       user.put("", new byte[1], new byte[256], Condition.NONE);
       nanos[i] = System.nanoTime() - began;
     }
+    if (MEASURES || Soak.isOn()) {
+      printCost(abuse, nanos);
+    }
+  }
+
+  private void printCost(String abuse, long[] nanos) throws Exception {
     Arrays.sort(nanos);
     jcmd("GC.run");
     System.out.printf(

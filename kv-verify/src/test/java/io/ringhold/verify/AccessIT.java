@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
+import io.grpc.Channel;
 import io.grpc.Status;
 import io.ringhold.api.v1.ClusterMapRequest;
 import io.ringhold.api.v1.KvGrpc;
+import io.ringhold.api.v1.PutRequest;
 import io.ringhold.client.Access.Grant;
 import io.ringhold.client.Access.Permission;
 import io.ringhold.client.Access.Quota;
@@ -59,9 +62,20 @@ class AccessIT extends WithUsers {
         Status.Code.UNAUTHENTICATED);
   }
 
+  /// A node logs only some refusals in each second, so this tries until one is among them.
+  private void awaitLogged(String refusal, Channel caller) {
+    var put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(INSIDE + 1)).build();
+    await()
+        .atMost(Duration.ofSeconds(30))
+        .untilAsserted(() -> {
+          assertThatThrownBy(() -> KvGrpc.newBlockingStub(caller).put(put));
+          assertThat(log()).anyMatch(line -> line.contains(refusal));
+        });
+  }
+
   @Test
   void everyoneMayDoWhatItsRolesSayAndNothingElse() throws Exception {
-    start(1);
+    useSharedNode();
     users();
     List<String> forAdmins =
         matrix.names().stream().filter(name -> !name.startsWith("ringhold.peer.")).toList();
@@ -75,14 +89,14 @@ class AccessIT extends WithUsers {
     assertThat(letIn("idle")).containsExactlyInAnyOrderElementsOf(USERS);
     assertThat(letIn("boss")).containsExactlyInAnyOrderElementsOf(forAdmins);
     assertThat(letIn("nobody")).isEmpty();
-    assertThat(cluster.node(0).output())
+    assertThat(log())
         .anyMatch(line ->
-            line.contains("\"user\":\"boss\",\"method\":\"ringhold.admin.v1.Admin/DropKeyspace\""))
-        .anyMatch(line ->
-            line.contains("user 'reader' may not write the key 'order:1' in keyspace default"));
+            line.contains("\"user\":\"boss\",\"method\":\"ringhold.admin.v1.Admin/DropKeyspace\""));
+    awaitLogged(
+        "user 'reader' may not write the key 'order:1' in keyspace default",
+        AccessMatrix.as(channel(""), "reader", passwords.getOrDefault("reader", "")));
     assertThat(passwords.values())
-        .allSatisfy(password ->
-            assertThat(cluster.node(0).output()).noneMatch(line -> line.contains(password)));
+        .allSatisfy(password -> assertThat(log()).noneMatch(line -> line.contains(password)));
     assertThat(matrix.letIn(channel(""), Status.Code.UNAUTHENTICATED)).isEmpty();
 
     write("editor", "uri:ringhold://verify/user/editor");
@@ -94,29 +108,30 @@ class AccessIT extends WithUsers {
 
   @Test
   void aRevokedCertificateIsRefusedAlsoOnAConnectionThatIsOpen() throws Exception {
-    start(1);
-    Identity stolen = authority.identity("uri:ringhold://verify/node");
+    useSharedNode();
+    Identity stolen = AUTHORITY.identity("uri:ringhold://verify/node");
     int raftPort = TlsIT.port(cluster.node(0), "RAFT");
-    assertThat(TlsIT.secure(raftPort, authority.trusting(stolen, "TLSv1.3"))).isTrue();
-    var open = channel("admin");
+    assertThat(TlsIT.secure(raftPort, AUTHORITY.trusting(stolen, "TLSv1.3"))).isTrue();
+    write("lost", "uri:ringhold://verify/admin");
+    var open = channel("lost");
     var _ = KvGrpc.newBlockingStub(open).clusterMap(ClusterMapRequest.getDefaultInstance());
 
     Files.writeString(
         files.resolve("revoked.crt"),
-        Files.readString(files.resolve("admin.crt")) + stolen.certificate());
+        Files.readString(files.resolve("lost.crt")) + stolen.certificate());
 
     await()
         .atMost(Duration.ofSeconds(60))
-        .until(() -> !TlsIT.secure(raftPort, authority.trusting(stolen, "TLSv1.3")));
+        .until(() -> !TlsIT.secure(raftPort, AUTHORITY.trusting(stolen, "TLSv1.3")));
     assertThat(matrix.letIn(open, Status.Code.UNAUTHENTICATED)).isEmpty();
-    assertThat(matrix.letIn(channel("admin"), Status.Code.UNAUTHENTICATED)).isEmpty();
+    assertThat(matrix.letIn(channel("lost"), Status.Code.UNAUTHENTICATED)).isEmpty();
     var _ =
         KvGrpc.newBlockingStub(channel("tls")).clusterMap(ClusterMapRequest.getDefaultInstance());
   }
 
   @Test
   void aUserAboveItsQuotaGetsNoKeyByAnyRequest() throws Exception {
-    start(1);
+    useSharedNode();
     users();
     byte[] key = (INSIDE + 1).getBytes(UTF_8);
     String password = passwords.getOrDefault("editor", "");
@@ -152,7 +167,8 @@ class AccessIT extends WithUsers {
   void aServerThatForgetsToLookAtScansIsCaught() throws Exception {
     start(
         new Defect(
-            "routing/ShardCalls.java", "access.requireRead(caller.who(), page.range());", ""));
+            "routing/ShardCalls.java", "access.requireRead(caller.who(), page.range());", ""),
+        Timeouts.HALF);
     users();
 
     assertThat(letIn("reader")).contains("scan outside", "scan all");
@@ -160,15 +176,15 @@ class AccessIT extends WithUsers {
 
   @Test
   void onlyAValidTokenLogsInAndTheNodeShowsNoSecret() throws Exception {
-    start(1);
+    useSharedNode();
     users();
     Duration hour = Duration.ofHours(1);
-    String good = issuer.token("editor", "verify", hour);
+    String good = ISSUER.token("editor", "verify", hour);
     List<String> bad =
         List.of(
             new Issuer().token("editor", "verify", hour),
-            issuer.token("editor", "verify", hour.negated()),
-            issuer.token("editor", "other", hour),
+            ISSUER.token("editor", "verify", hour.negated()),
+            ISSUER.token("editor", "other", hour),
             Issuer.unsigned(good),
             "CANARY.token");
 
@@ -182,6 +198,8 @@ class AccessIT extends WithUsers {
                   AccessMatrix.with(channel(""), "Bearer " + token), Status.Code.UNAUTHENTICATED))
           .isEmpty();
     }
+    awaitLogged(
+        "the token was refused", AccessMatrix.with(channel(""), "Bearer " + bad.getFirst()));
 
     assertThat(everythingShown())
         .contains("the token was refused", "ringhold_connections")
@@ -193,7 +211,7 @@ class AccessIT extends WithUsers {
 
   @Test
   void aRoleAuditsItsKeysButNoValues() throws Exception {
-    start(1);
+    useSharedNode();
     users();
     byte[] key = "order:vip1".getBytes(UTF_8);
     byte[] value = "CANARY".getBytes(UTF_8);
@@ -240,14 +258,14 @@ class AccessIT extends WithUsers {
           + boss.admin().health()
           + boss.admin().access().list()
           + jcmd("Thread.print")
-          + cluster.node(0).output();
+          + log();
     }
   }
 
   /// On all nodes, as soon as the change is answered, and on connections that exist.
   @Test
   void passwordsAreReplacedAndUsersDroppedAtOnce() throws Exception {
-    start(3);
+    start(3, Timeouts.FULL);
     users();
     byte[] key = (INSIDE + 1).getBytes(UTF_8);
     try (var stranger = client("editor", "wrong")) {

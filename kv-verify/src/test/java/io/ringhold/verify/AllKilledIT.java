@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@Tag("main")
 class AllKilledIT {
-  private static final int WRITERS = 64;
+  private static final int WRITERS = Soak.or(24, 64);
   private static final int OPERATIONS_EACH = 40;
 
   @RegisterExtension final Clusters clusters = new Clusters();
@@ -16,7 +18,7 @@ class AllKilledIT {
   @Test
   void whatWasAcknowledgedIsThereAfterAllNodesWereKilledAtOnceUnderLoad() throws Exception {
     long seed = Seeds.next("AllKilledIT");
-    ProcessCluster cluster = clusters.three(6);
+    ProcessCluster cluster = clusters.three(Soak.or(3, 6));
     var log = new AcknowledgedWrites();
     try (var client = cluster.client();
         var writers = new Writers(client, log)) {
@@ -38,8 +40,7 @@ class AllKilledIT {
   /// The same check, of a cluster that did lose what it acknowledged.
   @Test
   void aClusterWhoseLogWasTakenAwayIsCaught() throws Exception {
-    ProcessCluster cluster = clusters.prepare(1, 1);
-    cluster.start();
+    ProcessCluster cluster = clusters.running(1, 1, Timeouts.FIFTH);
     var log = new AcknowledgedWrites();
     try (var client = cluster.client();
         var writers = new Writers(client, log)) {

@@ -38,15 +38,20 @@ final class Authority {
   private static final char[] PASSWORD = "changeit".toCharArray();
   private static final Base64.Encoder PEM = Base64.getMimeEncoder(64, new byte[] {'\n'});
 
-  private final KeyPair keys = newKeys();
+  private final KeyPair keys;
   private final X509Certificate own;
 
-  Authority() throws IOException, GeneralSecurityException {
-    var mayIssue = Extension.create(Extension.basicConstraints, true, new BasicConstraints(true));
-    own = sign(NAME, keys, Instant.now(), mayIssue);
+  Authority() {
+    try {
+      keys = newKeys();
+      var mayIssue = Extension.create(Extension.basicConstraints, true, new BasicConstraints(true));
+      own = sign(NAME, keys, Instant.now(), mayIssue);
+    } catch (IOException | GeneralSecurityException e) {
+      throw new IllegalStateException(e);
+    }
   }
 
-  Authority(Path unused) throws IOException, GeneralSecurityException {
+  Authority(Path unused) {
     this();
   }
 

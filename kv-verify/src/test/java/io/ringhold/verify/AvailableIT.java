@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 class AvailableIT extends WithUsers {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final byte[] KEY = bytes("k");
-  private static final int KEYS = 300;
+  private static final int KEYS = Soak.or(60, 300);
 
   static void create(KvClient client, String name, Keyspace.Policy policy, int n) {
     var quorums = new Keyspace.Quorums(n, 0, 0);
@@ -235,7 +235,7 @@ class AvailableIT extends WithUsers {
 
   @Test
   void eachModeRefusesWhatItCannotKeepAndRolesApply() throws Exception {
-    start(1);
+    useSharedNode();
     users();
     try (var boss = admin();
         var writer = client("writer", passwords.getOrDefault("writer", ""));

@@ -116,7 +116,7 @@ class BackupIT extends WithUsers {
     var repository = new Repository(bucket, KEY);
     List<Mark> marks = liveAndDie(repository);
 
-    start(1);
+    start(1, Timeouts.HALF);
     try (var client = admin()) {
       client.delete("", new byte[1], Condition.NONE); // start has written it
       aClusterInUseIsRefused(repository, client);
@@ -385,7 +385,7 @@ class BackupIT extends WithUsers {
 
   @Test
   void aWriteNamesAMomentAndLaterKeyspacesAreNoPartOfIt() throws Exception {
-    start(1);
+    start(1, Timeouts.HALF);
     try (var client = admin();
         var repository =
             new Repository(Bucket.at(clusters.directory().toString(), Map.of()), KEY)) {
@@ -417,7 +417,7 @@ class BackupIT extends WithUsers {
 
   @Test
   void aBackupThatDiffersFromItsReplicaIsCaught() throws Exception {
-    start(new Defect("edge/history/BackupCalls.java", "digest.add(cursor);", ""));
+    start(new Defect("edge/history/BackupCalls.java", "digest.add(cursor);", ""), Timeouts.HALF);
     try (var client = admin();
         var repository =
             new Repository(Bucket.at(clusters.directory().toString(), Map.of()), KEY)) {
@@ -431,7 +431,7 @@ class BackupIT extends WithUsers {
   void aFailingS3NeverLeadsToAWrongRestore() throws Exception {
     try (var s3 = new FaultyS3(clusters.directory());
         var repository = new Repository(s3.bucket(), KEY)) {
-      start(1);
+      start(1, Timeouts.HALF);
       try (var client = admin()) {
         client.batch(
             "", LongStream.range(0, 300).mapToObj(BackupIT::step).toList(), Scope.PER_SHARD);

@@ -1,5 +1,7 @@
 package io.ringhold.verify;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -8,22 +10,65 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
+import org.junit.jupiter.api.extension.ExtensionContext.Store;
 
 /// The clusters of one test. Ends them whatever becomes of the test; when it failed, prints what
 /// the servers said last and keeps their data.
-final class Clusters implements AfterEachCallback {
+final class Clusters implements BeforeEachCallback, AfterEachCallback {
+  /// The order of the classes that share three nodes: idle nodes would slow all later tests down.
+  static final int LAST = Integer.MAX_VALUE;
+
   private static final int LINES = 40;
 
   private final List<Path> directories = new ArrayList<>();
   private final List<ProcessCluster> clusters = new ArrayList<>();
+  private final List<String> borrowed = new ArrayList<>();
+  private @Nullable Store ofAllTests;
+
+  interface Start {
+    ProcessCluster in(Clusters owner) throws Exception;
+  }
+
+  /// JUnit closes it after the last test.
+  private record Shared(Clusters owner) implements AutoCloseable {
+    @Override
+    public void close() {
+      owner.end(false);
+    }
+  }
 
   /// A running cluster of three nodes.
   ProcessCluster three(int shards) throws IOException {
-    ProcessCluster cluster = prepare(3, shards);
+    return running(3, shards, Timeouts.FULL);
+  }
+
+  ProcessCluster running(int nodes, int shards, Timeouts timeouts) throws IOException {
+    ProcessCluster cluster = timeouts.on(prepare(nodes, shards));
     cluster.start();
     return cluster;
+  }
+
+  /// Three nodes with three shards. Other tests have keys of their own there, and need all nodes.
+  ProcessCluster sharedThree() throws Exception {
+    return shared("three nodes", owner -> owner.three(3));
+  }
+
+  /// The first test that asks for this name starts the cluster, and later ones find it running. One
+  /// that fails ends it, so that the next does not fail for the same reason.
+  ProcessCluster shared(String name, Start start) throws Exception {
+    Store store = requireNonNull(ofAllTests);
+    borrowed.add(name);
+    if (store.get(name) instanceof Shared(Clusters owner)) {
+      return owner.clusters.getFirst();
+    }
+    var owner = new Clusters();
+    store.put(name, new Shared(owner));
+    return start.in(owner);
   }
 
   /// A cluster that is not started yet.
@@ -37,6 +82,14 @@ final class Clusters implements AfterEachCallback {
     return cluster;
   }
 
+  /// The same, of servers that lack a protection.
+  ProcessCluster prepare(int nodes, int shards, Defect defect) throws IOException {
+    Path broken = defect.build(directory());
+    ProcessCluster cluster = prepare(nodes, shards);
+    cluster.nodes().forEach(node -> node.use(broken));
+    return cluster;
+  }
+
   /// A directory that is there until the test has passed.
   Path directory() throws IOException {
     Path directory = Files.createTempDirectory("ringhold-verify-");
@@ -45,15 +98,27 @@ final class Clusters implements AfterEachCallback {
   }
 
   @Override
-  public void afterEach(ExtensionContext context) throws Exception {
+  public void beforeEach(ExtensionContext context) {
+    ofAllTests = context.getRoot().getStore(Namespace.create(Clusters.class));
+  }
+
+  @Override
+  public void afterEach(ExtensionContext context) {
     boolean failed = context.getExecutionException().isPresent();
+    end(failed);
+    for (String name : borrowed) {
+      if (failed && requireNonNull(ofAllTests).remove(name) instanceof Shared(Clusters owner)) {
+        owner.end(true);
+      }
+    }
+  }
+
+  private void end(boolean failed) {
     if (failed) {
       clusters.forEach(cluster -> System.err.println(cluster.lastWords(LINES)));
       System.err.println("data of the failed test: " + directories);
     }
-    for (ProcessCluster cluster : clusters) {
-      cluster.close();
-    }
+    clusters.forEach(ProcessCluster::close);
     if (!failed) {
       directories.forEach(Clusters::delete);
     }

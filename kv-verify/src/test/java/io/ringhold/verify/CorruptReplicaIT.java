@@ -47,7 +47,7 @@ class CorruptReplicaIT {
   @Test
   void replicasWithADamagedLogOrTableAreQuarantinedAloneAndTheClusterServesEverything()
       throws Exception {
-    ProcessCluster cluster = clusters.three(SHARDS);
+    ProcessCluster cluster = clusters.running(3, SHARDS, Timeouts.HALF);
     ServerProcess node = cluster.node(1);
     try (var client = cluster.client()) {
       writeAll(client);

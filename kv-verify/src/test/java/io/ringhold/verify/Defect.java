@@ -35,7 +35,9 @@ public record Defect(String file, String right, String wrong) {
   }
 
   /// Makes a directory that can be `ringhold.home`, with the packaged server but for this defect.
-  public void build(Path home) throws IOException {
+  ///
+  /// @return that server, for [ServerProcess#use]
+  public Path build(Path home) throws IOException {
     ServerCopy server = ServerCopy.in(home.resolve("kv-server/target/quarkus-app"));
     Files.copy(checkout().resolve("kv-server/server.jvm"), home.resolve("kv-server/server.jvm"));
     Path changed = home.resolve(file);
@@ -44,6 +46,7 @@ public record Defect(String file, String right, String wrong) {
     Path classes = Files.createDirectory(home.resolve("classes"));
     compile(changed, server.app(), classes);
     server.put(classes);
+    return server.app();
   }
 
   private static void compile(Path source, Path app, Path classes) throws IOException {

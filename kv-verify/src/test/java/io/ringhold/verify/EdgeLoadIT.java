@@ -11,6 +11,7 @@ import io.grpc.Status;
 import io.ringhold.api.v1.GetRequest;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.api.v1.PutRequest;
+import io.ringhold.client.KvException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,13 +20,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// One connection to one node, which passes on what others lead. `-Dringhold.calls=` sets how much.
+@Order(Clusters.LAST)
 class EdgeLoadIT {
   private static final int OUTSTANDING = 256;
-  private static final int CALLS = Integer.getInteger("ringhold.calls", 16_384);
+  private static final int CALLS = Integer.getInteger("ringhold.calls", Soak.or(4_096, 16_384));
 
   @RegisterExtension final Clusters clusters = new Clusters();
 
@@ -33,7 +36,7 @@ class EdgeLoadIT {
 
   @Test
   void twoHundredFiftySixOutstandingCallsOnOneConnectionGetNoErrorOfAnyKind() throws Exception {
-    ProcessCluster cluster = clusters.three(3);
+    ProcessCluster cluster = clusters.sharedThree();
     awaitPreferredLeaders(cluster);
     ManagedChannel connection =
         ManagedChannelBuilder.forTarget(cluster.endpoints().getFirst()).usePlaintext().build();
@@ -62,9 +65,17 @@ class EdgeLoadIT {
     try (var client = cluster.client()) {
       await()
           .atMost(Duration.ofSeconds(60))
-          .until(() ->
-              client.clusterMap().shards().stream()
-                  .allMatch(shard -> shard.replicas().getFirst().equals(shard.leader())));
+          .ignoreExceptionsInstanceOf(KvException.class)
+          .until(() -> {
+            var elsewhere =
+                client.clusterMap().shards().stream()
+                    .filter(shard -> !shard.replicas().getFirst().equals(shard.leader()))
+                    .toList();
+            // The nodes would do this by themselves, after ten seconds.
+            elsewhere.forEach(
+                shard -> client.admin().transferLeader(shard.shard(), shard.replicas().getFirst()));
+            return elsewhere.isEmpty();
+          });
     }
   }
 

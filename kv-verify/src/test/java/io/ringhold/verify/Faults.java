@@ -43,7 +43,7 @@ final class Faults implements AutoCloseable {
     cluster =
         clusters.prepare(
             3, 1, clocks != null ? clocks : requireNonNullElse(network, Network.loopback()));
-    cluster.start();
+    (KINDS.isEmpty() ? Timeouts.HALF : Timeouts.FULL).on(cluster).start();
   }
 
   /// Returns when all is healed, and `done` has reached the goal.

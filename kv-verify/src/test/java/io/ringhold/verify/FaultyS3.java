@@ -3,7 +3,6 @@ package io.ringhold.verify;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ringhold.backup.Bucket;
 import java.io.IOException;
@@ -37,7 +36,7 @@ final class FaultyS3 implements AutoCloseable {
   private volatile String requests = "";
 
   FaultyS3(Path directory) throws IOException {
-    assumeTrue(
+    Prerequisite.require(
         Stream.of(System.getenv("PATH").split(":"))
             .anyMatch(bin -> Files.isExecutable(Path.of(bin, "versitygw"))),
         "versitygw is not installed");

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// A cluster begins with one shard. When it has more nodes than replicas of a shard, a rebalance
 /// splits that until every node leads something.
 class GrowthIT {
-  private static final int KEYS = 500;
+  private static final int KEYS = Soak.or(100, 500);
   private static final int NODES = 5;
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
@@ -26,17 +26,16 @@ class GrowthIT {
 
   @Test
   void everyNodeComesToLeadAShard() throws Exception {
-    ProcessCluster cluster = clusters.three(1);
+    ProcessCluster cluster = clusters.running(3, 1, Timeouts.HALF);
     try (var client = cluster.client()) {
       var stop = new AtomicBoolean();
       CompletableFuture<Integer> rounds =
           CompletableFuture.supplyAsync(() -> writeUntil(stop, client));
       try {
         while (cluster.nodes().size() < NODES) {
-          ServerProcess node = cluster.addNode();
-          node.start();
-          node.awaitReady();
+          cluster.addNode();
         }
+        cluster.start();
         await("the new nodes to be members")
             .atMost(TIMEOUT)
             .ignoreExceptions()

@@ -21,21 +21,36 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The HTTP API and SQL, on a node with two shards, TLS and users.
 @SuppressWarnings("NullAway.Init")
+@Tag("main")
 class HttpIT extends WithUsers {
   private HttpClient http;
 
-  private void connect() throws Exception {
+  @BeforeEach
+  void connect() throws Exception {
+    useSharedNode();
     users();
-    http = HttpClient.newBuilder().sslContext(authority.trusting(null, "TLSv1.3")).build();
+    http = HttpClient.newBuilder().sslContext(AUTHORITY.trusting(null, "TLSv1.3")).build();
   }
 
   @AfterEach
-  void closeClient() {
-    http.shutdownNow();
+  void theNodeHoldsNoMemoryAndHasLoggedNoValue() {
+    try {
+      Awaitility.await()
+          .atMost(Duration.ofSeconds(30))
+          .pollDelay(Duration.ZERO)
+          .untilAsserted(() ->
+              assertThat(management("/q/metrics"))
+                  .containsPattern("(?m)^ringhold_calls_memory_bytes\\S* 0\\.0$"));
+      assertThat(log()).noneMatch(line -> line.contains("\tat ") || line.contains("CANARY"));
+    } finally {
+      http.shutdownNow();
+    }
   }
 
   /// @param line the method, the path and perhaps a body; each character is one byte
@@ -73,27 +88,8 @@ class HttpIT extends WithUsers {
     return "POST sql {\"statement\": \"" + statement + "\"}";
   }
 
-  /// One test, because a node takes long to start.
   @Test
-  void theApiKeepsItsPromises() throws Exception {
-    start(1);
-    connect();
-    bytesAndConditions();
-    ranges();
-    badInput();
-    concurrentChanges();
-    roles();
-    Awaitility.await()
-        .atMost(Duration.ofSeconds(30))
-        .untilAsserted(() ->
-            assertThat(management("/q/metrics"))
-                .containsPattern("(?m)^ringhold_calls_memory_bytes\\S* 0\\.0$"));
-    assertThat(cluster.node(0).output())
-        .noneMatch(line -> line.contains("\tat ") || line.contains("CANARY"))
-        .anyMatch(line -> line.contains("Admin/DrainNode") && line.contains("boss"));
-  }
-
-  private void bytesAndConditions() throws Exception {
+  void valuesAreBytesAndWritesHaveConditions() throws Exception {
     String value =
         IntStream.range(0, 1 << 20)
             .mapToObj(i -> Character.toString(i % 256))
@@ -113,7 +109,8 @@ class HttpIT extends WithUsers {
     assertThat(expect(200, "GET kv/k")).isEqualTo("two");
   }
 
-  private void ranges() throws Exception {
+  @Test
+  void rangesComeAsAStreamOrInPages() throws Exception {
     expect(
         200,
         "POST kv/batch {\"scope\":\"PER_SHARD\",\"operations\":["
@@ -136,7 +133,9 @@ class HttpIT extends WithUsers {
     return expect(200, line + "&cursor=" + expect(200, line).split("\"", 5)[3]);
   }
 
-  private void badInput() throws Exception {
+  @Test
+  void badInputIsRefusedAndChangesNothing() throws Exception {
+    expect(200, "PUT kv/k two");
     expect(400, "PUT kv/k {CANARY", "Content-Type", "application/json");
     expect(400, "PUT kv/k?keyspac=other x");
     expect(400, "PUT kv/k x", "If-Match", "");
@@ -154,7 +153,8 @@ class HttpIT extends WithUsers {
     assertThat(expect(200, "GET kv/k")).isEqualTo("two");
   }
 
-  private void concurrentChanges() throws Exception {
+  @Test
+  void concurrentChangesOfOneValueAllCount() throws Exception {
     expect(200, "PUT kv/shared?ttl=1h {\"n\": 0}");
     List<Callable<String>> changes = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
@@ -173,7 +173,8 @@ class HttpIT extends WithUsers {
     assertThat(whole.headers().firstValue("Ringhold-Expires-At-Ms")).isPresent();
   }
 
-  private void roles() throws Exception {
+  @Test
+  void rolesApplyToEveryPath() throws Exception {
     for (String prefix : List.of(INSIDE, "stock:")) {
       boolean inside = prefix.equals(INSIDE);
       openTo(
@@ -200,6 +201,7 @@ class HttpIT extends WithUsers {
         "DELETE keyspaces/k",
         "PUT drains/none",
         "DELETE drains/none");
+    assertThat(log()).anyMatch(line -> line.contains("Admin/DrainNode") && line.contains("boss"));
   }
 
   private void openTo(String users, String... lines) throws Exception {

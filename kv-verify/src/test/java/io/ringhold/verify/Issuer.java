@@ -19,7 +19,9 @@ final class Issuer {
 
   Issuer() {
     try {
-      keys = KeyPairGenerator.getInstance("RSA").generateKeyPair();
+      var generator = KeyPairGenerator.getInstance("RSA");
+      generator.initialize(2048);
+      keys = generator.generateKeyPair();
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException(e);
     }

@@ -17,13 +17,15 @@ import io.ringhold.client.Scope;
 import java.time.Duration;
 import java.util.List;
 import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@Order(Clusters.LAST)
 class KeyspaceQuotaIT {
   private static final ConditionFactory SOON = await().atMost(Duration.ofSeconds(90));
 
-  /// More than one page in each shard.
+  /// More than one page for a shard.
   private static final int KEYS = 40;
 
   private static final int VALUE_BYTES = 100_000;
@@ -32,7 +34,7 @@ class KeyspaceQuotaIT {
 
   @Test
   void aFullKeyspaceRefusesPutsUntilThereIsRoom() throws Exception {
-    try (var client = clusters.three(2).client()) {
+    try (var client = clusters.sharedThree().client()) {
       KvAdmin admin = client.admin();
       change(
           admin.access(), epoch -> admin.createKeyspace("shop", Keyspace.Limits.UNCHANGED, epoch));
@@ -43,14 +45,17 @@ class KeyspaceQuotaIT {
       setQuota(admin, 0, KEYS);
       SOON.until(() -> isFull(client));
       SOON.untilAsserted(() ->
-          assertThat(admin.cluster().known().keyspaces().getLast().used())
-              .isEqualTo(new Keyspace.Size(KEYS * (1L + VALUE_BYTES), KEYS)));
+          assertThat(admin.cluster().known().keyspaces())
+              .filteredOn(keyspace -> keyspace.name().equals("shop"))
+              .map(Keyspace::used)
+              .containsExactly(new Keyspace.Size(KEYS * (1L + VALUE_BYTES), KEYS)));
       assertThat(client.get("shop", key(1), ReadLevel.LINEARIZABLE).entry()).isPresent();
       client.put("", key(1), key(1), Condition.NONE);
       client.delete("shop", key(1), Condition.NONE);
       SOON.until(() -> !isFull(client));
 
-      var expiring = new Operation.Put(key(1), key(1), Condition.NONE, Duration.ofSeconds(5));
+      var expiring =
+          new Operation.Put(key(1), key(1), Condition.NONE, Duration.ofSeconds(Soak.or(2, 5)));
       SOON.untilAsserted(() ->
           assertThatThrownBy(() -> client.batch("shop", List.of(expiring), Scope.ATOMIC))
               .hasMessageContaining("quota of 40 keys"));

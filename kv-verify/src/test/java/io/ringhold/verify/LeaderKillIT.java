@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@Tag("main")
 class LeaderKillIT {
-  private static final int WRITERS = 64;
+  private static final int WRITERS = Soak.or(24, 64);
   private static final int OPERATIONS_EACH = 80;
 
   @RegisterExtension final Clusters clusters = new Clusters();
@@ -16,7 +18,7 @@ class LeaderKillIT {
   @Test
   void killingTheBusiestLeaderUnderLoadLosesNoAcknowledgedWriteAndDoublesNone() throws Exception {
     long seed = Seeds.next("LeaderKillIT");
-    ProcessCluster cluster = clusters.three(12);
+    ProcessCluster cluster = clusters.three(Soak.or(4, 12));
     var log = new AcknowledgedWrites();
     try (var client = cluster.client();
         var writers = new Writers(client, log)) {

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// Holders of a lock increment a counter. Each writes once more after its turn, as a paused process
 /// would. `-Dringhold.handovers=20000` makes a long run.
 class LeaseIT {
-  private static final int LOCKS = 48;
+  private static final int LOCKS = Soak.or(12, 48);
   private static final Duration TTL = Duration.ofSeconds(2);
 
   @RegisterExtension final Clusters clusters = new Clusters();
@@ -48,11 +48,17 @@ class LeaseIT {
     try (var threads = Executors.newVirtualThreadPerTaskExecutor();
         var faults = new Faults(clusters);
         var client = faults.cluster.client(Faults.TIMEOUT)) {
+      // Beside the others, because they all wait for leases to end.
+      Future<?> renewed =
+          threads.submit(() -> {
+            aRenewedLeaseStays(client);
+            return null;
+          });
       assertThat(afterALateWrite(client, "fenced", fence -> client.fenced(fence, false)))
           .isEqualTo("new holder");
       assertThat(afterALateWrite(client, "control", _ -> client)).isEqualTo("old holder");
-      aRenewedLeaseStays(client);
       lateDeletesAndBatchesAreRefused(client);
+      renewed.get();
 
       List<Future<?>> workers = new ArrayList<>();
       IntStream.range(0, 2 * LOCKS)
@@ -120,13 +126,14 @@ class LeaseIT {
 
   private void aRenewedLeaseStays(KvClient client) throws InterruptedException {
     try (Watch watch = client.watch("", ScanRange.key(bytes("{leader}")), Watch.FROM_NOW, false)) {
+      Duration ttl = Duration.ofSeconds(Soak.or(4, 6));
       Lease lease;
       try (var holder = KvClient.connect(client.options())) {
-        lease = holder.acquire("", "leader", bytes("me"), Duration.ofSeconds(6));
+        lease = holder.acquire("", "leader", bytes("me"), ttl);
         write(lease.attached(), "leader", "address");
         assertThatThrownBy(() -> write(lease.fenced(), "other", 1))
             .hasMessageContaining("cannot protect");
-        assertThat(client.tryAcquire("", "leader", bytes("you"), TTL, Duration.ofSeconds(7)))
+        assertThat(client.tryAcquire("", "leader", bytes("you"), TTL, ttl.plusSeconds(1)))
             .isEmpty();
       }
       lease.awaitEnd();

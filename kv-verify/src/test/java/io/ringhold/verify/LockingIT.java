@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class LockingIT extends WithUsers {
   @Test
   void nothingIsLostAndInTheEndPlainTextIsRefused() throws Exception {
-    makeCertificates();
+    makeCertificates(clusters);
     cluster = clusters.three(1);
     var log = new AcknowledgedWrites();
     try (var plain = cluster.client();
@@ -49,7 +49,7 @@ class LockingIT extends WithUsers {
       node.start();
       await(node.name() + " with " + plaintext)
           .atMost(Duration.ofMinutes(2))
-          .pollInterval(Duration.ofMillis(500))
+          .pollInterval(Duration.ofMillis(250))
           .ignoreExceptionsInstanceOf(KvException.class)
           .until(() -> client.admin().health().known().level() == ClusterHealth.Level.WHOLE);
     }

@@ -26,11 +26,13 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class LogTruncationIT {
   private static final long LOG_BYTES_MAX = 64 << 20;
   private static final long SEGMENT_BYTES_MAX = 8 << 20;
-  private static final int WRITES = Integer.getInteger("ringhold.writes", 150_000);
+  private static final int WRITES = Integer.getInteger("ringhold.writes", Soak.or(15_000, 150_000));
   private static final int SHARDS = Integer.getInteger("ringhold.shards", 1);
-  private static final int BATCH = 500;
+  private static final int BATCH = Soak.or(50, 500);
   private static final int OUTSTANDING = 8;
-  private static final int VALUE_BYTES = 256;
+
+  /// The same bytes in all: with fewer, the log would be small without being cut.
+  private static final int VALUE_BYTES = Soak.or(2_560, 256);
 
   @RegisterExtension final Clusters clusters = new Clusters();
 

@@ -2,7 +2,6 @@ package io.ringhold.verify;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ringhold.verify.nemesis.Disks;
 import java.io.IOException;
@@ -17,7 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// The power of all nodes fails at once, under load. What their disks had not synced is gone.
 class PowerCutIT {
-  private static final int WRITERS = 64;
+  private static final int WRITERS = Soak.or(24, 64);
   private static final int OPERATIONS_EACH = 40;
 
   @RegisterExtension final Clusters clusters = new Clusters();
@@ -25,12 +24,12 @@ class PowerCutIT {
 
   @BeforeAll
   static void onlyWherePowerCanBeCut() {
-    assumeTrue(Disks.arePossible(), Disks.howToGetThem());
+    Prerequisite.require(Disks.arePossible(), Disks.howToGetThem());
   }
 
   @Test
   void whatWasAcknowledgedIsThereAfterwards() throws Exception {
-    ProcessCluster cluster = clusters.prepare(3, 6, disks);
+    ProcessCluster cluster = clusters.prepare(3, Soak.or(3, 6), disks);
     cluster.start();
     assertThat(contradictionsAfterACut(cluster)).isEmpty();
   }
@@ -40,7 +39,7 @@ class PowerCutIT {
   void aServerWhoseSyncsDoNothingIsCaughtLosingIt() throws Exception {
     Path lie = clusters.directory().resolve("lie");
     Path library = libraryThatDoesNotSyncOnceThereIs(lie);
-    assumeTrue(Files.exists(library), "there is no C compiler (cc), so all is synced");
+    Prerequisite.require(Files.exists(library), "there is no C compiler (cc), so all is synced");
     Network lying =
         () -> {
           Network.Place place = disks.next();
@@ -48,7 +47,7 @@ class PowerCutIT {
           launcher.addAll(List.of("env", "LD_PRELOAD=" + library));
           return new Network.Place(place.host(), place.ports(), launcher);
         };
-    ProcessCluster cluster = clusters.prepare(1, 1, lying);
+    ProcessCluster cluster = Timeouts.FIFTH.on(clusters.prepare(1, 1, lying));
     cluster.start();
     // Not earlier: a node without its identity would refuse to start.
     Files.createFile(lie);

@@ -17,7 +17,7 @@ class RenewalIT extends WithUsers {
 
   @Test
   void noConnectionIsDropped() throws Exception {
-    start(1);
+    start(1, Timeouts.FIFTH);
     Certificate old = shown("HTTP");
     assertThat(renew()).doesNotContain(DROPPED);
     for (String port : PORTS) {
@@ -27,14 +27,16 @@ class RenewalIT extends WithUsers {
 
   @Test
   void aNodeThatAcceptsConnectionsWhileItLoadsIsCaught() throws Exception {
-    start(new Defect("edge/calls/WebPorts.java", "setAutoRead(accepts)", "setAutoRead(true)"));
+    start(
+        new Defect("edge/calls/WebPorts.java", "setAutoRead(accepts)", "setAutoRead(true)"),
+        Timeouts.FIFTH);
     await().atMost(Duration.ofMinutes(3)).until(() -> renew().contains(DROPPED));
   }
 
   /// Returns what the node has logged meanwhile.
   private String renew() throws Exception {
     int before = cluster.node(0).output().size();
-    write("tls", "uri:ringhold://verify/node,ip:127.0.0.1");
+    write("tls", NODE);
     await()
         .atMost(Duration.ofMinutes(1))
         .pollInterval(Duration.ofMillis(1))
@@ -54,7 +56,7 @@ class RenewalIT extends WithUsers {
 
   private Certificate shown(String port) throws Exception {
     try (var socket =
-        TlsIT.connect(TlsIT.port(cluster.node(0), port), authority.trusting(null, "TLSv1.3"))) {
+        TlsIT.connect(TlsIT.port(cluster.node(0), port), AUTHORITY.trusting(null, "TLSv1.3"))) {
       return socket.getSession().getPeerCertificates()[0];
     }
   }

@@ -38,8 +38,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Over bare stubs: the client library would hide what it retries.
 class RetryIT {
-  private static final int REQUESTS = 1_000;
-  private static final int OUTSTANDING = 64;
+  private static final int REQUESTS = Soak.or(300, 1_000);
+  private static final int OUTSTANDING = Soak.or(16, 64);
   private static final int SHARDS = 2;
   private static final Set<Status.Code> MAY_BE_RETRIED =
       Set.of(

@@ -17,18 +17,23 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Clients that do not read, or send a byte at a time, against nodes with the usual small heap.
 /// Without a limit for what is under way, the nodes end with an OutOfMemoryError.
+@Order(Clusters.LAST)
 class SlowClientsIT {
-  private static final int CALLS = 1_000;
+  /// Each of these nodes is asked for more than its heap holds.
+  private static final int VICTIMS = Soak.or(1, 3);
+
+  private static final int CALLS = Soak.or(400, 1_000);
   private static final int CALLS_PER_CONNECTION = 100;
-  private static final int VALUES = 200;
+  private static final int VALUES = Soak.or(40, 200);
   private static final int VALUE_BYTES = 500_000;
   private static final int LARGEST_BYTES = 1 << 20;
-  private static final int PUTS = 300;
+  private static final int PUTS = Soak.or(100, 300);
 
   @RegisterExtension final Clusters clusters = new Clusters();
 
@@ -38,7 +43,7 @@ class SlowClientsIT {
 
   @Test
   void clientsThatDoNotReadAndThoseThatSendAByteAtATimeTakeNothingFromOthers() throws Exception {
-    ProcessCluster cluster = clusters.three(3);
+    ProcessCluster cluster = clusters.sharedThree();
     byte[] batch = halfABatch();
     try (var client = cluster.client(Duration.ofSeconds(30))) {
       for (int i = 0; i < VALUES; i++) {
@@ -60,7 +65,8 @@ class SlowClientsIT {
     try {
       for (int i = 0; i < CALLS; i++) {
         if (i % CALLS_PER_CONNECTION == 0) {
-          connections.add(new SlowConnection(cluster.endpoints().get(connections.size() % 3)));
+          connections.add(
+              new SlowConnection(cluster.endpoints().get(connections.size() % VICTIMS)));
         }
         attack.begin(connections.getLast(), i);
       }
@@ -118,8 +124,7 @@ class SlowClientsIT {
 
   @Test
   void connectionsThatSayNothingAreClosed() throws Exception {
-    ProcessCluster cluster = clusters.prepare(1, 1);
-    cluster.start();
+    ProcessCluster cluster = clusters.running(1, 1, Timeouts.FIFTH);
     List<SlowConnection> silent = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
       silent.add(SlowConnection.silent(cluster.endpoints().getFirst()));

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ringhold.client.KvAdmin;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -19,11 +18,11 @@ class SplitsIT {
   @RegisterExtension final Clusters clusters = new Clusters();
 
   @Test
-  void thirtySplitsUnderLoadLoseNothing() throws Exception {
+  void splitsUnderLoadLoseNothing() throws Exception {
     ProcessCluster cluster = clusters.three(1);
     Thread probes = Thread.ofVirtual().start(() -> probeReadiness(cluster));
     try {
-      assertThat(contradictions(cluster, 30)).isEmpty();
+      assertThat(contradictions(cluster, Soak.or(6, 30))).isEmpty();
     } finally {
       probes.interrupt();
     }
@@ -44,16 +43,11 @@ class SplitsIT {
   /// Nodes that have not heard of the new shard still send its writes to the old one.
   @Test
   void aShardThatTakesWritesForKeysThatItGaveAwayIsCaught() throws Exception {
-    Path home = clusters.directory();
-    new Defect("shard/ShardMachine.java", "isOwn(write) ? applyOnce", "true ? applyOnce")
-        .build(home);
-    String before = System.getProperty("ringhold.home", "..");
-    System.setProperty("ringhold.home", home.toString());
-    try {
-      assertThat(contradictions(clusters.three(1), 5)).isNotEmpty();
-    } finally {
-      System.setProperty("ringhold.home", before);
-    }
+    var defect =
+        new Defect("shard/ShardMachine.java", "isOwn(write) ? applyOnce", "true ? applyOnce");
+    ProcessCluster cluster = clusters.prepare(3, 1, defect);
+    cluster.start();
+    assertThat(contradictions(cluster, 5)).isNotEmpty();
   }
 
   private static List<String> contradictions(ProcessCluster cluster, int splits) throws Exception {

@@ -6,9 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.grpc.Grpc;
 import io.grpc.StatusRuntimeException;
-import io.grpc.TlsChannelCredentials;
 import io.ringhold.api.peer.v1.HelloRequest;
 import io.ringhold.api.peer.v1.PeerGrpc;
 import io.ringhold.client.Condition;
@@ -21,7 +19,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,15 +29,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Three nodes with certificates, and everybody who has the wrong one.
-class TlsIT {
-  private static final String NODE = "uri:ringhold://verify/node,ip:127.0.0.1";
+/// Nodes with certificates, and everybody who has the wrong one.
+class TlsIT extends WithUsers {
   private static final byte[] KEY = "key".getBytes(UTF_8);
 
   /// With this an HTTP/2 client begins; HTTP/1.1 answers to it, too.
@@ -48,25 +42,6 @@ class TlsIT {
 
   private static final int SETTINGS = 4;
   private static final byte[] EMPTY_SETTINGS = {0, 0, 0, SETTINGS, 0, 0, 0, 0, 0};
-
-  @RegisterExtension final Clusters clusters = new Clusters();
-
-  private Path files;
-  private Authority authority;
-  private ProcessCluster cluster;
-
-  @BeforeEach
-  void start() throws Exception {
-    files = clusters.directory();
-    authority = new Authority();
-    install(authority.identity(NODE), authority.pem());
-    cluster = clusters.prepare(3, 2);
-    for (ServerProcess node : cluster.nodes()) {
-      node.set("RINGHOLD_TLS_DIR", files.toString());
-      node.start();
-    }
-    awaitWrite();
-  }
 
   private void install(Identity identity, String authorities) throws Exception {
     Files.writeString(files.resolve("ca.crt"), authorities);
@@ -83,21 +58,13 @@ class TlsIT {
                     .withCertificate(files.resolve("tls.crt"), files.resolve("tls.key"))));
   }
 
-  private void awaitWrite() {
-    try (var client = client()) {
-      await()
-          .atMost(Duration.ofSeconds(90))
-          .ignoreExceptions()
-          .until(() -> client.put("", KEY, KEY, Condition.NONE) != null);
-    }
-  }
-
   @Test
   void everyPortRefusesWhoeverHasNoRightToIt() throws Exception {
-    Identity node = authority.identity(NODE);
-    Identity guest = authority.identity("uri:ringhold://verify/guest");
-    Identity otherCluster = authority.identity("uri:ringhold://other/node");
-    Identity expired = authority.expired(NODE);
+    useSharedNode();
+    Identity node = AUTHORITY.identity(NODE);
+    Identity guest = AUTHORITY.identity("uri:ringhold://verify/guest");
+    Identity otherCluster = AUTHORITY.identity("uri:ringhold://other/node");
+    Identity expired = AUTHORITY.expired(NODE);
     Identity stranger = new Authority().identity(NODE);
 
     var answers = new TreeMap<String, List<String>>();
@@ -107,13 +74,13 @@ class TlsIT {
       int number = port(cluster.node(0), port.getValue());
       var let = new ArrayList<String>();
       note(let, "plain text", plain(number));
-      note(let, "TLS 1.2", secure(number, authority.trusting(node, "TLSv1.2")));
-      note(let, "node", secure(number, authority.trusting(node, "TLSv1.3")));
-      note(let, "no certificate", secure(number, authority.trusting(null, "TLSv1.3")));
-      note(let, "guest", secure(number, authority.trusting(guest, "TLSv1.3")));
-      note(let, "other cluster", secure(number, authority.trusting(otherCluster, "TLSv1.3")));
-      note(let, "expired", secure(number, authority.trusting(expired, "TLSv1.3")));
-      note(let, "stranger", secure(number, authority.trusting(stranger, "TLSv1.3")));
+      note(let, "TLS 1.2", secure(number, AUTHORITY.trusting(node, "TLSv1.2")));
+      note(let, "node", secure(number, AUTHORITY.trusting(node, "TLSv1.3")));
+      note(let, "no certificate", secure(number, AUTHORITY.trusting(null, "TLSv1.3")));
+      note(let, "guest", secure(number, AUTHORITY.trusting(guest, "TLSv1.3")));
+      note(let, "other cluster", secure(number, AUTHORITY.trusting(otherCluster, "TLSv1.3")));
+      note(let, "expired", secure(number, AUTHORITY.trusting(expired, "TLSv1.3")));
+      note(let, "stranger", secure(number, AUTHORITY.trusting(stranger, "TLSv1.3")));
       answers.put(port.getKey(), let);
     }
 
@@ -129,22 +96,11 @@ class TlsIT {
       assertThatThrownBy(() -> client.get("", KEY, ReadLevel.LINEARIZABLE))
           .hasMessageContaining("if the nodes speak TLS");
     }
-    assertThatThrownBy(this::helloWithoutCertificate)
+    assertThatThrownBy(
+            () -> PeerGrpc.newBlockingStub(channel("")).hello(HelloRequest.getDefaultInstance()))
         .isInstanceOf(StatusRuntimeException.class)
         .hasMessageContaining("UNAUTHENTICATED")
         .hasMessageContaining("this call needs credentials");
-  }
-
-  private void helloWithoutCertificate() throws IOException {
-    var credentials =
-        TlsChannelCredentials.newBuilder().trustManager(files.resolve("ca.crt").toFile()).build();
-    var channel =
-        Grpc.newChannelBuilder(ProcessCluster.endpoint(cluster.node(0)), credentials).build();
-    try {
-      var _ = PeerGrpc.newBlockingStub(channel).hello(HelloRequest.getDefaultInstance());
-    } finally {
-      channel.shutdownNow();
-    }
   }
 
   private static void note(List<String> let, String who, boolean answered) {
@@ -214,6 +170,7 @@ class TlsIT {
 
   @Test
   void certificatesAndTheirAuthorityAreReplacedWithoutAFailedWrite() throws Exception {
+    start(3, Timeouts.HALF);
     var stop = new AtomicBoolean();
     var written = new AtomicInteger();
     var failures = new ArrayList<Throwable>();
@@ -234,18 +191,18 @@ class TlsIT {
             });
 
     var next = new Authority();
-    Identity old = authority.identity(NODE);
+    Identity old = AUTHORITY.identity(NODE);
     Identity renewed = next.identity(NODE);
 
-    install(authority.identity("ip:127.0.0.1"), authority.pem());
+    install(AUTHORITY.identity("ip:127.0.0.1"), AUTHORITY.pem());
     await()
         .atMost(Duration.ofSeconds(30))
         .until(() ->
             cluster.nodes().stream()
                 .allMatch(node ->
                     node.output().stream().anyMatch(line -> line.contains("the node goes on"))));
-    replace(old, authority.pem() + next.pem());
-    replace(renewed, authority.pem() + next.pem());
+    replace(old, AUTHORITY.pem() + next.pem());
+    replace(renewed, AUTHORITY.pem() + next.pem());
     replace(renewed, next.pem());
     // Everybody has to connect to it anew.
     cluster.node(1).kill();
@@ -268,8 +225,9 @@ class TlsIT {
   @ParameterizedTest
   @ValueSource(strings = {"GRPC", "RAFT"})
   void noSessionIsResumed(String port) throws Exception {
-    Identity node = authority.identity(NODE);
-    var remembering = authority.trusting(node, "TLSv1.3");
+    useSharedNode();
+    Identity node = AUTHORITY.identity(NODE);
+    var remembering = AUTHORITY.trusting(node, "TLSv1.3");
     long first = sessionBegan(port(cluster.node(0), port), remembering);
     assertThat(sessionBegan(port(cluster.node(0), port), remembering)).isGreaterThan(first);
   }

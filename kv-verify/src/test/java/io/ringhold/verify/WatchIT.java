@@ -31,8 +31,9 @@ import org.junit.jupiter.api.Test;
 /// order. `-Dringhold.events=10000000` makes a long run.
 class WatchIT extends WithUsers {
   private static final int WRITERS = 4;
-  private static final int BATCH = 999;
-  private static final int KEYS = 5_000;
+  private static final int BATCH = Soak.or(99, 999);
+  private static final int KEYS = Soak.or(500, 5_000);
+  private static final int WATCHERS = Soak.or(100, 1_000);
 
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final List<Future<?>> writers = new ArrayList<>();
@@ -51,7 +52,7 @@ class WatchIT extends WithUsers {
     try (var faults = new Faults(clusters);
         var client = faults.cluster.client(Faults.TIMEOUT)) {
       List<Future<?>> watcher = List.of(count(client));
-      faults.during(seen, Long.getLong("ringhold.events", 100_000), watcher);
+      faults.during(seen, Long.getLong("ringhold.events", Soak.or(10_000, 100_000)), watcher);
       writes = false;
       for (Future<?> writer : writers) {
         writer.get();
@@ -69,7 +70,8 @@ class WatchIT extends WithUsers {
         new Defect(
             "shard/History.java",
             "changes.add(change);",
-            "if (version % 10_000 != 9_999) changes.add(change);"));
+            "if (version % 10_000 != 9_999) changes.add(change);"),
+        Timeouts.HALF);
     try (var client = patient()) {
       assertThatThrownBy(() -> Faults.awaitProgress(seen, 100_000, List.of(count(client))))
           .hasMessageContaining("a gap or a repeat");
@@ -111,12 +113,13 @@ class WatchIT extends WithUsers {
   }
 
   @Test
-  void aThousandWatchersAndOneThatDoesNotRead() throws Exception {
-    start(1);
-    try (var client = patient();
+  void manyWatchersAndOneThatDoesNotRead() throws Exception {
+    // Without TLS, which would take most of the time for these 200 MB.
+    cluster = clusters.running(1, 2, Timeouts.HALF);
+    try (var client = cluster.client(Faults.TIMEOUT);
         Watch stalled = client.watch("", ScanRange.prefix(bytes("large")), Watch.FROM_NOW, false)) {
       List<Future<?>> watchers = new ArrayList<>();
-      for (int i = 0; i < 1_000; i++) {
+      for (int i = 0; i < WATCHERS; i++) {
         Watch watch = client.watch("", ScanRange.key(bytes("shared")), stalled.position(), false);
         watchers.add(threads.submit(() -> watch.forEachRemaining(_ -> seen.incrementAndGet())));
       }
@@ -126,7 +129,7 @@ class WatchIT extends WithUsers {
           client.put("", bytes("large" + i), new byte[50_000], Condition.NONE);
         }
         client.put("", bytes("shared"), bytes(round), Condition.NONE);
-        Faults.awaitProgress(seen, 1_000L * (round + 1), watchers);
+        Faults.awaitProgress(seen, WATCHERS * (round + 1L), watchers);
         client.admin().flush("node-0");
         heap[round] = liveHeapMib();
       }
@@ -143,7 +146,7 @@ class WatchIT extends WithUsers {
                   .map(change -> new String(change.key(), UTF_8) + " " + change.version()))
           .doesNotHaveDuplicates();
       assertThat(stalled.nextPage()).isEmpty();
-      assertThat(seen).hasValue(4_000);
+      assertThat(seen).hasValue(4L * WATCHERS);
       assertThatThrownBy(client.watch("", ScanRange.all(), "B" + stalled.position(), false)::next)
           .hasMessageContaining("position is damaged");
     }
@@ -164,7 +167,8 @@ class WatchIT extends WithUsers {
 
   @Test
   void aWatchBeginsAfterAVersion() throws Exception {
-    start(1);
+    // Of its own, because no shard may record its history yet.
+    start(1, Timeouts.HALF);
     try (var client = patient()) {
       ScanRange one = ScanRange.key(bytes("{a}1"));
       ScanRange tag = ScanRange.prefix(bytes("{a}"));

@@ -1,5 +1,6 @@
 package io.ringhold.verify;
 
+import static io.ringhold.verify.Timeouts.HALF;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
@@ -10,11 +11,15 @@ import io.ringhold.client.Access.Grant;
 import io.ringhold.client.Access.Permission;
 import io.ringhold.client.Access.Role;
 import io.ringhold.client.Condition;
+import io.ringhold.client.Keyspace;
 import io.ringhold.client.KvAccess;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.KvException;
 import io.ringhold.client.Login;
+import io.ringhold.client.Operation;
+import io.ringhold.client.Scan;
 import io.ringhold.client.ScanRange;
+import io.ringhold.client.Scope;
 import io.ringhold.client.TlsFiles;
 import io.ringhold.verify.Authority.Identity;
 import java.io.IOException;
@@ -31,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongFunction;
+import java.util.stream.Gatherers;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -38,6 +44,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @SuppressWarnings("NullAway.Init") // each test starts its cluster
 abstract class WithUsers {
   static final String INSIDE = "order:";
+  static final String NODE = "uri:ringhold://verify/node,ip:127.0.0.1";
+  static final Authority AUTHORITY = new Authority();
+  static final Issuer ISSUER = new Issuer();
 
   /// Others change the cluster, too; and a new one needs a moment to learn what its nodes can do.
   private static final Set<String> PASSING = Set.of("EPOCH_OLD", "BUILD_TOO_OLD");
@@ -46,40 +55,61 @@ abstract class WithUsers {
 
   private final List<ManagedChannel> channels = new ArrayList<>();
   final Map<String, String> passwords = new LinkedHashMap<>();
-  final Issuer issuer = new Issuer();
+  private int loggedBefore;
   Path files;
-  Authority authority;
   ProcessCluster cluster;
 
-  void makeCertificates() throws Exception {
-    files = clusters.directory();
-    authority = new Authority();
-    Files.writeString(files.resolve("ca.crt"), authority.pem());
-    write("tls", "uri:ringhold://verify/node,ip:127.0.0.1");
+  void makeCertificates(Clusters owner) throws Exception {
+    files = owner.directory();
+    Files.writeString(files.resolve("ca.crt"), AUTHORITY.pem());
+    write("tls", NODE);
     write("admin", "uri:ringhold://verify/admin");
-    Files.writeString(files.resolve("issuers.json"), issuer.file());
+    Files.writeString(files.resolve("issuers.json"), ISSUER.file());
+  }
+
+  /// One node that other tests use, too. It is without their users, keyspaces and keys.
+  void useSharedNode() throws Exception {
+    cluster = clusters.shared("secure node", owner -> start(owner, owner.prepare(1, 2), HALF));
+    files = Path.of(cluster.node(0).environment().getOrDefault("RINGHOLD_TLS_DIR", ""));
+    try (var client = admin()) {
+      removeEverything(client);
+    }
+    loggedBefore = cluster.node(0).output().size();
+  }
+
+  private static void removeEverything(KvClient client) {
+    KvAccess access = client.admin().access();
+    access.list().users().forEach(user -> change(access, at -> access.dropUser(user.name(), at)));
+    access.list().roles().forEach(role -> change(access, at -> access.dropRole(role.name(), at)));
+    for (Keyspace keyspace : client.admin().cluster().known().keyspaces()) {
+      if (!keyspace.name().equals("default")) {
+        change(access, at -> client.admin().dropKeyspace(keyspace.name(), at));
+      }
+    }
+    List<Operation> deletes = new ArrayList<>();
+    try (Scan all = client.scan("", ScanRange.all())) {
+      all.forEachRemaining(entry -> deletes.add(Operation.delete(entry.key())));
+    }
+    deletes.stream()
+        .gather(Gatherers.windowFixed(500))
+        .forEach(some -> client.batch("", some, Scope.PER_SHARD));
   }
 
   /// One node, with a protection removed.
-  void start(Defect defect) throws Exception {
-    Path home = clusters.directory();
-    defect.build(home);
-    String before = System.getProperty("ringhold.home", "..");
-    System.setProperty("ringhold.home", home.toString());
-    try {
-      start(1);
-    } finally {
-      System.setProperty("ringhold.home", before);
-    }
+  void start(Defect defect, Timeouts timeouts) throws Exception {
+    start(clusters, clusters.prepare(1, 2, defect), timeouts);
   }
 
-  void start(int nodes) throws Exception {
-    makeCertificates();
-    cluster = clusters.prepare(nodes, 2);
-    for (ServerProcess node : cluster.nodes()) {
-      node.set("RINGHOLD_TLS_DIR", files.toString());
-      node.start();
-    }
+  void start(int nodes, Timeouts timeouts) throws Exception {
+    start(clusters, clusters.prepare(nodes, 2), timeouts);
+  }
+
+  private ProcessCluster start(Clusters owner, ProcessCluster prepared, Timeouts timeouts)
+      throws Exception {
+    makeCertificates(owner);
+    cluster = timeouts.on(prepared);
+    cluster.set("RINGHOLD_TLS_DIR", files.toString());
+    cluster.nodes().forEach(ServerProcess::start);
     try (var client = admin()) {
       await()
           .atMost(Duration.ofSeconds(90))
@@ -87,10 +117,16 @@ abstract class WithUsers {
           .ignoreExceptions()
           .until(() -> client.put("", new byte[1], new byte[0], Condition.NONE) != null);
     }
+    return cluster;
+  }
+
+  /// What the first node has written during this test.
+  List<String> log() {
+    return cluster.node(0).output().stream().skip(loggedBefore).toList();
   }
 
   void write(String name, String names) throws Exception {
-    Identity identity = authority.identity(names);
+    Identity identity = AUTHORITY.identity(names);
     Files.writeString(files.resolve(name + ".crt"), identity.certificate());
     Files.writeString(files.resolve(name + ".key"), identity.key());
   }
@@ -135,6 +171,7 @@ abstract class WithUsers {
   static void change(KvAccess access, LongFunction<?> change) {
     await()
         .atMost(Duration.ofSeconds(30))
+        .pollDelay(Duration.ZERO)
         .ignoreExceptionsMatching(
             e -> e instanceof KvException refused && PASSING.contains(refused.reason()))
         .until(() -> change.apply(access.list().epoch()) != null);
@@ -166,9 +203,11 @@ abstract class WithUsers {
 
   /// A page of the first node's management port.
   String management(String path) throws Exception {
-    URI uri = URI.create("https://127.0.0.1:" + TlsIT.port(cluster.node(0), "MANAGEMENT") + path);
+    ServerProcess node = cluster.node(0);
+    String scheme = node.environment().containsKey("RINGHOLD_TLS_DIR") ? "https" : "http";
+    URI uri = URI.create(scheme + "://127.0.0.1:" + TlsIT.port(node, "MANAGEMENT") + path);
     try (var http =
-        HttpClient.newBuilder().sslContext(authority.trusting(null, "TLSv1.3")).build()) {
+        HttpClient.newBuilder().sslContext(AUTHORITY.trusting(null, "TLSv1.3")).build()) {
       return http.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString()).body();
     }
   }

@@ -1,9 +1,9 @@
 package io.ringhold.verify.nemesis;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ringhold.verify.Network;
+import io.ringhold.verify.Prerequisite;
 import java.io.BufferedReader;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,7 +43,7 @@ class ClocksTest {
 
   @Test
   void aRunningProcessSeesAnotherTimeAndWaitsAsLongAsBefore() throws Exception {
-    assumeTrue(Clocks.arePossible(), Clocks.howToGetThem());
+    Prerequisite.require(Clocks.arePossible(), Clocks.howToGetThem());
     long pid;
     try (var clocks = Clocks.over(Network.loopback(), directory)) {
       Network.Place place = clocks.next();

@@ -1,9 +1,9 @@
 package io.ringhold.verify.nemesis;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ringhold.verify.Network;
+import io.ringhold.verify.Prerequisite;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,7 +16,7 @@ class DisksTest {
 
   @Test
   void aPowerCutTakesWhatWasNotSyncedAndNothingElse() throws Exception {
-    assumeTrue(Disks.arePossible(), Disks.howToGetThem());
+    Prerequisite.require(Disks.arePossible(), Disks.howToGetThem());
     Process writer =
         onDisk(
             """
@@ -35,7 +35,7 @@ class DisksTest {
 
   @Test
   void aKilledProcessLosesNothing() throws Exception {
-    assumeTrue(Disks.arePossible(), Disks.howToGetThem());
+    Prerequisite.require(Disks.arePossible(), Disks.howToGetThem());
     assertThat(told("echo new > added; kill -9 $$")).isEmpty();
     assertThat(told("cat added")).containsExactly("new");
   }
