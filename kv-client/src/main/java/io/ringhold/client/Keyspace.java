@@ -20,6 +20,14 @@ public record Keyspace(
     @Nullable Size used,
     boolean full,
     @Nullable Available available) {
+  /// A STRONG keyspace without a quota.
+  ///
+  /// @deprecated use the constructor with all components
+  @Deprecated
+  public Keyspace(String name, int id, int keyBytesMax, int valueBytesMax) {
+    this(name, id, keyBytesMax, valueBytesMax, Size.NONE, null, false, null);
+  }
+
   /// What becomes of concurrent writes in an AVAILABLE keyspace.
   public enum Policy {
     SIBLINGS,

@@ -291,6 +291,12 @@ public final class KvClient implements AutoCloseable {
     return new KvClient(this, guard);
   }
 
+  /// @deprecated use [#clusterMap]
+  @Deprecated
+  public Topology topology() {
+    return Topology.of(clusterMap());
+  }
+
   /// Asks a node for the map of the cluster now.
   public ClusterMap clusterMap() {
     try {

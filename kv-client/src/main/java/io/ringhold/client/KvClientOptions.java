@@ -55,6 +55,19 @@ public record KvClientOptions(
     }
   }
 
+  /// Without TLS and login.
+  ///
+  /// @deprecated use [#to] and the methods whose names begin with `with`
+  @Deprecated
+  public KvClientOptions(
+      List<String> endpoints,
+      Duration deadline,
+      Duration attemptTimeout,
+      int maxOutstanding,
+      Map<String, String> detours) {
+    this(endpoints, deadline, attemptTimeout, maxOutstanding, detours, null, null);
+  }
+
   private static void requireAddress(String address) {
     if (!HOST_AND_PORT.matcher(address).matches()) {
       throw new IllegalArgumentException(
@@ -93,6 +106,20 @@ public record KvClientOptions(
   public KvClientOptions withConnectTo(Map<String, String> connectTo) {
     return new KvClientOptions(
         endpoints, deadline, attemptTimeout, maxOutstanding, connectTo, tls, login);
+  }
+
+  /// @deprecated use [#withConnectTo]
+  @Deprecated
+  @SuppressWarnings(
+      "InlineMeSuggester") // its annotation would be one more library for applications
+  public KvClientOptions withDetours(Map<String, String> detours) {
+    return withConnectTo(detours);
+  }
+
+  /// @deprecated use [#connectTo]
+  @Deprecated
+  public Map<String, String> detours() {
+    return connectTo;
   }
 
   public KvClientOptions withTls(TlsFiles tls) {

@@ -55,6 +55,14 @@ public record Move(
     public Plan {
       moves = List.copyOf(moves);
     }
+
+    /// A plan without splits.
+    ///
+    /// @deprecated use the constructor with all components
+    @Deprecated
+    public Plan(long epoch, List<Move> moves) {
+      this(epoch, moves, 0);
+    }
   }
 
   /// How fast moves go; null leaves it as it is.

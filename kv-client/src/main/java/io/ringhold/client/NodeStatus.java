@@ -30,6 +30,43 @@ public record NodeStatus(
     Map<String, String> gossip,
     List<AvailableReplica> available,
     long hintBytes) {
+  /// Of a node without AVAILABLE keyspaces.
+  ///
+  /// @deprecated use the constructor with all components
+  @Deprecated
+  public NodeStatus(
+      String cluster,
+      String node,
+      String storeId,
+      String version,
+      boolean ready,
+      String notReadyReason,
+      long uptimeMillis,
+      long diskFreeBytes,
+      long diskTotalBytes,
+      List<Replica> replicas,
+      long epoch,
+      String zone,
+      List<Copy> copies) {
+    this(
+        cluster,
+        node,
+        storeId,
+        version,
+        ready,
+        notReadyReason,
+        uptimeMillis,
+        diskFreeBytes,
+        diskTotalBytes,
+        replicas,
+        epoch,
+        zone,
+        copies,
+        Map.of(),
+        List.of(),
+        0);
+  }
+
   /// An open replica of a shard of an AVAILABLE keyspace.
   ///
   /// @param digest equal on replicas that hold the same writes
