@@ -115,6 +115,9 @@ class CliTest {
     var forwarded =
         Map.of("RINGHOLD_ENDPOINTS", node, "RINGHOLD_CONNECT_TO", node + "=" + server.endpoint());
     assertThat(kvIn(forwarded, "", "put", "a", "1").exitCode()).isZero();
+    var deprecated =
+        Map.of("RINGHOLD_ENDPOINTS", node, "RINGHOLD_DETOURS", node + "=" + server.endpoint());
+    assertThat(kvIn(deprecated, "", "get", "a").out()).isEqualTo("1");
 
     Run malformed = kvIn(Map.of("RINGHOLD_CONNECT_TO", "node-0.invalid:7400"), "", "get", "a");
     assertThat(malformed.exitCode()).isEqualTo(ExitCode.USAGE);

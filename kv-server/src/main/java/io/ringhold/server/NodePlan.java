@@ -56,9 +56,8 @@ record NodePlan(
   }
 
   private static ClusterInfo clusterInfo(ServerConfig config) throws StartRefused {
-    return config.clusterInfoDir().isEmpty()
-        ? ClusterInfo.NONE
-        : ClusterInfo.in(Path.of(config.clusterInfoDir().get()));
+    var directory = config.clusterInfoDir().or(config::factsDir);
+    return directory.isEmpty() ? ClusterInfo.NONE : ClusterInfo.in(Path.of(directory.get()));
   }
 
   NodePlan inZone(String name) throws StartRefused {

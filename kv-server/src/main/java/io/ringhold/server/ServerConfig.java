@@ -38,6 +38,9 @@ public interface ServerConfig {
   /// [io.ringhold.server.membership.ClusterInfo].
   Optional<String> clusterInfoDir();
 
+  /// The deprecated name of [#clusterInfoDir].
+  Optional<String> factsDir();
+
   /// The machine that the node runs on, whose zone is looked up there when no zone is given.
   Optional<String> machine();
 

@@ -87,7 +87,8 @@ public final class Connection {
   /// Set by tools that have made port-forwards to the nodes.
   private Map<String, String> connectTo() {
     var connectTo = new HashMap<String, String>();
-    String variable = console.environment().getOrDefault("RINGHOLD_CONNECT_TO", "");
+    String deprecated = console.environment().getOrDefault("RINGHOLD_DETOURS", "");
+    String variable = console.environment().getOrDefault("RINGHOLD_CONNECT_TO", deprecated);
     for (String pair : variable.isBlank() ? new String[0] : variable.strip().split(",", -1)) {
       String[] fromAndTo = pair.split("=", -1);
       if (fromAndTo.length != 2 || !isEndpoint(fromAndTo[0]) || !isEndpoint(fromAndTo[1])) {

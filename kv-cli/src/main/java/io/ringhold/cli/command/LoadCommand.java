@@ -40,7 +40,7 @@ public final class LoadCommand implements Callable<Integer> {
   private String file = "";
 
   @Option(
-      names = "--retry-for",
+      names = {"--retry-for", "--patience"},
       paramLabel = "TIME",
       defaultValue = "60s",
       description =

@@ -39,7 +39,7 @@ final class LocalRollCommand implements Callable<Integer> {
   private @Nullable Path build;
 
   @Option(
-      names = "--timeout",
+      names = {"--timeout", "--patience"},
       paramLabel = "TIME",
       defaultValue = "5m",
       description =

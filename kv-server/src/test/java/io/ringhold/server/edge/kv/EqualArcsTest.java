@@ -48,6 +48,8 @@ class EqualArcsTest {
   @Test
   void whenNoEqualArcsFitItNamesNoLeaders() {
     MapResponse map = EqualArcs.of(map(split(Sharding.equal(1), 0, 1, 10_007)));
-    assertThat(map.getShardsList()).extracting(MapResponse.Shard::getLeader).containsExactly("", "");
+    assertThat(map.getShardsList())
+        .extracting(MapResponse.Shard::getLeader)
+        .containsExactly("", "");
   }
 }
