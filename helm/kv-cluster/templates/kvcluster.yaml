@@ -2,6 +2,12 @@
 {{- if lt (int $spec.replicas) (int $spec.replicationFactor) }}
 {{- fail (printf "spec.replicas is %d: %d copies of each key need as many nodes at least" (int $spec.replicas) (int $spec.replicationFactor)) }}
 {{- end }}
+{{- /* The API server refuses a change of shards, so a cluster that was made with another default keeps its number. */}}
+{{- if and .Release.IsUpgrade (eq (int $spec.shards) 1) }}
+{{- with lookup "ringhold.io/v1alpha1" "KvCluster" .Release.Namespace (include "kv-cluster.name" .) }}
+{{- $_ := set $spec "shards" .spec.shards }}
+{{- end }}
+{{- end }}
 apiVersion: ringhold.io/v1alpha1
 kind: KvCluster
 metadata:

@@ -69,6 +69,11 @@ spec:
                   mode: "Auto"
                   afterSeconds: 600
                 properties:
+                  after:
+                    description: "Deprecated: use afterSeconds. A duration such as 1h30m. It counts while afterSeconds has its default."
+                    maxLength: 16
+                    pattern: "^([0-9]+(ms|s|m|h))+$"
+                    type: "string"
                   afterSeconds:
                     description: "Seconds to wait before a local disk is replaced because its machine is gone. A machine is gone if its Node object is deleted or has the taint node.kubernetes.io/out-of-service. If a machine is only down, the operator waits for it. Network volumes are not replaced, because another machine can use them.\nDefault: 600"
                     default: 600
@@ -269,6 +274,14 @@ spec:
                     minimum: 1.0
                     type: "integer"
                 type: "object"
+              replace:
+                description: "Deprecated: use replaceDisks. The operator replaces no disk for this list of members. The condition ReplaceIgnored gives the value of replaceDisks that does."
+                default: []
+                items:
+                  maxLength: 64
+                  type: "string"
+                maxItems: 8
+                type: "array"
               replaceDisks:
                 description: "Ids of disks to replace, from status.members[].storeId. The operator deletes their volumes one after the other, only when no shard loses its majority. Each member gets a new volume and copies its data from the other members. You can leave ids of replaced disks in the list."
                 default: []
@@ -317,6 +330,10 @@ spec:
                       x-kubernetes-int-or-string: true
                     type: "object"
                 type: "object"
+              restartAt:
+                description: "Deprecated: use restartTime. Every new text restarts all members one by one."
+                maxLength: 64
+                type: "string"
               restartTime:
                 description: "Set it to the current time to restart all members one by one. Every change of this field restarts them at once, even if you set a time in the future."
                 maxLength: 64
@@ -370,6 +387,11 @@ spec:
                     enum:
                     - "Auto"
                     - "Defer"
+                    type: "string"
+                  readyTimeout:
+                    description: "Deprecated: use readyTimeoutSeconds. A duration such as 1h30m. It counts while readyTimeoutSeconds has its default."
+                    maxLength: 16
+                    pattern: "^([0-9]+(ms|s|m|h))+$"
                     type: "string"
                   readyTimeoutSeconds:
                     description: "Seconds after which a restart counts as stuck: the condition Progressing then has the reason RolloutStuck. The next member is restarted only when every shard has all its replicas again.\nDefault: 600"
@@ -487,7 +509,7 @@ spec:
                 description: "Id of the cluster, set when it was created. If the pods belong to a cluster with another id, the operator changes nothing."
                 type: "string"
               conditions:
-                description: "Conditions that tools can wait for. Available: every shard takes writes. Ready: the cluster is as the spec says. Progressing: the operator is changing something. Degraded: something is wrong. Paused: spec.paused is true. ScaleInBlocked: a member cannot be removed now. UpdatePending: the pods use older settings until their next restart."
+                description: "Conditions that tools can wait for. Available: every shard takes writes. Ready: the cluster is as the spec says. Progressing: the operator is changing something. Degraded: something is wrong. Paused: spec.paused is true. ScaleInBlocked: a member cannot be removed now. UpdatePending: the pods use older settings until their next restart. ReplaceIgnored, only while spec.replace is set: a disk that it asks for is not in spec.replaceDisks."
                 items:
                   properties:
                     lastTransitionTime:
@@ -546,6 +568,9 @@ spec:
                     leaders:
                       description: "Number of shards that it leads."
                       type: "integer"
+                    machine:
+                      description: "Deprecated: the same as nodeName."
+                      type: "string"
                     name:
                       description: "Name of the member and of its pod, for example orders-1."
                       type: "string"
@@ -591,8 +616,14 @@ spec:
                     description: "When it started."
                     type: "string"
                     format: "date-time"
+                  startedAt:
+                    description: "Deprecated: the same as startTime."
+                    type: "string"
                   step:
                     description: "The current step."
+                    type: "string"
+                  stepAt:
+                    description: "Deprecated: the same as stepTime."
                     type: "string"
                   stepTime:
                     description: "When the current step started."
@@ -605,9 +636,29 @@ spec:
                     description: "For example ScaleOut, Rollout or Replace. Blocked: you have to decide something. Unknown: the operator cannot get the state of the cluster, and changes nothing."
                     type: "string"
                 type: "object"
+              phase:
+                description: "Deprecated: use conditions. Creating, Running, Changing, Maintenance, Paused, Hibernated, Blocked or Unknown."
+                type: "string"
               readyReplicas:
                 description: "Number of pods that are ready."
                 type: "integer"
+              replacing:
+                description: "Deprecated, like spec.replace: the disk that each of its members had when it was named."
+                items:
+                  properties:
+                    name:
+                      description: "Name of the member."
+                      type: "string"
+                    storeId:
+                      description: "Id of the disk."
+                      type: "string"
+                  type: "object"
+                  required:
+                  - "name"
+                type: "array"
+                x-kubernetes-list-type: "map"
+                x-kubernetes-list-map-keys:
+                - "name"
               replicas:
                 description: "Number of pods that should exist now. It reaches spec.replicas step by step."
                 type: "integer"

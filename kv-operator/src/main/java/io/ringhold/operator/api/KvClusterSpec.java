@@ -130,6 +130,12 @@ public final class KvClusterSpec {
   @Size(max = 64)
   public List<@Size(max = 64) String> replaceDisks = List.of();
 
+  /// Deprecated: use replaceDisks. The operator replaces no disk for this list of members. The
+  /// condition ReplaceIgnored gives the value of replaceDisks that does.
+  @Default("[]")
+  @Size(max = 8)
+  public List<@Size(max = 64) String> replace = List.of();
+
   /// Names of members that you work on, for example orders-1. They keep their data, but lead no
   /// shard and get no requests, and their liveness probe does not restart them. Until the list is
   /// empty, the operator only repairs the cluster and finishes drains.
@@ -141,6 +147,10 @@ public final class KvClusterSpec {
   /// restarts them at once, even if you set a time in the future.
   @Size(max = 64)
   public @Nullable String restartTime;
+
+  /// Deprecated: use restartTime. Every new text restarts all members one by one.
+  @Size(max = 64)
+  public @Nullable String restartAt;
 
   /// If true, the operator changes nothing and only reports. The cluster keeps working, but its
   /// certificates are not renewed: they end after 30 to 90 days.
@@ -277,7 +287,13 @@ public final class KvClusterSpec {
     /// RolloutStuck. The next member is restarted only when every shard has all its replicas again.
     @Default("600")
     @Min(1)
-    public int readyTimeoutSeconds = 600;
+    public int readyTimeoutSeconds = DeprecatedFields.DEFAULT_SECONDS;
+
+    /// Deprecated: use readyTimeoutSeconds. A duration such as 1h30m. It counts while
+    /// readyTimeoutSeconds has its default.
+    @Pattern(DeprecatedFields.DURATION)
+    @Size(max = 16)
+    public @Nullable String readyTimeout;
 
     /// What happens if a new version of the operator creates the pods differently.
     @Default("Defer")
@@ -306,7 +322,13 @@ public final class KvClusterSpec {
     /// another machine can use them.
     @Default("600")
     @Min(1)
-    public int afterSeconds = 600;
+    public int afterSeconds = DeprecatedFields.DEFAULT_SECONDS;
+
+    /// Deprecated: use afterSeconds. A duration such as 1h30m. It counts while afterSeconds has its
+    /// default.
+    @Pattern(DeprecatedFields.DURATION)
+    @Size(max = 16)
+    public @Nullable String after;
   }
 
   /// Who decides.

@@ -9,12 +9,16 @@ import org.jspecify.annotations.Nullable;
 
 /// The state of the cluster when the operator last checked it, and what the operator is doing.
 public final class KvClusterStatus {
-  // The operator itself reads back only clusterId, restoreTime, operation, lostMembers, founders
-  // and draining.
+  // The operator itself reads back only clusterId, restoreTime, operation, lostMembers, founders,
+  // draining and replacing.
 
   /// The metadata.generation that this status is about. If it is lower than that of the KvCluster,
   /// the operator has not read the newest spec yet.
   public @Nullable Long observedGeneration;
+
+  /// Deprecated: use conditions. Creating, Running, Changing, Maintenance, Paused, Hibernated,
+  /// Blocked or Unknown.
+  public @Nullable String phase;
 
   /// What the operator is doing, what it waits for, or what you have to do.
   public @Nullable String message;
@@ -66,10 +70,14 @@ public final class KvClusterStatus {
 
   public @Nullable Operation operation;
 
+  /// Deprecated, like `spec.replace`: the disk that each of its members had when it was named.
+  public List<Replacing> replacing = List.of();
+
   /// Conditions that tools can wait for. Available: every shard takes writes. Ready: the cluster is
   /// as the spec says. Progressing: the operator is changing something. Degraded: something is
   /// wrong. Paused: `spec.paused` is true. ScaleInBlocked: a member cannot be removed now.
-  /// UpdatePending: the pods use older settings until their next restart.
+  /// UpdatePending: the pods use older settings until their next restart. ReplaceIgnored, only
+  /// while `spec.replace` is set: a disk that it asks for is not in `spec.replaceDisks`.
   public List<Condition> conditions = List.of();
 
   /// How many shards have all their replicas. The meta group, which stores the configuration of the
@@ -105,6 +113,9 @@ public final class KvClusterStatus {
 
     /// Machine that its pod runs on.
     public @Nullable String nodeName;
+
+    /// Deprecated: the same as nodeName.
+    public @Nullable String machine;
 
     /// Active: it works. Draining: its shards are moving to other members. Maintenance: a person
     /// works on it. Waiting: a new disk that is not a member yet. Silent: it does not answer.
@@ -158,5 +169,20 @@ public final class KvClusterStatus {
 
     /// When the current step started.
     public String stepTime = "";
+
+    /// Deprecated: the same as startTime.
+    public String startedAt = "";
+
+    /// Deprecated: the same as stepTime.
+    public String stepAt = "";
+  }
+
+  /// A disk that `spec.replace` asks for.
+  public static final class Replacing {
+    /// Name of the member.
+    public String name = "";
+
+    /// Id of the disk.
+    public String storeId = "";
   }
 }

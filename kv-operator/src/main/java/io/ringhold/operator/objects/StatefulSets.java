@@ -100,14 +100,30 @@ public final class StatefulSets {
   /// comes from the operator itself.
   public static String wish(KvCluster cluster) {
     KvClusterSpec spec = cluster.getSpec();
+    Map<String, Object> said = said(spec);
+    said.put("restartTime", spec.restartTime == null ? "" : spec.restartTime);
+    if (spec.restartAt != null) {
+      said.put("restartAt", spec.restartAt);
+    }
+    return hash(said);
+  }
+
+  /// Whether a hash is that of the wish, also as an operator wrote it that knew only `restartAt`.
+  public static boolean isWish(KvCluster cluster, @Nullable String hash) {
+    KvClusterSpec spec = cluster.getSpec();
+    Map<String, Object> said = said(spec);
+    said.put("restartAt", spec.restartAt == null ? "" : spec.restartAt);
+    return wish(cluster).equals(hash) || (spec.restartTime == null && hash(said).equals(hash));
+  }
+
+  private static Map<String, Object> said(KvClusterSpec spec) {
     Map<String, Object> said = new LinkedHashMap<>();
     said.put("version", spec.version);
     said.put("image", spec.image);
     said.put("resources", spec.resources);
     said.put("topology", spec.topology);
     said.put("pod", spec.pod);
-    said.put("restartTime", spec.restartTime == null ? "" : spec.restartTime);
-    return hash(said);
+    return said;
   }
 
   public static @Nullable String revision(StatefulSet set) {
@@ -124,6 +140,9 @@ public final class StatefulSets {
     Map<String, String> annotations = new LinkedHashMap<>(spec.pod.annotations);
     if (spec.restartTime != null) {
       annotations.put("ringhold.io/restart-time", spec.restartTime);
+    }
+    if (spec.restartAt != null) {
+      annotations.put("ringhold.io/restart-at", spec.restartAt);
     }
     PodTemplateSpec template =
         new PodTemplateSpecBuilder()

@@ -1,5 +1,6 @@
 package io.ringhold.operator.plan;
 
+import io.ringhold.operator.api.DeprecatedFields;
 import io.ringhold.operator.api.KvClusterStatus;
 import io.ringhold.operator.observe.Kube;
 import io.ringhold.operator.observe.KvView;
@@ -25,7 +26,7 @@ public final class Loss {
 
   /// When its disk is given up.
   public static Instant waitedForUntil(Observed seen, KvClusterStatus.LostMember member) {
-    return Instant.parse(member.lostTime).plusSeconds(seen.spec().failover.afterSeconds);
+    return Instant.parse(member.lostTime).plus(DeprecatedFields.failoverAfter(seen.spec()));
   }
 
   /// Whether a member is silent and its disk is gone, or out of reach with its machine.

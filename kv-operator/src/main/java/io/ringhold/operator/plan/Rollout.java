@@ -1,5 +1,6 @@
 package io.ringhold.operator.plan;
 
+import io.ringhold.operator.api.DeprecatedFields;
 import io.ringhold.operator.observe.Kube;
 import io.ringhold.operator.observe.KvView;
 import io.ringhold.operator.observe.KvView.Level;
@@ -125,8 +126,8 @@ final class Rollout {
     var operation = seen.status().operation;
     return operation != null
         && operation.type.equals(Operation.Type.Rollout.name())
-        && Instant.parse(operation.stepTime)
-            .plusSeconds(seen.spec().rollout.readyTimeoutSeconds)
+        && Instant.parse(DeprecatedFields.stepTime(operation))
+            .plus(DeprecatedFields.readyTimeout(seen.spec()))
             .isBefore(seen.now());
   }
 

@@ -118,8 +118,7 @@ public final class Upkeep {
     return seen.spec().rollout.onOperatorUpgrade == OnOperatorUpgrade.Defer
         && seen.kube()
             .set()
-            .filter(
-                set -> StatefulSets.wish(seen.cluster()).equals(annotations(set).get(Names.WISH)))
+            .filter(set -> StatefulSets.isWish(seen.cluster(), annotations(set).get(Names.WISH)))
             .filter(set -> TlsStage.of(set.getSpec().getTemplate().getSpec()) == tls(seen))
             .filter(set -> !revision(set).equals(revision(wanted(seen, 0))))
             .isPresent();

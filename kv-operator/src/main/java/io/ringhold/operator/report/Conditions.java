@@ -123,6 +123,11 @@ final class Conditions {
   }
 
   private Condition condition(String type, String status, String reason, String message) {
+    return condition(seen, type, status, reason, message);
+  }
+
+  static Condition condition(
+      Observed seen, String type, String status, String reason, String message) {
     Condition was =
         seen.status().conditions.stream()
             .filter(condition -> condition.getType().equals(type))

@@ -2,6 +2,7 @@ package io.ringhold.operator.report;
 
 import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.ringhold.operator.api.DeprecatedFields;
 import io.ringhold.operator.api.KvClusterSpec.Mode;
 import io.ringhold.operator.api.KvClusterStatus;
 import io.ringhold.operator.objects.Names;
@@ -69,6 +70,7 @@ public final class StatusReport {
     }
     status.message = message(status);
     status.conditions = conditions();
+    DeprecatedStatus.addTo(status, seen, operation);
     return status;
   }
 
@@ -160,10 +162,10 @@ public final class StatusReport {
     var was = before.operation;
     boolean same = was != null && was.type.equals(now.type);
     boolean sameStep = was != null && same && was.target.equals(now.target);
-    now.startTime = was != null && same ? was.startTime : seen.now().toString();
+    now.startTime = was != null && same ? DeprecatedFields.startTime(was) : seen.now().toString();
     now.stepTime =
         was != null && sameStep && steps(was.step).equals(steps(now.step))
-            ? was.stepTime
+            ? DeprecatedFields.stepTime(was)
             : seen.now().toString();
     return now;
   }

@@ -63,6 +63,7 @@ final class CrdTest {
     // What the generator has no annotation for; without it one writer replaces all conditions.
     byKey(status, "conditions", "type");
     if (kind == KvCluster.class) {
+      byKey(status, "replacing", "name");
       isTime(schema.at("/properties/spec"), "restartTime");
       isTime(schema.at("/properties/spec/properties/restoreFrom"), "time");
       isTime(schema.at("/properties/spec/properties/tls"), "rotateTime");
