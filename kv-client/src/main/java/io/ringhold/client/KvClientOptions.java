@@ -110,8 +110,6 @@ public record KvClientOptions(
 
   /// @deprecated use [#withConnectTo]
   @Deprecated
-  @SuppressWarnings(
-      "InlineMeSuggester") // its annotation would be one more library for applications
   public KvClientOptions withDetours(Map<String, String> detours) {
     return withConnectTo(detours);
   }
