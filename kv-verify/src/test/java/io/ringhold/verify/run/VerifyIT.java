@@ -57,7 +57,7 @@ class VerifyIT {
   void aRunWithTooLittleLoadIsVoid() throws Exception {
     String size =
         Soak.or(
-            "--nodes 1 --shards 1 --clients 32 --rate 2 --minutes 0.1", "--rate 20 --minutes 0.2");
+            "--nodes 1 --shards 1 --clients 32 --rate 5 --minutes 0.1", "--rate 20 --minutes 0.2");
     assertThat(verify(List.of(("--nemesis none " + size).split(" "))))
         .isEqualTo(ExitCode.UNAVAILABLE);
     assertThat(out.toString(StandardCharsets.UTF_8))
