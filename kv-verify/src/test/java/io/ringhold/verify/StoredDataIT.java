@@ -1,0 +1,80 @@
+package io.ringhold.verify;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Today's code opens what each release has stored, answers as that release did, and writes on.
+class StoredDataIT {
+  @RegisterExtension final Clusters clusters = new Clusters();
+
+  static List<Release> releases() throws IOException {
+    return Release.all();
+  }
+
+  /// The first release had no backups.
+  static List<Release> releasesWithBackups() throws IOException {
+    return releases().stream().filter(release -> !release.commit().equals("70cc97b6")).toList();
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void aClusterOpensAndAnExportLoads(Release release) throws Exception {
+    StoredData data = copyOf(release);
+    Answers cluster = data.start(clusters);
+    Path export = release.data().resolve("export.txt");
+
+    cluster.check(release.data().resolve("cluster.txt"));
+    cluster.check(export);
+
+    // No checksum guards an export: only the comparison can notice this.
+    data.moveAByte("export.ndjson", "", "in-a-table\"}");
+    assertThatThrownBy(() -> cluster.check(export)).hasMessageContaining("ni-a-table");
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void aStoreOpens(Release release) throws Exception {
+    copyOf(release).alone().check(release.data().resolve("store.txt"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void aMovedByteInATableOrALogIsNoticed(Release release) throws Exception {
+    StoredData table = copyOf(release);
+    table.moveAByte("store", ".sst", "in-a-table");
+    StoredData log = copyOf(release);
+    log.moveAByte("store", ".wal", "in-the-log");
+
+    for (StoredData data : List.of(table, log)) {
+      assertThatThrownBy(() -> data.alone().check(release.data().resolve("store.txt")))
+          .isInstanceOf(AssertionError.class)
+          .hasMessageContaining("kv store");
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("releasesWithBackups")
+  void aBackupIsRestoredWithItsLog(Release release) throws Exception {
+    Path answers = release.data().resolve("restore.txt");
+    assertThat(Files.readString(answers)).as("written after the backup").contains("in-the-log");
+    ProcessCluster empty = clusters.prepare(1, 2);
+    empty.start();
+    try (var client = empty.client()) {
+      FeatureLevel.awaitCommon(client);
+    }
+
+    copyOf(release).in(empty).check(answers);
+  }
+
+  private StoredData copyOf(Release release) throws IOException {
+    return StoredData.of(release, clusters.directory());
+  }
+}
