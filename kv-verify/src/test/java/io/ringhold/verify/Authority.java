@@ -2,7 +2,6 @@ package io.ringhold.verify;
 
 import java.io.IOException;
 import java.math.BigInteger;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -49,14 +48,6 @@ final class Authority {
     } catch (IOException | GeneralSecurityException e) {
       throw new IllegalStateException(e);
     }
-  }
-
-  Authority(Path unused) {
-    this();
-  }
-
-  Identity identity(Path unused, String names) throws IOException, GeneralSecurityException {
-    return identity(names);
   }
 
   /// A certificate and its key, for which this authority vouches.

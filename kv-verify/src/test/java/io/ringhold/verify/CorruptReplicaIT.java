@@ -47,7 +47,7 @@ class CorruptReplicaIT {
   @Test
   void replicasWithADamagedLogOrTableAreQuarantinedAloneAndTheClusterServesEverything()
       throws Exception {
-    ProcessCluster cluster = clusters.running(3, SHARDS, Timeouts.HALF);
+    ProcessCluster cluster = clusters.three(SHARDS);
     ServerProcess node = cluster.node(1);
     try (var client = cluster.client()) {
       writeAll(client);
@@ -71,22 +71,10 @@ class CorruptReplicaIT {
 
       // The log is read at start, a block of a table when somebody asks for it.
       awaitUnavailable(client, node, Set.of(DAMAGED_LOG, DAMAGED_TABLE));
-      Map<Integer, NodeStatus.Replica> replicas = replicas(client, node);
-      assertThat(replicas.get(DAMAGED_LOG))
-          .returns(NodeStatus.Role.QUARANTINED, NodeStatus.Replica::role)
-          .extracting(NodeStatus.Replica::problem)
-          .asString()
-          .contains(parked(node, log).toString());
-      assertThat(parked(node, log)).isDirectory();
-      assertThat(replicas.get(DAMAGED_TABLE))
-          .returns(NodeStatus.Role.QUARANTINED, NodeStatus.Replica::role)
-          .extracting(NodeStatus.Replica::problem)
-          .asString()
-          .contains(table.toString());
-      assertThat(replicas.values())
-          .filteredOn(replica -> replica.role() != NodeStatus.Role.QUARANTINED)
-          .hasSize(SHARDS - 2)
-          .allMatch(replica -> replica.problem().isEmpty());
+      // The node tries to open them again now and then, and names no problem meanwhile.
+      await()
+          .atMost(REBUILD_TIMEOUT)
+          .untilAsserted(() -> assertQuarantined(client, node, log, table));
       assertServesEverything(client);
 
       client.admin().resumeMoves(epoch(client));
@@ -99,6 +87,25 @@ class CorruptReplicaIT {
       assertThat(ReplicaComparison.of(cluster).differences()).isEmpty();
       assertServesEverything(client);
     }
+  }
+
+  private static void assertQuarantined(KvClient client, ServerProcess node, Path log, Path table) {
+    Map<Integer, NodeStatus.Replica> replicas = replicas(client, node);
+    assertThat(replicas.get(DAMAGED_LOG))
+        .returns(NodeStatus.Role.QUARANTINED, NodeStatus.Replica::role)
+        .extracting(NodeStatus.Replica::problem)
+        .asString()
+        .contains(parked(node, log).toString());
+    assertThat(parked(node, log)).isDirectory();
+    assertThat(replicas.get(DAMAGED_TABLE))
+        .returns(NodeStatus.Role.QUARANTINED, NodeStatus.Replica::role)
+        .extracting(NodeStatus.Replica::problem)
+        .asString()
+        .contains(table.toString());
+    assertThat(replicas.values())
+        .filteredOn(replica -> replica.role() != NodeStatus.Role.QUARANTINED)
+        .hasSize(SHARDS - 2)
+        .allMatch(replica -> replica.problem().isEmpty());
   }
 
   private static long epoch(KvClient client) {

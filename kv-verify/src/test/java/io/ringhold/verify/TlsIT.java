@@ -43,19 +43,14 @@ class TlsIT extends WithUsers {
   private static final int SETTINGS = 4;
   private static final byte[] EMPTY_SETTINGS = {0, 0, 0, SETTINGS, 0, 0, 0, 0, 0};
 
-  private void install(Identity identity, String authorities) throws Exception {
-    Files.writeString(files.resolve("ca.crt"), authorities);
-    Files.writeString(files.resolve("tls.crt"), identity.certificate());
-    Files.writeString(files.resolve("tls.key"), identity.key());
-  }
-
+  /// With files of its own: it must not show the unfit certificate that the nodes refuse.
   private KvClient client() {
     return KvClient.connect(
         cluster
             .options()
             .withTls(
                 TlsFiles.trusting(files.resolve("ca.crt"))
-                    .withCertificate(files.resolve("tls.crt"), files.resolve("tls.key"))));
+                    .withCertificate(files.resolve("client.crt"), files.resolve("client.key"))));
   }
 
   @Test
@@ -171,6 +166,7 @@ class TlsIT extends WithUsers {
   @Test
   void certificatesAndTheirAuthorityAreReplacedWithoutAFailedWrite() throws Exception {
     start(3, Timeouts.HALF);
+    write("client", NODE);
     var stop = new AtomicBoolean();
     var written = new AtomicInteger();
     var failures = new ArrayList<Throwable>();
@@ -194,7 +190,7 @@ class TlsIT extends WithUsers {
     Identity old = AUTHORITY.identity(NODE);
     Identity renewed = next.identity(NODE);
 
-    install(AUTHORITY.identity("ip:127.0.0.1"), AUTHORITY.pem());
+    write("tls", "ip:127.0.0.1");
     await()
         .atMost(Duration.ofSeconds(30))
         .until(() ->
@@ -208,7 +204,9 @@ class TlsIT extends WithUsers {
     cluster.node(1).kill();
     cluster.node(1).start();
     int before = written.get();
-    await().atMost(Duration.ofSeconds(60)).until(() -> written.get() > before + 200);
+    await()
+        .atMost(Duration.ofSeconds(60))
+        .until(() -> written.get() > before + 200 || !writer.isAlive());
     stop.set(true);
     writer.join();
 
@@ -234,7 +232,9 @@ class TlsIT extends WithUsers {
 
   private void replace(Identity identity, String authorities) throws Exception {
     List<Long> before = cluster.nodes().stream().map(TlsIT::replacements).toList();
-    install(identity, authorities);
+    Files.writeString(files.resolve("ca.crt"), authorities);
+    install("tls", identity);
+    install("client", identity);
     await()
         .atMost(Duration.ofSeconds(30))
         .until(() -> {

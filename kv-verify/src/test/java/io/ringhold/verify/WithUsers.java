@@ -126,7 +126,10 @@ abstract class WithUsers {
   }
 
   void write(String name, String names) throws Exception {
-    Identity identity = AUTHORITY.identity(names);
+    install(name, AUTHORITY.identity(names));
+  }
+
+  void install(String name, Identity identity) throws Exception {
     Files.writeString(files.resolve(name + ".crt"), identity.certificate());
     Files.writeString(files.resolve(name + ".key"), identity.key());
   }
