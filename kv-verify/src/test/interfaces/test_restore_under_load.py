@@ -2,7 +2,7 @@
 
 These tests run only on demand:
 
-    RESTORE_GB=0.02 tools/interfaces -k destroyed
+    RESTORE_GB=0.005 RATE=16MiB tools/interfaces -k destroyed
     RESTORE_GB=5 DATA=FILE tools/interfaces -s -k destroyed
     RESTORE_GB=0.2 tools/interfaces -s -k throughput
 
@@ -91,6 +91,10 @@ def wrong_keys(state, writes, moment):
     return wrong
 
 
+def history_nanos(timestamp: str) -> int:
+    return round(datetime.fromisoformat(timestamp).timestamp() * 1_000) * MILLISECOND - WALL_NANOS
+
+
 def up(cluster, directory, nodes):
     cluster.run(f"kv local up --detach --base-port {cluster.port} --data {directory}/data --nodes {nodes}")
 
@@ -153,10 +157,11 @@ def test_a_destroyed_cluster_comes_back(loaded, tmp_path):
     def state(name):
         return {entry["key"]: entry["value"] for entry in export(cluster, name)}
 
-    latest = round(datetime.fromisoformat(restored["at"]).timestamp() * 1_000) * MILLISECOND - WALL_NANOS
-    assert wrong_keys(state(keyspace), writes, latest) == []
+    assert wrong_keys(state(keyspace), writes, history_nanos(restored["at"])) == []
+    # Nothing can be restored from before the first backup has its snapshot, which in a small one is late.
+    earliest = history_nanos(full[2]["taken_at"])
     for number, (began, ended, _) in enumerate((full, after, incremental)):
-        wall_ms = ((began + ended) // 2 + WALL_NANOS) // MILLISECOND
+        wall_ms = ((max(began, earliest) + ended) // 2 + WALL_NANOS) // MILLISECOND
         moment = wall_ms * MILLISECOND - WALL_NANOS
         to = datetime.fromtimestamp(wall_ms / 1_000, timezone.utc).isoformat().replace("+00:00", "Z")
         timed("restore of one keyspace", lambda: run(f"restore --to {to} --keyspace {keyspace} --into then-{number}"))
