@@ -9,7 +9,9 @@ import org.junit.jupiter.api.Test;
 /// `-Dringhold.histories=N` their number.
 class SimulationTest {
   private static final long SEED = Long.getLong("ringhold.seed", System.nanoTime());
-  private static final int HISTORIES = Integer.getInteger("ringhold.histories", 10_000);
+  private static final int HISTORIES =
+      Integer.getInteger(
+          "ringhold.histories", Boolean.getBoolean("ringhold.soak") ? 10_000 : 2_000);
 
   @Test
   void noHistoryBreaksAPromise() {

@@ -16,9 +16,11 @@ import org.junit.jupiter.api.Test;
 
 /// SQLite runs the same random statements, and must give the same answers.
 class SqliteTest {
+  private static final int ALL = 10_000;
+
   @Test
   void tenThousandStatementsGiveTheSameAnswers() throws Exception {
-    compare(new MemoryStore());
+    compare(new MemoryStore(), Boolean.getBoolean("ringhold.soak") ? ALL : ALL / 5);
   }
 
   @Test
@@ -30,10 +32,10 @@ class SqliteTest {
             return super.scan(new KeyRange(range.from().next(), range.to()), reverse);
           }
         };
-    assertThatThrownBy(() -> compare(broken)).isInstanceOf(AssertionError.class);
+    assertThatThrownBy(() -> compare(broken, ALL)).isInstanceOf(AssertionError.class);
   }
 
-  private static void compare(MemoryStore store) throws Exception {
+  private static void compare(MemoryStore store, int count) throws Exception {
     long seed = Long.getLong("ringhold.seed", System.nanoTime());
     System.out.println("SqliteTest: -Dringhold.seed=" + seed);
     var random = new Random(seed);
@@ -42,7 +44,7 @@ class SqliteTest {
         var sqlite = connection.createStatement()) {
       sqlite.execute("PRAGMA case_sensitive_like = ON");
       sqlite.execute("CREATE TABLE t (key PRIMARY KEY, section, description, size, price)");
-      for (int i = 0; i < 10_000; i++) {
+      for (int i = 0; i < count; i++) {
         String statement = statements.next();
         List<Value> expected =
             sqlite.execute(statement.replaceFirst("^UPSERT", "REPLACE"))

@@ -7,13 +7,11 @@ import io.ringhold.storage.io.MemoryFileSystem.Fault;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.time.Duration;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Fails each I/O operation of one script in turn, then crashes and looks at what is left.
-/// `-Dringhold.seed=N` for operation N alone.
-@Timeout(value = 3_600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+/// Fails the I/O operations of one script in turn (see [Seeds#eachBelow]), then crashes and looks
+/// at what is left. `-Dringhold.seed=N` for operation N alone.
 class FaultLoopTest {
   private static final int WRITES = 500;
 

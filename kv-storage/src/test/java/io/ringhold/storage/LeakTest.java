@@ -12,6 +12,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,23 +70,25 @@ class LeakTest {
   void whicheverOperationFailsNothingStaysOpen(Life life) {
     var whole = new MemoryFileSystem();
     life.live(whole);
-    int told = 0;
+    var told = new AtomicInteger();
     for (var fault : Fault.values()) {
-      for (long n = 0; n < whole.operations(); n++) {
-        var files = new MemoryFileSystem();
-        files.failAfter(n, fault);
-        try {
-          life.live(files);
-        } catch (StorageException e) {
-          told++;
-        }
-        assertNothingIsOpen(files);
-        files.restart();
-        life.live(files);
-        assertNothingIsOpen(files);
-      }
+      Seeds.eachBelow(
+          whole.operations(),
+          n -> {
+            var files = new MemoryFileSystem();
+            files.failAfter(n, fault);
+            try {
+              life.live(files);
+            } catch (StorageException e) {
+              told.incrementAndGet();
+            }
+            assertNothingIsOpen(files);
+            files.restart();
+            life.live(files);
+            assertNothingIsOpen(files);
+          });
     }
-    assertThat(told).isPositive();
+    assertThat(told).hasPositiveValue();
   }
 
   @ParameterizedTest

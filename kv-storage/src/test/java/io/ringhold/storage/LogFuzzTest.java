@@ -12,14 +12,12 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /// Segments of a write-ahead log with garbage in one place, whose checksums are all right.
 ///
 /// `-Dringhold.mutations=1000000` for more.
-@Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class LogFuzzTest {
-  private static final int MUTATIONS = Integer.getInteger("ringhold.mutations", 6_000);
+  private static final int MUTATIONS = Seeds.sample("ringhold.mutations", 6_000);
 
   /// No memtable is ever full, so no segment is ever released.
   private static final LocalStoreOptions OPTIONS =

@@ -9,14 +9,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /// Manifests with garbage in one edit, whose checksums are all right.
 ///
 /// `-Dringhold.mutations=1000000` for more.
-@Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ManifestFuzzTest {
-  private static final int MUTATIONS = Integer.getInteger("ringhold.mutations", 30_000);
+  private static final int MUTATIONS = Seeds.sample("ringhold.mutations", 30_000);
   private static final Path SHARD = Model.ROOT.resolve("s");
   private static final EngineOptions SMALL_TABLES =
       new EngineOptions(2_000, 100_000, 4_000, 100, 200, 2, 1_500, Duration.ofMillis(1));

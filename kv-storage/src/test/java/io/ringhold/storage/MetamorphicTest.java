@@ -10,12 +10,10 @@ import java.util.Random;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /// Random histories of an engine with several shards, under random options, against ledgers.
 ///
 /// `-Dringhold.histories=10000` for more.
-@Timeout(value = 3_600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class MetamorphicTest {
   private static final int HISTORIES = Integer.getInteger("ringhold.histories", 150);
   private static final int STEPS = 250;

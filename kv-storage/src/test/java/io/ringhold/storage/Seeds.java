@@ -8,6 +8,9 @@ import java.util.Random;
 public final class Seeds {
   private static final int MILLION = 1_000_000;
 
+  /// `make soak` runs all trials, any other run a sample of them.
+  private static final int ONE_IN = Boolean.getBoolean("ringhold.soak") ? 1 : 10;
+
   private Seeds() {}
 
   /// What is done with a seed.
@@ -15,22 +18,28 @@ public final class Seeds {
     void run(long seed) throws Exception;
   }
 
+  /// How many trials to run of those of a soak, unless the property names a number.
+  static int sample(String property, int inSoak) {
+    return Integer.getInteger(property, inSoak / ONE_IN);
+  }
+
   /// Runs a row of trials that have nothing to do with each other.
   public static void each(int trials, Trial trial) {
     long first = System.nanoTime() % MILLION * MILLION;
-    each(first, first + trials, trial);
+    each(first, first + trials, 1, trial);
   }
 
-  /// Runs a trial for each number below `end`, which is its seed.
+  /// Runs a trial for the numbers below `end`, which are its seeds. The sample begins at another
+  /// one each time.
   static void eachBelow(long end, Trial trial) {
-    each(0, end, trial);
+    each(new Random().nextInt(ONE_IN), end, ONE_IN, trial);
   }
 
-  private static void each(long from, long to, Trial trial) {
+  private static void each(long from, long to, int step, Trial trial) {
     var given = Long.getLong("ringhold.seed");
     long first = given == null ? from : given;
     long end = given == null ? to : given + 1;
-    for (long seed = first; seed < end; seed++) {
+    for (long seed = first; seed < end; seed += step) {
       try {
         trial.run(seed);
       } catch (Exception | AssertionError e) {

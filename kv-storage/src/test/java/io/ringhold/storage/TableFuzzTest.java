@@ -16,14 +16,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /// Tables with garbage in one part, whose checksums are all right.
 ///
 /// `-Dringhold.mutations=1000000` for more.
-@Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class TableFuzzTest {
-  private static final int MUTATIONS = Integer.getInteger("ringhold.mutations", 15_000);
+  private static final int MUTATIONS = Seeds.sample("ringhold.mutations", 15_000);
   private static final Path DIRECTORY = Path.of("/tables");
   private static final Path DAMAGED = DIRECTORY.resolve("damaged");
   private static final int KEYS = 60;

@@ -31,8 +31,8 @@ class LogTruncationIT {
   private static final int BATCH = Soak.or(50, 500);
   private static final int OUTSTANDING = 8;
 
-  /// The same bytes in all: with fewer, the log would be small without being cut.
-  private static final int VALUE_BYTES = Soak.or(2_560, 256);
+  /// Together more than the bound: with fewer bytes, the log would keep it without being cut.
+  private static final int VALUE_BYTES = Soak.or(6_400, 640);
 
   @RegisterExtension final Clusters clusters = new Clusters();
 

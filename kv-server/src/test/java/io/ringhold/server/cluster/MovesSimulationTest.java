@@ -20,7 +20,9 @@ import org.junit.jupiter.api.Test;
 /// Random verbs, crashes, lost and late orders, movers that were deposed, disks that go, against
 /// what must hold after every step; then peace, in which everything must come to rest.
 class MovesSimulationTest {
-  private static final int SEEDS = Integer.getInteger("ringhold.seeds", 40);
+  private static final int SEEDS =
+      Integer.getInteger("ringhold.seeds", Boolean.getBoolean("ringhold.soak") ? 40 : 10);
+  private static final int CONTROL_SEEDS = 40;
   private static final int STEPS = 2_000;
   private static final int STEPS_TO_REST = 40_000;
   private static final int NODES_MAX = 8;
@@ -50,7 +52,7 @@ class MovesSimulationTest {
 
   private static void assertCaught(FakeCluster.Protection protection, String violated) {
     List<String> others = new ArrayList<>();
-    for (long seed = 0; seed < SEEDS; seed++) {
+    for (long seed = 0; seed < CONTROL_SEEDS; seed++) {
       try {
         new Run(seed, protection).toItsEnd();
       } catch (AssertionError e) {

@@ -30,6 +30,9 @@ class LocalReplicaTest {
   /// Threads and files that a cluster has now and then.
   private static final int MORE_MAX = 30;
 
+  /// Enough that one thread or file for each life is more than [#MORE_MAX].
+  private static final int ROUNDS = Boolean.getBoolean("ringhold.soak") ? 18 : 6;
+
   @TempDir Path root;
 
   private record Usage(long threads, long files) {
@@ -52,7 +55,7 @@ class LocalReplicaTest {
       }
       var _ = live(cluster, nodes, leader, 2);
       Usage before = Usage.now();
-      List<WeakReference<ShardStateMachine>> machines = live(cluster, nodes, leader, 18);
+      List<WeakReference<ShardStateMachine>> machines = live(cluster, nodes, leader, ROUNDS);
       await()
           .atMost(TestCluster.TIMEOUT)
           .untilAsserted(() -> {

@@ -98,6 +98,8 @@ class RestartTest {
       putAll(cluster, leader, "acknowledged");
       Map<String, TermIndex> ends = new HashMap<>();
       for (String node : NODES) {
+        // A follower may still be getting the last entry.
+        CatchUpTest.awaitCaughtUp(cluster, node);
         ends.put(node, cluster.replica(node).division().getRaftLog().getLastEntryTermIndex());
       }
       for (String node : NODES) {

@@ -43,6 +43,7 @@ import org.junit.jupiter.api.Test;
 class CallLimitsTest {
   private static final long LIMIT = 64 << 20;
   private static final int VALUE_BYTES = 1 << 20;
+  private static final int CANCELLED = Boolean.getBoolean("ringhold.soak") ? 2_000 : 200;
   private static final Duration AWHILE = Duration.ofSeconds(60);
 
   private MemoryBudget budget = new MemoryBudget(LIMIT, Duration.ofMillis(500));
@@ -224,7 +225,7 @@ class CallLimitsTest {
     PutRequest request =
         PutRequest.newBuilder().setValue(ByteString.copyFrom(new byte[500_000])).build();
     for (String compression : List.of("identity", "gzip")) {
-      for (int i = 0; i < 2_000; i++) {
+      for (int i = 0; i < CANCELLED; i++) {
         ClientCall<PutRequest, PutResponse> call =
             slow.newCall(KvGrpc.getPutMethod(), CallOptions.DEFAULT.withCompression(compression));
         call.start(new ClientCall.Listener<>() {}, new Metadata());
