@@ -20,6 +20,8 @@ COPY --chmod=755 deploy/images/kv-server/kv /usr/local/bin/kv
 
 RUN cd /opt/ringhold && grep -hv '^-Xmx' server.jvm pod.jvm >server.args && rm server.jvm pod.jvm && \
     mkdir /data && chown 10001:10001 /data
+# See kv-server/train.
+ARG KV_TRAINING
 RUN --mount=type=bind,source=deploy/images/kv-server/train,target=/train \
     --mount=type=bind,source=kv-server/train,target=/train-server sh /train
 

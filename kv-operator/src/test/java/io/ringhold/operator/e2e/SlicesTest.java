@@ -1,0 +1,69 @@
+package io.ringhold.operator.e2e;
+
+import static java.util.stream.Collectors.toSet;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.lang.reflect.Method;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.platform.commons.annotation.Testable;
+import org.junit.platform.commons.support.AnnotationSupport;
+import org.junit.platform.commons.support.ReflectionSupport;
+
+/// CI runs the tests on Kubernetes and the soak in turns. One that no slice names would never run.
+class SlicesTest {
+  private static final Path SLICES = Path.of("..", ".ci", "e2e-slices");
+  private static final Pattern PROCESS_TEST = Pattern.compile("\\b\\w+IT\\b");
+
+  @Test
+  void eachTestOnKubernetesHasOneTurn() throws IOException {
+    List<String> named =
+        Files.readAllLines(SLICES).stream()
+            .filter(line -> !line.startsWith("#"))
+            .flatMap(line -> Arrays.stream(line.split(",", -1)))
+            .flatMap(SlicesTest::expand)
+            .toList();
+    // It needs Chaos Mesh, and half an hour.
+    List<String> all = tests().filter(test -> !test.startsWith("ChaosE2E#")).toList();
+    assertThat(named).isNotEmpty().containsExactlyInAnyOrderElementsOf(all);
+  }
+
+  @Test
+  void theSoakNamesEachProcessTestAndNoOther() throws IOException {
+    String slices = Files.readString(Path.of("..", ".ci", "soak-slices"));
+    try (Stream<Path> files = Files.walk(Path.of("..", "kv-verify", "src", "test", "java"))) {
+      assertThat(processTests(slices)).isEqualTo(processTests(files.toList().toString()));
+    }
+  }
+
+  private static Set<String> processTests(String text) {
+    return PROCESS_TEST.matcher(text).results().map(MatchResult::group).collect(toSet());
+  }
+
+  private static Stream<String> expand(String selector) {
+    String[] parts = selector.split("[#+]", -1);
+    return parts.length == 1
+        ? tests().filter(test -> test.startsWith(selector + "#"))
+        : Arrays.stream(parts).skip(1).map(method -> parts[0] + "#" + method);
+  }
+
+  private static Stream<String> tests() {
+    return ReflectionSupport.streamAllClassesInPackage(
+            SlicesTest.class.getPackageName(), _ -> true, name -> name.endsWith("E2E"))
+        .flatMap(type -> Arrays.stream(type.getDeclaredMethods()))
+        .filter(method -> AnnotationSupport.isAnnotated(method, Testable.class))
+        .map(SlicesTest::name);
+  }
+
+  private static String name(Method test) {
+    return test.getDeclaringClass().getSimpleName() + "#" + test.getName();
+  }
+}
