@@ -299,9 +299,10 @@ class ElasticClusterTest {
       CompletableFuture<String> reached = cluster.dieAt(new ElasticCluster.Moment(true, "swap"));
       cluster.verb(verbs -> verbs.moveShard(SHARD, from, "d"));
       String mover = reached.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-      // Without them nobody can go on with the move.
+      // Without them nobody can go on with the move. The mover is held and stops last: else the
+      // other two could elect another one in between.
       List<String> majority =
-          List.of(mover, mover.equals(from) ? leader(cluster).self().name() : from);
+          List.of(mover.equals(from) ? leader(cluster).self().name() : from, mover);
       for (String node : majority) {
         cluster.stop(node);
       }
