@@ -41,9 +41,11 @@ import java.util.stream.Collectors;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
-/// What a monitoring system sees of one real node.
+/// What a monitoring system sees of one real node. It counts calls, so it has the node first.
+@Order(1)
 @QuarkusTest
 @WithTestResource(OneNode.class)
 class ObservabilityTest {

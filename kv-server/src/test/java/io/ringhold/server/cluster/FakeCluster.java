@@ -221,9 +221,10 @@ final class FakeCluster {
 
   /// @param from another node's document, which may be old itself
   void hear(String store, ClusterState from) {
-    ClusterState known = views.get(store);
-    if (isUp(store) && (known == null || known.epoch() < from.epoch())) {
-      views.put(store, from);
+    if (isUp(store)) {
+      // Until it first hears, it goes by the newest document. A node never goes back to an older
+      // one.
+      views.put(store, view(store).epoch() < from.epoch() ? from : view(store));
     }
   }
 

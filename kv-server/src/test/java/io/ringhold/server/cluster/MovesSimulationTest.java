@@ -40,6 +40,12 @@ class MovesSimulationTest {
     assertThat(ended).as("moves").isGreaterThan(SEEDS * 10L);
   }
 
+  /// In this history a disk hears of an old document after it has acted on a newer one.
+  @Test
+  void aDiskKeepsItsNewerDocument() {
+    assertThat(new Run(5109889796043L, FakeCluster.Protection.ALL).toItsEnd()).isPositive();
+  }
+
   @Test
   void withoutFencesALateOrderIsCaught() {
     assertCaught(new FakeCluster.Protection(false, true, true), "the placement is what votes");

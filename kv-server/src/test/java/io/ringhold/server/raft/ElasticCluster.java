@@ -362,6 +362,7 @@ final class ElasticCluster implements AutoCloseable {
 
   private ClusterState change(Function<ClusterState, Decision> decide) {
     return await()
+        .pollDelay(Duration.ZERO)
         .atMost(TIMEOUT)
         .until(() -> tryToChange(decide), Optional::isPresent)
         .orElseThrow();
