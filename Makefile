@@ -1,5 +1,5 @@
 # Bare `make` prints the menu. Every target finds a JDK 25 or newer and Maven by itself, or fetches them, or says how to get them.
-MVN := tools/mvn
+MVN := tools/mvn -T 2
 .DEFAULT_GOAL := menu
 .PHONY: menu run test test-processes soak quick verify check fmt bench bench-storage image manifests alerts crds e2e sbom fuzz interfaces
 
