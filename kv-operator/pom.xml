@@ -13,6 +13,8 @@
   <properties>
     <!-- The one for which quarkus-operator-sdk is made. -->
     <quarkus.version>3.30.6</quarkus.version>
+    <!-- The simulations run long enough for the full compiler to pay. -->
+    <test.jvm>-XX:+UseSerialGC</test.jvm>
   </properties>
 
   <dependencyManagement>
