@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.ringhold.storage.io.ByteWriter;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -60,6 +62,17 @@ class WriteBatchTest {
         .isThrownBy(() -> WriteBatch.readFrom(written(), 4));
     assertThatExceptionOfType(IndexOutOfBoundsException.class)
         .isThrownBy(() -> WriteBatch.readFrom(written(), 2));
+  }
+
+  @Test
+  void aPutThatExpiresNeverIsNotWrittenSoAndIsRefused() {
+    byte[] entries = written();
+    ByteBuffer.wrap(entries)
+        .order(ByteOrder.LITTLE_ENDIAN)
+        .putLong(entries.length - Long.BYTES, Versioned.NEVER);
+    assertThatExceptionOfType(IndexOutOfBoundsException.class)
+        .isThrownBy(() -> WriteBatch.readFrom(entries, 3))
+        .withMessage("a put that expires, and never does");
   }
 
   private static int bytes(WriteBatch batch) {
