@@ -115,15 +115,14 @@ class FollowerReadTest {
     assertThat(cluster.put(leader, "key", value, TIMEOUT)).isInstanceOf(Outcome.Written.class);
   }
 
-  /// The leader that shall stay, once the others know it.
+  /// The leader, once the others know it.
   private static String awaitFollowers(TestCluster cluster) {
     return await()
         .atMost(TIMEOUT)
         .until(
             cluster::awaitLeader,
             leader ->
-                leader.equals("node-0")
-                    && TestCluster.othersThan(leader).stream()
-                        .allMatch(name -> leader.equals(cluster.replica(name).leader())));
+                TestCluster.othersThan(leader).stream()
+                    .allMatch(name -> leader.equals(cluster.replica(name).leader())));
   }
 }

@@ -28,6 +28,7 @@ class SlowNodeTest {
             root, TestCluster.Weakness.none(), TestCluster.othersThan(SLOW), Timing.PRODUCTION)) {
       String leader = cluster.awaitLeader();
       cluster.start(SLOW);
+      cluster.raft(leader).preferLeaders(Map.of(TestCluster.SHARD, cluster.replica(SLOW).peerId()));
       cluster.awaitFirstEntries();
       awaitQuestions(cluster, leader, 3, true);
       List<Socket> sockets =

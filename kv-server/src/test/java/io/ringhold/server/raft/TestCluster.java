@@ -53,7 +53,8 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.jspecify.annotations.Nullable;
 
-/// Three replicas of one shard in one JVM, on real disks and sockets, behind a [Firewall].
+/// Three replicas of one shard in one JVM, on real disks and sockets, behind a [Firewall]. No
+/// leader is preferred, so a leadership moves only for what a test does.
 final class TestCluster implements AutoCloseable {
   static final int SHARD = 0;
   static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -142,9 +143,7 @@ final class TestCluster implements AutoCloseable {
   }
 
   void start(String name) throws IOException {
-    RaftNode raft = startEmpty(name);
-    raft.preferLeaders(Map.of(SHARD, member(name, NAMES.getFirst()).peerId()));
-    raft.addShard(founders(name));
+    startEmpty(name).addShard(founders(name));
   }
 
   ShardGroup founders(String viewer) {
