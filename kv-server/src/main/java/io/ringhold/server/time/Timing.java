@@ -6,7 +6,8 @@ import java.time.Duration;
 /// together. No promise about data rests on them: shorter ones only make a node less patient.
 ///
 /// Deadlines of calls are not here. They depend on the speed of the machine, and nobody waits for
-/// them while calls are answered.
+/// them while calls are answered. Nor is the silence after which a peer gets a new connection,
+/// which is counted in missed deadlines.
 ///
 /// @param scale 1 in production, less in tests
 public record Timing(double scale) {

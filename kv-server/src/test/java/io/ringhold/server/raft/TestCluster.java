@@ -63,7 +63,7 @@ final class TestCluster implements AutoCloseable {
   static final Timing TIMING =
       Boolean.getBoolean("ringhold.soak") ? Timing.PRODUCTION : new Timing(0.5);
 
-  private static final List<String> NAMES = List.of("node-0", "node-1", "node-2");
+  static final List<String> NAMES = List.of("node-0", "node-1", "node-2");
 
   /// Takes protections away. @param confirmsAlways peers confirm any leader, even through a cut
   record Weakness(
