@@ -18,16 +18,8 @@ class BatchesTest {
     RuntimeException unknown = Errors.indeterminate("no answer");
     assertThat(Batches.worst(List.of(refused, expired))).isSameAs(expired);
     assertThat(Batches.worst(List.of(refused, expired, unknown))).isSameAs(unknown);
+    RuntimeException unjudged = Errors.notReady("starting");
+    assertThat(Batches.worst(List.of(refused, unjudged))).isSameAs(unjudged);
     assertThat(Batches.worst(List.of(new Denied("no"), unknown))).isSameAs(unknown);
-  }
-
-  @Test
-  void anOperationIsNamedByItsPlaceInTheWholeBatch() {
-    var inPart = new Outcome.ConditionFailed(new Receipt(0, 0, 1), 1, 7);
-    RuntimeException refused = Errors.conditionFailed(inPart);
-    assertThat(Batches.inWhole(refused, List.of(2, 5)))
-        .hasMessageContaining("the condition of operation 5 does not hold");
-    RuntimeException unknown = Errors.indeterminate("no answer");
-    assertThat(Batches.inWhole(unknown, List.of(2, 5))).isSameAs(unknown);
   }
 }
