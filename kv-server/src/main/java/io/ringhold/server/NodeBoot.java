@@ -221,6 +221,8 @@ final class NodeBoot {
                     () -> view.state().moves().bytesPerSecond()),
                 InstantSource.system()));
     events.connect(raft);
+    // Before the first entry: one of an older format would end leases by the clock.
+    raft.use(view.state().featureLevel());
     started(new NodeMeters(Metrics.globalRegistry, raft, engine, disk));
     started(new DiskWatch(disk, raft::giveLeadershipsAway)).start();
     return raft;

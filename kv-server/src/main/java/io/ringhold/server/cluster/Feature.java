@@ -18,7 +18,10 @@ public enum Feature {
   /// Watch, leases and backup. Older builds cannot read their log entries.
   HISTORY_AND_LEASES(6),
   /// Older builds would take such a keyspace for a STRONG one.
-  AVAILABLE_KEYSPACES(7);
+  AVAILABLE_KEYSPACES(7),
+  /// Log entries tell how sure their time is, and how much has really passed. Older builds cannot
+  /// read them.
+  CLOCKS_IN_ENTRIES(8);
 
   private final int level;
 

@@ -5,7 +5,6 @@ import io.ringhold.server.shard.LogEntry;
 import io.ringhold.server.shard.LogEntryCodec;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Refusal;
-import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +13,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 
 /// Group commit of one shard: gathers the commands that wait while an entry is under way and
 /// proposes them as the next one.
@@ -51,8 +50,7 @@ final class CommandLane implements AutoCloseable {
 
   private final int shard;
   private final Proposer proposer;
-  private final InstantSource clock;
-  private final BooleanSupplier limitsAnswers;
+  private final Function<List<Command>, LogEntry> stamp;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
   private final ArrayDeque<Waiting> queue = new ArrayDeque<>();
@@ -72,12 +70,11 @@ final class CommandLane implements AutoCloseable {
   private long lookedAtNanos = System.nanoTime();
   private boolean closed;
 
-  /// @param limitsAnswers see [LogEntry]
-  CommandLane(int shard, Proposer proposer, InstantSource clock, BooleanSupplier limitsAnswers) {
+  /// @param stamp makes an entry, right before it is proposed
+  CommandLane(int shard, Proposer proposer, Function<List<Command>, LogEntry> stamp) {
     this.shard = shard;
     this.proposer = proposer;
-    this.clock = clock;
-    this.limitsAnswers = limitsAnswers;
+    this.stamp = stamp;
     Thread.ofVirtual().name("lane-" + shard).start(this::run);
   }
 
@@ -228,11 +225,7 @@ final class CommandLane implements AutoCloseable {
 
   private void propose(List<Waiting> group) {
     RaftMeters.ENTRY_COMMANDS.record(group.size());
-    LogEntry entry =
-        new LogEntry(
-            clock.millis(),
-            group.stream().map(Waiting::command).toList(),
-            limitsAnswers.getAsBoolean());
+    LogEntry entry = stamp.apply(group.stream().map(Waiting::command).toList());
     var _ =
         outcomes(entry)
             .whenComplete((outcomes, error) -> {

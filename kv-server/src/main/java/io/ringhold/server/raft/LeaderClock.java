@@ -1,7 +1,8 @@
 package io.ringhold.server.raft;
 
-import java.time.Instant;
-import java.time.InstantSource;
+import io.ringhold.server.cluster.Feature;
+import io.ringhold.server.shard.Command;
+import io.ringhold.server.shard.LogEntry;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -9,6 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /// The time that the leader of a shard stamps log entries with.
@@ -16,7 +19,7 @@ import java.util.stream.Collectors;
 /// A shard's time decides which requests are too old to be judged and which values have expired,
 /// and it never runs backwards. So it must not hang on one clock: the voters' clocks are asked when
 /// a leadership begins, and again when this node's own clock has jumped.
-final class LeaderClock implements InstantSource {
+final class LeaderClock {
   /// What a slow answer, or the drift of hours, cannot amount to.
   private static final long JUMP_MS = 1_000;
 
@@ -26,6 +29,9 @@ final class LeaderClock implements InstantSource {
 
   private final String self;
   private final PeerClocks clocks;
+  private final LongSupplier loggedMs;
+  private final EntryStopwatch stopwatch;
+  private final Predicate<Feature> allowed;
   private final ReentrantLock asking = new ReentrantLock();
   private volatile Asked asked = new Asked(-1, List.of(), Set.of(), 0);
 
@@ -33,7 +39,16 @@ final class LeaderClock implements InstantSource {
   private record Asked(
       long term, List<Set<String>> voters, Set<String> others, long aheadOfSteadyMs) {}
 
-  LeaderClock(String self, PeerClocks clocks) {
+  /// @param loggedMs the time of the last entry that was applied
+  LeaderClock(
+      String self,
+      PeerClocks clocks,
+      LongSupplier loggedMs,
+      EntryStopwatch stopwatch,
+      Predicate<Feature> allowed) {
+    this.loggedMs = loggedMs;
+    this.stopwatch = stopwatch;
+    this.allowed = allowed;
     this.self = self;
     this.clocks = clocks;
   }
@@ -67,6 +82,10 @@ final class LeaderClock implements InstantSource {
     Set<String> others =
         claim.voters().stream().flatMap(Set::stream).collect(Collectors.toCollection(HashSet::new));
     others.remove(self);
+    if (others.size() < 2) {
+      // Too few to outvote a wrong clock, and after a start no other has been asked yet.
+      others.addAll(clocks.neighbours());
+    }
     Set<String> heard = ConcurrentHashMap.newKeySet();
     heard.add(self);
     CompletableFuture<Boolean> majority = new CompletableFuture<>();
@@ -92,8 +111,25 @@ final class LeaderClock implements InstantSource {
     return claim.voters().stream().allMatch(voters -> VotersOf.majorityIn(voters, heard));
   }
 
-  @Override
-  public Instant instant() {
-    return Instant.ofEpochMilli(clocks.millis(asked.others()));
+  MedianTime now() {
+    return clocks.time(asked.others(), loggedMs.getAsLong());
+  }
+
+  /// Whether an entry that is proposed now ends a lease that has this end.
+  boolean isOver(long leaseEndMs) {
+    return leaseEndMs
+        <= (allowed.test(Feature.CLOCKS_IN_ENTRIES)
+            ? loggedMs.getAsLong() + stopwatch.elapsedMs(asked.term())
+            : now().earliestMs());
+  }
+
+  /// The next entry of the log.
+  LogEntry stamp(List<Command> commands) {
+    MedianTime now = now();
+    long term = asked.term();
+    var known = new LogEntry.Clocks(now.doubtMs(), stopwatch.lap(term), term);
+    return allowed.test(Feature.CLOCKS_IN_ENTRIES)
+        ? new LogEntry(now.earliestMs(), commands, true, known)
+        : new LogEntry(now.earliestMs(), commands, allowed.test(Feature.LIMITED_ANSWERS));
   }
 }

@@ -2,23 +2,37 @@ package io.ringhold.server.raft;
 
 import java.util.Arrays;
 
-/// The time to go by when the clocks of several nodes differ.
-final class MedianTime {
+/// The time to go by when the clocks of several nodes differ: with one wrong clock, the right time
+/// is between these two.
+///
+/// They are the same unless as many clocks say the one as the other. A shard then goes by the
+/// earlier one, because time that is ahead lets values expire for good.
+record MedianTime(long earliestMs, long latestMs) {
   /// Clocks that something keeps right differ by milliseconds; asking for them over the network is
-  /// less exact.
-  static final long TOLERANCE_MS = 5_000;
+  /// wrong by up to half of this.
+  static final long TOLERANCE_MS = 1_000;
 
-  private MedianTime() {}
+  /// Released builds let a shard's time be 5 s ahead.
+  private static final long LOG_AHEAD_MS_MAX = 10_000;
 
   /// The own time, unless it is far from the median of all.
   ///
-  /// Of two clocks that differ nobody knows which one is wrong, and the earlier one counts. Time
-  /// that is behind loses nothing; time that is ahead lets values expire for good.
-  static long of(long ownMs, long... othersMs) {
+  /// @param loggedMs a time that has surely come: a clock that is far behind it is the wrong one
+  static MedianTime of(long loggedMs, long ownMs, long... othersMs) {
     long[] all = Arrays.copyOf(othersMs, othersMs.length + 1);
     all[othersMs.length] = ownMs;
     Arrays.sort(all);
-    long median = all[(all.length - 1) / 2];
-    return Math.abs(ownMs - median) <= TOLERANCE_MS ? ownMs : median;
+    long upper = all[all.length / 2];
+    long lower = all[(all.length - 1) / 2];
+    long median = lower < loggedMs - LOG_AHEAD_MS_MAX ? upper : lower;
+    if (upper - median > TOLERANCE_MS) {
+      return new MedianTime(median, upper);
+    }
+    long ms = Math.abs(ownMs - median) <= TOLERANCE_MS ? ownMs : median;
+    return new MedianTime(ms, ms);
+  }
+
+  long doubtMs() {
+    return latestMs - earliestMs;
   }
 }

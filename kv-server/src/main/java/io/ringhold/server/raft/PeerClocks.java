@@ -1,5 +1,6 @@
 package io.ringhold.server.raft;
 
+import com.google.common.collect.Sets;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -29,6 +30,9 @@ final class PeerClocks implements AutoCloseable {
   private static final Duration UNTIL_OPEN = Duration.ofMillis(500);
 
   private static final long ANSWER_MS_MAX = 1_000;
+
+  /// A clock that is further off is reported.
+  private static final long OFF_MS_MAX = 5_000;
 
   private final Peers peers;
   private final InstantSource clock;
@@ -74,17 +78,24 @@ final class PeerClocks implements AutoCloseable {
   /// The time by this node's clock, those of these voters and those of its neighbours, as far as
   /// they are known. The voters alone can be too few: while one is being replaced there are only
   /// two clocks, and nobody could say which one is wrong.
-  long millis(Collection<String> voters) {
+  ///
+  /// @param loggedMs see [MedianTime#of]
+  MedianTime time(Collection<String> voters, long loggedMs) {
     Set<String> peerIds = new HashSet<>(near);
     peerIds.addAll(voters);
     long steadyMs = steadyMs();
     return MedianTime.of(
+        loggedMs,
         clock.millis(),
         peerIds.stream()
             .map(aheadOfSteadyMs::get)
             .filter(Objects::nonNull)
             .mapToLong(ahead -> steadyMs + ahead)
             .toArray());
+  }
+
+  Set<String> neighbours() {
+    return neighbours.get();
   }
 
   /// Asks peers for their time.
@@ -140,8 +151,12 @@ final class PeerClocks implements AutoCloseable {
       Set<String> answered = ConcurrentHashMap.newKeySet();
       ask(others, heard.andThen(answered::add)).join();
       near = others;
+      MedianTime time = time(others, 0);
+      compare(others, time);
+      if (time.doubtMs() == 0) {
+        forgetWrong(Sets.difference(others, answered), time);
+      }
       prompt = answered;
-      compare(others);
       return others.isEmpty() ? UNTIL_OPEN : PERIOD;
     } catch (RuntimeException e) {
       LOG.log(
@@ -152,11 +167,21 @@ final class PeerClocks implements AutoCloseable {
     }
   }
 
-  private void compare(Set<String> others) {
+  /// The clock of a silent node may have been set since. What it said must not make a majority with
+  /// the next clock that goes wrong.
+  private void forgetWrong(Set<String> silent, MedianTime time) {
+    long rightMs = time.earliestMs() - steadyMs();
+    aheadOfSteadyMs
+        .entrySet()
+        .removeIf(peer ->
+            silent.contains(peer.getKey()) && Math.abs(peer.getValue() - rightMs) > OFF_MS_MAX);
+  }
+
+  private void compare(Set<String> others, MedianTime time) {
     boolean wasRight = aheadMs == 0;
-    long found = clock.millis() - millis(others);
+    long found = clock.millis() - time.earliestMs();
     // The clock runs on between the two looks at it.
-    aheadMs = Math.abs(found) <= MedianTime.TOLERANCE_MS ? 0 : found;
+    aheadMs = Math.abs(found) <= OFF_MS_MAX ? 0 : found;
     if (wasRight && aheadMs != 0) {
       LOG.log(
           Level.WARNING,

@@ -1,6 +1,5 @@
 package io.ringhold.server.raft;
 
-import io.ringhold.server.cluster.Feature;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.time.Timing;
 import io.ringhold.server.tls.Certificates;
@@ -155,7 +154,7 @@ public final class RaftNode implements AutoCloseable {
                 confirmation,
                 clocks,
                 this.transfers.checkpoints(),
-                () -> Feature.LIMITED_ANSWERS.isOnAt(featureLevel),
+                feature -> feature.isOnAt(featureLevel),
                 this::splitOff));
     this.locals = new LocalReplicas(group -> new LocalReplica(group, work, this.transfers, aside));
     this.supervisor = new ReplicaSupervisor(this::replicas, options.logs(), options.timing());

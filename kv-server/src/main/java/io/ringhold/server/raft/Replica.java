@@ -78,13 +78,17 @@ public final class Replica implements TermConfirmation.Leader, ShardReplica {
     this.parts = parts;
     this.applied = parts.applied();
     this.logs = common.options().logs();
-    this.clock = new LeaderClock(peerId, common.clocks());
+    this.clock =
+        new LeaderClock(
+            peerId,
+            common.clocks(),
+            () -> parts.store().applied().timestampMs(),
+            new EntryStopwatch(System::nanoTime, parts.stateMachine()::appliedAtNanos),
+            common.allowed());
     this.confirmation = common.confirmation();
     this.freshness = new Freshness(this, applied, confirmation, common.peers());
     this.proposer = new RatisProposer(shard, node, refusedWrites);
-    this.lane =
-        new CommandLane(
-            shard, common.seams().proposers().apply(proposer), clock, common.limitsAnswers());
+    this.lane = new CommandLane(shard, common.seams().proposers().apply(proposer), clock::stamp);
   }
 
   @Override
@@ -104,21 +108,28 @@ public final class Replica implements TermConfirmation.Leader, ShardReplica {
 
   @Override
   public Outcome write(Command command, Deadline deadline) throws InterruptedException {
+    if (awaitTime(deadline) instanceof Refusal refusal) {
+      return new Outcome.Refused(refusal);
+    }
+    return parts.store().pressure() >= 1.0
+        ? new Outcome.Refused(
+            Refusal.of(
+                Refusal.Reason.OVERLOADED,
+                "shard %d flushes more slowly than it is written on node %s; not applied, try again later"
+                    .formatted(shard, node)))
+        : lane.submit(command, deadline);
+  }
+
+  /// Only a leader knows the time. Returns why this replica does not, or null.
+  private @Nullable Refusal awaitTime(Deadline deadline) throws InterruptedException {
     return switch (standing()) {
-      case Standing.NotLeading(var refusal) -> new Outcome.Refused(refusal);
-      case Standing.Claim _ when parts.store().pressure() >= 1.0 ->
-          new Outcome.Refused(
-              Refusal.of(
-                  Refusal.Reason.OVERLOADED,
-                  "shard %d flushes more slowly than it is written on node %s; not applied, try again later"
-                      .formatted(shard, node)));
+      case Standing.NotLeading(var refusal) -> refusal;
       case Standing.Claim claim when !clock.await(claim, deadline) ->
-          new Outcome.Refused(
-              Refusal.of(
-                  Refusal.Reason.NO_LEADER,
-                  "node %s leads shard %d, but could not ask a majority of its voters for the time; the write was not applied, try again"
-                      .formatted(node, shard)));
-      case Standing.Claim _ -> lane.submit(command, deadline);
+          Refusal.of(
+              Refusal.Reason.NO_LEADER,
+              "node %s leads shard %d, but could not ask a majority of its voters for the time; nothing was done, try again"
+                  .formatted(node, shard));
+      case Standing.Claim _ -> null;
     };
   }
 
@@ -129,18 +140,22 @@ public final class Replica implements TermConfirmation.Leader, ShardReplica {
       return new Answer.Refused(refusal);
     }
     Answer answer = answer(query);
-    return level instanceof ReadLevel.Linearizable && mayHaveExpired(answer, deadline)
-        ? answerLater(query, deadline)
+    return level instanceof ReadLevel.Linearizable && answer.expiresAtMs() != Versioned.NEVER
+        ? atThisTime(query, answer, deadline)
         : answer;
   }
 
-  private boolean mayHaveExpired(Answer answer, Deadline deadline) throws InterruptedException {
-    long expiresAtMs = answer.expiresAtMs();
-    if (expiresAtMs == Versioned.NEVER) {
-      return false;
+  private Answer atThisTime(Query query, Answer logged, Deadline deadline)
+      throws InterruptedException {
+    if (awaitTime(deadline) instanceof Refusal refusal) {
+      return new Answer.Refused(refusal);
     }
-    boolean known = standing() instanceof Standing.Claim claim && clock.await(claim, deadline);
-    return !known || expiresAtMs <= clock.millis();
+    MedianTime now = clock.now();
+    Answer answer = now.earliestMs() < logged.expiresAtMs() ? logged : answerLater(query, deadline);
+    // What is still there by the earliest time may have expired by the latest.
+    return answer.expiresAtMs() < now.latestMs() - MedianTime.TOLERANCE_MS
+        ? new Answer.Refused(parts.machine().clocksDiffer(now.doubtMs()))
+        : answer;
   }
 
   /// A shard's time is that of its log and stands still while nobody writes: an entry that does
@@ -425,14 +440,11 @@ public final class Replica implements TermConfirmation.Leader, ShardReplica {
     return unavailable();
   }
 
-  /// Leases end by the time of the log, which stands still while nobody writes.
+  /// Only a log entry ends a lease, and an idle shard has none.
   public void endDueLeases() throws InterruptedException {
     long endMs = parts.machine().nextLeaseEndMs();
     Deadline deadline = Deadline.in(Duration.ofMillis(250));
-    if (endMs != Long.MAX_VALUE
-        && standing() instanceof Standing.Claim claim
-        && clock.await(claim, deadline)
-        && endMs <= clock.millis()) {
+    if (endMs != Long.MAX_VALUE && awaitTime(deadline) == null && clock.isOver(endMs)) {
       var _ = write(Command.Write.NOTHING, deadline); // the next round tries again
     }
   }

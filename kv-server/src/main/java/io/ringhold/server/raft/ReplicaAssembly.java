@@ -1,14 +1,15 @@
 package io.ringhold.server.raft;
 
+import io.ringhold.server.cluster.Feature;
 import io.ringhold.server.shard.ShardMachine;
 import io.ringhold.server.transfer.Checkpoints;
 import io.ringhold.storage.Shard;
-import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.apache.ratis.server.RaftServer;
 
 /// Puts replicas together, of what is theirs alone and what all of a node have in common.
 ///
-/// @param limitsAnswers see [io.ringhold.server.shard.LogEntry]
+/// @param allowed what all nodes of the cluster understand
 record ReplicaAssembly(
     RaftNode.Options options,
     RaftNode.Seams seams,
@@ -17,7 +18,7 @@ record ReplicaAssembly(
     TermConfirmation confirmation,
     PeerClocks clocks,
     Checkpoints checkpoints,
-    BooleanSupplier limitsAnswers,
+    Predicate<Feature> allowed,
     ShardStateMachine.Division division) {
   Replica replica(ShardGroup group, Shard store, LocalReplica.Incarnation incarnation) {
     AppliedIndex applied = new AppliedIndex();

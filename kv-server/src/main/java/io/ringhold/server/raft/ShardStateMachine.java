@@ -68,6 +68,7 @@ final class ShardStateMachine extends BaseStateMachine {
   private volatile @Nullable SnapshotInfo published;
   private long appliedLogBytes;
   private volatile boolean flushRequested;
+  private volatile long appliedAtNanos = System.nanoTime();
   private final Map<RaftPeerId, Appender> appenders = new ConcurrentHashMap<>();
 
   /// Where Ratis was last told to cut its log; it must not hear of an earlier place.
@@ -150,6 +151,7 @@ final class ShardStateMachine extends BaseStateMachine {
         // Flushed right behind this entry: only then may merges leave out what is given away.
         appliedLogBytes = APPLIED_LOG_BYTES_MAX;
       }
+      appliedAtNanos = System.nanoTime();
       List<Outcome> outcomes = machine.apply(entry, logEntry.getTerm(), logEntry.getIndex());
       updateLastAppliedTermIndex(logEntry.getTerm(), logEntry.getIndex());
       if (outcomes.stream().anyMatch(Outcome.Marked.class::isInstance)) {
@@ -168,6 +170,11 @@ final class ShardStateMachine extends BaseStateMachine {
       fail(e);
       return CompletableFuture.completedFuture(WITHOUT_OUTCOME);
     }
+  }
+
+  /// When the last entry with commands was applied, or else this replica opened.
+  long appliedAtNanos() {
+    return appliedAtNanos;
   }
 
   private void fail(Exception cause) {

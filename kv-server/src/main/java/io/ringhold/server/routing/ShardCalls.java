@@ -344,7 +344,7 @@ public final class ShardCalls {
   /// Whether it will soon be otherwise.
   private static boolean isPassing(Refusal refusal) {
     return switch (refusal.reason()) {
-      case NOT_LEADER, NO_LEADER, SHARD_SPLIT -> true;
+      case NOT_LEADER, NO_LEADER, SHARD_SPLIT, CLOCKS_DIFFER -> true;
       case OVERLOADED, DISK_FULL, NOT_READY, SHARD_MOVED, SHARD_UNAVAILABLE, DEADLINE -> false;
     };
   }
@@ -402,7 +402,7 @@ public final class ShardCalls {
     switch (refusal.reason()) {
       case NOT_LEADER, NO_LEADER, NOT_READY, SHARD_MOVED, SHARD_UNAVAILABLE ->
           routes.couldNotAnswer(shard, asked);
-      case OVERLOADED, DISK_FULL, SHARD_SPLIT, DEADLINE -> {}
+      case OVERLOADED, DISK_FULL, SHARD_SPLIT, CLOCKS_DIFFER, DEADLINE -> {}
     }
   }
 

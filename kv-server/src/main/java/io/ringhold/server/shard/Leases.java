@@ -26,6 +26,7 @@ public final class Leases {
 
   private static final int BYTES_PER_KEY = 3 * Long.BYTES + 2 * Integer.BYTES;
 
+  /// @param endsAtMs in the shard's time, less [#shiftMs]
   private record Lease(
       Bytes key, long token, long ttlMs, long endsAtMs, NavigableSet<Bytes> attached) {}
 
@@ -37,6 +38,10 @@ public final class Leases {
   private final Map<Bytes, Bytes> owners = new HashMap<>();
 
   private int bytes;
+
+  /// What all leases were moved by since they were read, so that a move touches none of them.
+  private long shiftMs;
+
   private volatile long nextEndMs = Long.MAX_VALUE;
 
   /// Any thread may ask this.
@@ -47,6 +52,16 @@ public final class Leases {
   /// Any thread may ask this.
   int count() {
     return byKey.size();
+  }
+
+  /// Moves the end of every lease, by as much as the shard's time has run faster than the real one.
+  void shift(long ms) {
+    shiftMs += ms;
+    noteNextEnd();
+  }
+
+  private void noteNextEnd() {
+    nextEndMs = byEnd.isEmpty() ? Long.MAX_VALUE : byEnd.first().endsAtMs() + shiftMs;
   }
 
   boolean isHeld(Bytes key, long token) {
@@ -94,16 +109,18 @@ public final class Leases {
     }
     if (operations.size() == 1
         && operations.getFirst().condition() instanceof Condition.Acquire(var ttlMs)) {
-      add(
-          new Lease(
-              operations.getFirst().key(), firstVersion, ttlMs, nowMs + ttlMs, new TreeSet<>()));
+      begin(operations.getFirst().key(), firstVersion, ttlMs, new TreeSet<>(), nowMs);
     }
   }
 
   void renew(Bytes key, long nowMs) {
     Lease lease = requireNonNull(byKey.get(key));
     remove(lease);
-    add(new Lease(key, lease.token(), lease.ttlMs(), nowMs + lease.ttlMs(), lease.attached()));
+    begin(key, lease.token(), lease.ttlMs(), lease.attached(), nowMs);
+  }
+
+  private void begin(Bytes key, long token, long ttlMs, NavigableSet<Bytes> attached, long nowMs) {
+    add(new Lease(key, token, ttlMs, nowMs + ttlMs - shiftMs, attached));
   }
 
   /// Ends the leases whose time is over, and returns the deletes of their keys.
@@ -142,14 +159,14 @@ public final class Leases {
     byKey.put(lease.key(), lease);
     byEnd.add(lease);
     bytes += size(lease.key());
-    nextEndMs = byEnd.first().endsAtMs();
+    noteNextEnd();
   }
 
   private void remove(Lease lease) {
     byKey.remove(lease.key());
     byEnd.remove(lease);
     bytes -= size(lease.key());
-    nextEndMs = byEnd.isEmpty() ? Long.MAX_VALUE : byEnd.first().endsAtMs();
+    noteNextEnd();
   }
 
   private void attach(Bytes key, Bytes lease) {
@@ -183,7 +200,7 @@ public final class Leases {
       LogEntryCodec.putBytes(lease.key(), out);
       out.putLong(lease.token())
           .putLong(lease.ttlMs())
-          .putLong(lease.endsAtMs())
+          .putLong(lease.endsAtMs() + shiftMs)
           .putInt(lease.attached().size());
       lease.attached().forEach(key -> LogEntryCodec.putBytes(key, out));
     }

@@ -1,14 +1,33 @@
 package io.ringhold.server.shard;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The commands that one entry of a shard's log carries, and the shard's time when its leader
 /// proposed them.
 ///
 /// @param limitsAnswers whether the answers that the shard remembers are limited in bytes from here
 ///   on. Nodes of older builds do not: a leader says so once none is left
-public record LogEntry(long timestampMs, List<Command> commands, boolean limitsAnswers) {
+/// @param clocks null while a node of the cluster could not read them
+public record LogEntry(
+    long timestampMs, List<Command> commands, boolean limitsAnswers, @Nullable Clocks clocks) {
   public LogEntry {
+    if (clocks != null && !limitsAnswers) {
+      throw new IllegalArgumentException("no format has clocks without the limit of answers");
+    }
     commands = List.copyOf(commands);
   }
+
+  public LogEntry(long timestampMs, List<Command> commands, boolean limitsAnswers) {
+    this(timestampMs, commands, limitsAnswers, null);
+  }
+
+  /// What the leader knows of the time, besides the timestamp (ADR 24).
+  ///
+  /// @param doubtMs the right time may be so much later: clocks differ, and none has a majority
+  /// @param elapsedMs at least so much has passed since the entry before was proposed, by a clock
+  ///   that nobody can set
+  /// @param term in which that was measured. If the entry is logged in a later one, entries of
+  ///   other leaders may have come in between
+  public record Clocks(long doubtMs, long elapsedMs, long term) {}
 }

@@ -13,6 +13,7 @@ import java.util.function.UnaryOperator;
 public final class LogEntryCodec {
   private static final byte FORMAT = 1;
   private static final byte FORMAT_THAT_LIMITS_ANSWERS = 2;
+  private static final byte FORMAT_WITH_CLOCKS = 3;
   private static final byte WRITE = 1;
   private static final byte WRITE_WITH_IDENTITY = 2;
   private static final byte DIGEST_MARK = 3;
@@ -73,12 +74,16 @@ public final class LogEntryCodec {
   }
 
   public static byte[] encode(LogEntry entry) {
-    int bytes = 1 + Long.BYTES + Integer.BYTES;
+    int bytes = 1 + 4 * Long.BYTES + Integer.BYTES;
     for (Command command : entry.commands()) {
       bytes += encodedBytesMax(command);
     }
     ByteBuffer out = ByteBuffer.allocate(bytes);
-    out.put(entry.limitsAnswers() ? FORMAT_THAT_LIMITS_ANSWERS : FORMAT);
+    if (entry.clocks() instanceof LogEntry.Clocks(var doubtMs, var elapsedMs, var term)) {
+      out.put(FORMAT_WITH_CLOCKS).putLong(doubtMs).putLong(elapsedMs).putLong(term);
+    } else {
+      out.put(entry.limitsAnswers() ? FORMAT_THAT_LIMITS_ANSWERS : FORMAT);
+    }
     out.putLong(entry.timestampMs()).putInt(entry.commands().size());
     entry.commands().forEach(command -> encode(command, out));
     byte[] encoded = new byte[out.position()];
@@ -179,18 +184,22 @@ public final class LogEntryCodec {
 
   private static LogEntry decodeEntry(ByteBuffer in) {
     byte format = in.get();
-    if (format != FORMAT && format != FORMAT_THAT_LIMITS_ANSWERS) {
+    if (format < FORMAT || format > FORMAT_WITH_CLOCKS) {
       throw new IllegalArgumentException(
-          "log entry of format %d, known are %d and %d"
-              .formatted(format, FORMAT, FORMAT_THAT_LIMITS_ANSWERS));
+          "log entry of format %d, known are %d to %d"
+              .formatted(format, FORMAT, FORMAT_WITH_CLOCKS));
     }
+    LogEntry.Clocks clocks =
+        format == FORMAT_WITH_CLOCKS
+            ? new LogEntry.Clocks(in.getLong(), in.getLong(), in.getLong())
+            : null;
     long timestampMs = in.getLong();
     int count = length(in);
     List<Command> commands = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       commands.add(decodeCommand(in));
     }
-    return new LogEntry(timestampMs, commands, format == FORMAT_THAT_LIMITS_ANSWERS);
+    return new LogEntry(timestampMs, commands, format != FORMAT, clocks);
   }
 
   private static Command decodeCommand(ByteBuffer in) {

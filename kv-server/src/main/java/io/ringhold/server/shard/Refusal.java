@@ -24,6 +24,9 @@ public record Refusal(Reason reason, String message, @Nullable String leader) {
     SHARD_SPLIT,
     /// The node's replica of the shard is closed after a failure.
     SHARD_UNAVAILABLE,
+    /// The answer depends on the time, and the clocks that the leader has heard contradict each
+    /// other.
+    CLOCKS_DIFFER,
     /// The request's deadline passed before it was sent to the log.
     DEADLINE
   }

@@ -2,10 +2,12 @@ package io.ringhold.server.shard;
 
 import io.ringhold.storage.Bytes;
 import java.nio.ByteBuffer;
-import java.util.Iterator;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// The answers that a shard remembers, so that a retried write is applied once.
@@ -21,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 /// client may be a retry of something applied long ago, and is refused; so is one of a client that
 /// was forgotten and came back, if it was issued no later than the watermark of that time.
 ///
+/// A watermark in the future would refuse everybody. So a client whose clock is ahead counts as
+/// busy until the time that it has named, and only [#CLIENTS_AHEAD_MAX] of them are let in.
+///
 /// Everything here is part of the replicated state: it depends on the log alone and travels with
 /// flushes and checkpoints ([#encode]).
 final class Sessions {
@@ -35,19 +40,35 @@ final class Sessions {
   /// What an answer takes besides its own bytes.
   private static final int BYTES_AROUND_ANSWER = 100;
 
-  /// A client whose clock runs ahead of the leader's by more than this is refused, since it would
-  /// raise the watermark for all others.
+  /// A client whose clock is further ahead of the shard's time is refused.
   static final long CLOCK_AHEAD_MS_MAX = 60_000;
+
+  /// So far a right clock can be ahead of the shard's time.
+  static final long CLOCK_AHEAD_MS_USUAL = 1_000;
+
+  /// Of the clients that are further ahead than usual. The rest of the room keeps the watermark in
+  /// the past.
+  static final int CLIENTS_AHEAD_MAX = CLIENTS_MAX / 4;
+
+  private static final Comparator<Session> IDLEST_FIRST =
+      Comparator.comparingLong(Session::busyUntilMs).thenComparingLong(session -> session.turn);
 
   private static final byte FORMAT = 1;
 
-  /// In the order of the last write, so that the idlest client comes first.
+  /// In the order of the last write, as they are stored.
   private final LinkedHashMap<Bytes, Session> clients = new LinkedHashMap<>();
 
+  // Both follow from the clients, and are not stored.
+  private final NavigableSet<Session> byIdleness = new TreeSet<>(IDLEST_FIRST);
+  private final NavigableSet<Session> ahead = new TreeSet<>(IDLEST_FIRST);
+
+  private long turns;
   private long forgottenIssuedAtMs = Long.MIN_VALUE;
   private long answerBytes;
 
   private static final class Session {
+    final Bytes clientId;
+
     /// By request id, encoded: a batch has up to a thousand results.
     final TreeMap<Long, byte[]> answers = new TreeMap<>();
 
@@ -59,8 +80,16 @@ final class Sessions {
     long lastWriteMs;
     long answerBytes;
 
-    Session(long beganAboveIssuedAtMs) {
+    /// Rises with the place among the clients.
+    long turn;
+
+    Session(Bytes clientId, long beganAboveIssuedAtMs) {
+      this.clientId = clientId;
       this.beganAboveIssuedAtMs = beganAboveIssuedAtMs;
+    }
+
+    long busyUntilMs() {
+      return Math.max(lastWriteMs, newestIssuedAtMs);
     }
 
     void remember(long requestId, byte[] answer) {
@@ -84,62 +113,87 @@ final class Sessions {
 
     record Refuse(String why) implements Verdict {}
 
-    /// Issued later than the shard's time allows. Not applied before either: that time never runs
-    /// backwards.
-    record TooEarly(long aheadMs) implements Verdict {}
+    /// Issued later than the shard's time allows, and not applied before either.
+    record TooEarly(long aheadMs, long allowedMs) implements Verdict {}
   }
 
-  Verdict judge(RequestIdentity request, long nowMs) {
-    if (request.issuedAtMs() > nowMs + CLOCK_AHEAD_MS_MAX) {
-      return new Verdict.TooEarly(request.issuedAtMs() - nowMs);
-    }
+  Verdict judge(RequestIdentity request, Moment moment) {
     Session session = clients.get(request.clientId());
-    if (session == null) {
-      return judgeUnanswered(request, forgottenIssuedAtMs);
-    }
-    byte[] answer = session.answers.get(request.requestId());
+    byte[] answer = session == null ? null : session.answers.get(request.requestId());
     if (answer != null) {
       return new Verdict.Repeat(OutcomeCodec.decode(ByteBuffer.wrap(answer)));
     }
-    return request.requestId() < session.floor
-        ? new Verdict.Refuse(
-            "request ids of this client below %d are forgotten".formatted(session.floor))
-        : judgeUnanswered(request, session.beganAboveIssuedAtMs);
-  }
-
-  private static Verdict judgeUnanswered(RequestIdentity request, long watermark) {
-    return request.issuedAtMs() <= watermark
-        ? new Verdict.Refuse(
-            "the client is not known (any more), and its request is older than one of a forgotten client")
+    if (session != null && request.requestId() < session.floor) {
+      return new Verdict.Refuse(
+          "request ids of this client below %d are forgotten".formatted(session.floor));
+    }
+    long issuedAtMs = request.issuedAtMs();
+    if (issuedAtMs <= (session == null ? forgottenIssuedAtMs : session.beganAboveIssuedAtMs)) {
+      return new Verdict.Refuse(
+          "the client is not known (any more), and its request is older than one of a forgotten client");
+    }
+    if (issuedAtMs > moment.latestMs() + CLOCK_AHEAD_MS_MAX) {
+      return new Verdict.TooEarly(issuedAtMs - moment.latestMs(), CLOCK_AHEAD_MS_MAX);
+    }
+    long usualMs = moment.nowMs() + CLOCK_AHEAD_MS_USUAL;
+    return moment.guardsWatermark() && issuedAtMs > usualMs && !hasRoomAfter(usualMs, session)
+        ? new Verdict.TooEarly(issuedAtMs - moment.nowMs(), CLOCK_AHEAD_MS_USUAL)
         : new Verdict.Apply();
   }
 
-  void remember(RequestIdentity request, Outcome answer, long nowMs) {
-    Session known = clients.get(request.clientId());
-    Session session = known == null ? new Session(forgottenIssuedAtMs) : known;
-    clients.putLast(request.clientId(), session);
-    answerBytes -= session.answerBytes;
+  private boolean hasRoomAfter(long usualMs, @Nullable Session session) {
+    while (!ahead.isEmpty() && ahead.first().busyUntilMs() <= usualMs) {
+      ahead.removeFirst();
+    }
+    return ahead.size() < CLIENTS_AHEAD_MAX || (session != null && ahead.contains(session));
+  }
+
+  void remember(RequestIdentity request, Outcome answer, Moment moment) {
+    Session session = clients.get(request.clientId());
+    if (session == null) {
+      session = new Session(request.clientId(), forgottenIssuedAtMs);
+    } else {
+      remove(session);
+    }
     session.remember(request.requestId(), OutcomeCodec.encode(answer));
     session.floor = Math.max(session.floor, request.acknowledgedBelow());
     while (session.answers.firstKey() < session.floor
         || session.answers.size() > ANSWERS_PER_CLIENT_MAX) {
       session.forgetOldest();
     }
-    answerBytes += session.answerBytes;
     session.newestIssuedAtMs = Math.max(session.newestIssuedAtMs, request.issuedAtMs());
-    session.lastWriteMs = nowMs;
-    forgetIdle(nowMs);
+    session.lastWriteMs = moment.nowMs();
+    add(session);
+    forgetIdle(moment);
   }
 
-  private void forgetIdle(long nowMs) {
-    for (Iterator<Session> idlest = clients.values().iterator(); idlest.hasNext(); ) {
-      Session session = idlest.next();
-      if (clients.size() <= CLIENTS_MAX && session.lastWriteMs + IDLE_MS >= nowMs) {
+  private void add(Session session) {
+    session.turn = turns++;
+    clients.put(session.clientId, session);
+    byIdleness.add(session);
+    if (session.newestIssuedAtMs > session.lastWriteMs + CLOCK_AHEAD_MS_USUAL) {
+      ahead.add(session);
+    }
+    answerBytes += session.answerBytes;
+  }
+
+  private void remove(Session session) {
+    clients.remove(session.clientId);
+    byIdleness.remove(session);
+    ahead.remove(session);
+    answerBytes -= session.answerBytes;
+  }
+
+  private void forgetIdle(Moment moment) {
+    while (true) {
+      Session idlest =
+          moment.guardsWatermark() ? byIdleness.first() : clients.firstEntry().getValue();
+      long idleSinceMs = moment.guardsWatermark() ? idlest.busyUntilMs() : idlest.lastWriteMs;
+      if (clients.size() <= CLIENTS_MAX && idleSinceMs + IDLE_MS >= moment.nowMs()) {
         return;
       }
-      forgottenIssuedAtMs = Math.max(forgottenIssuedAtMs, session.newestIssuedAtMs);
-      answerBytes -= session.answerBytes;
-      idlest.remove();
+      forgottenIssuedAtMs = Math.max(forgottenIssuedAtMs, idlest.newestIssuedAtMs);
+      remove(idlest);
     }
   }
 
@@ -200,7 +254,7 @@ final class Sessions {
     for (int i = 0; i < count; i++) {
       byte[] clientId = new byte[RequestIdentity.CLIENT_ID_BYTES];
       in.get(clientId);
-      Session session = new Session(in.getLong());
+      Session session = new Session(Bytes.wrap(clientId), in.getLong());
       session.floor = in.getLong();
       session.newestIssuedAtMs = in.getLong();
       session.lastWriteMs = in.getLong();
@@ -208,8 +262,7 @@ final class Sessions {
       for (int j = 0; j < answers; j++) {
         session.remember(in.getLong(), OutcomeCodec.encode(OutcomeCodec.decode(in)));
       }
-      sessions.answerBytes += session.answerBytes;
-      sessions.clients.put(Bytes.wrap(clientId), session);
+      sessions.add(session);
     }
     return sessions;
   }

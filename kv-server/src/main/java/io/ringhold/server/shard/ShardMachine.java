@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// A shard's state and the rules that change it. One thread applies; any thread asks.
 public final class ShardMachine {
@@ -55,7 +56,7 @@ public final class ShardMachine {
     return history;
   }
 
-  /// The first log entry at or after this time ends a lease.
+  /// When the next lease ends, if the shard's time goes on from the last entry without a jump.
   public long nextLeaseEndMs() {
     return leases.nextEndMs();
   }
@@ -75,8 +76,13 @@ public final class ShardMachine {
 
   /// Applies one log entry and answers its commands in their order.
   public List<Outcome> apply(LogEntry entry, long term, long index) {
-    // Log time never runs backwards, whatever the clocks of successive leaders say.
-    long nowMs = Math.max(store.applied().timestampMs(), entry.timestampMs());
+    long beforeMs = store.applied().timestampMs();
+    Moment moment = Moment.of(entry, beforeMs);
+    long nowMs = moment.nowMs();
+    if (entry.clocks() instanceof LogEntry.Clocks clocks) {
+      // A holder counts the time that really passes, wherever the shard's time jumps.
+      leases.shift(nowMs - beforeMs - (clocks.term() == term ? clocks.elapsedMs() : 0));
+    }
     Receipt receipt = new Receipt(shard, term, index);
     List<Outcome> outcomes = new ArrayList<>(entry.commands().size());
     // A split changes no key: the new shard begins from the state before its entry.
@@ -88,7 +94,7 @@ public final class ShardMachine {
       outcomes.add(
           switch (command) {
             case Command.Write write ->
-                isOwn(write) ? applyOnce(write, receipt, nowMs) : new Outcome.Refused(split());
+                isOwn(write) ? applyOnce(write, receipt, moment) : new Outcome.Refused(split());
             case Command.Renew renew -> renew(renew, receipt, nowMs);
             case Command.KeepHistory limits -> {
               history.keep(limits);
@@ -140,6 +146,13 @@ public final class ShardMachine {
             .formatted(shard));
   }
 
+  public Refusal clocksDiffer(long byMs) {
+    return Refusal.of(
+        Refusal.Reason.CLOCKS_DIFFER,
+        "the request depends on a time to live, and shard %d does not know the time: the clocks of its nodes differ by %d ms, and too few answer to tell which is right. Nothing was done; set the wrong clock, or start the node that is down"
+            .formatted(shard, byMs));
+  }
+
   private Outcome renew(Command.Renew renew, Receipt receipt, long nowMs) {
     if (!StorageKeys.isIn(arc, renew.lease())) {
       return new Outcome.Refused(split());
@@ -151,12 +164,12 @@ public final class ShardMachine {
     return new Outcome.Written(receipt, renew.token(), List.of());
   }
 
-  private Outcome applyOnce(Command.Write write, Receipt receipt, long nowMs) {
+  private Outcome applyOnce(Command.Write write, Receipt receipt, Moment moment) {
     RequestIdentity identity = write.identity();
     if (identity == null) {
-      return write(write.operations(), receipt, nowMs);
+      return write(write.operations(), receipt, moment);
     }
-    return switch (sessions.judge(identity, nowMs)) {
+    return switch (sessions.judge(identity, moment)) {
       case Sessions.Verdict.Repeat(Outcome.Written written)
           when written.existed().size() != write.operations().size() ->
           new Outcome.SessionExpired(
@@ -168,8 +181,8 @@ public final class ShardMachine {
               receipt,
               "this request was not applied now, and whether an earlier attempt was is no longer known: %s. Read the key to find out"
                   .formatted(why));
-      case Sessions.Verdict.TooEarly(var aheadMs) -> {
-        long waitMs = aheadMs - Sessions.CLOCK_AHEAD_MS_MAX;
+      case Sessions.Verdict.TooEarly(var aheadMs, var allowedMs) -> {
+        long waitMs = aheadMs - allowedMs;
         yield new Outcome.ClockAhead(
             receipt,
             "the client's clock was at least %d ms ahead of the time of shard %d; not applied. Set that clock; the same request can be sent again in %d ms"
@@ -177,14 +190,17 @@ public final class ShardMachine {
             waitMs);
       }
       case Sessions.Verdict.Apply() -> {
-        Outcome outcome = write(write.operations(), receipt, nowMs);
-        sessions.remember(identity, outcome, nowMs);
+        Outcome outcome = write(write.operations(), receipt, moment);
+        if (!(outcome instanceof Outcome.Refused)) {
+          sessions.remember(identity, outcome, moment);
+        }
         yield outcome;
       }
     };
   }
 
-  private Outcome write(List<Operation> operations, Receipt receipt, long nowMs) {
+  private Outcome write(List<Operation> operations, Receipt receipt, Moment moment) {
+    long nowMs = moment.nowMs();
     WriteBatch batch = new WriteBatch();
     List<Boolean> existed = new ArrayList<>(operations.size());
     for (int i = 0; i < operations.size(); i++) {
@@ -193,7 +209,14 @@ public final class ShardMachine {
           && !leases.isHeld(held.lease(), held.token())) {
         return new Outcome.ConditionFailed(receipt, i, Outcome.ConditionFailed.LEASE_ENDED);
       }
-      long version = needsCurrentVersion(operation) ? versionOf(operation.key(), nowMs) : 0;
+      Versioned current =
+          needsCurrentVersion(operation)
+              ? Versioned.living(store.get(operation.key()), nowMs)
+              : null;
+      if (moment.doubtMs() > 0 && dependsOnTheTime(operation, current, moment)) {
+        return new Outcome.Refused(clocksDiffer(moment.doubtMs()));
+      }
+      long version = current == null ? 0 : current.version();
       if (!operation.condition().holds(version)) {
         return new Outcome.ConditionFailed(receipt, i, version);
       }
@@ -218,9 +241,10 @@ public final class ShardMachine {
         || !(operation.condition() instanceof Condition.None);
   }
 
-  private long versionOf(Bytes key, long nowMs) {
-    Versioned current = Versioned.living(store.get(key), nowMs);
-    return current == null ? 0 : current.version();
+  private static boolean dependsOnTheTime(
+      Operation operation, @Nullable Versioned current, Moment moment) {
+    return (operation instanceof Operation.Put put && put.ttlMs() != 0)
+        || (current != null && current.isExpired(moment.latestMs()));
   }
 
   /// Answers from the state as it is, at the time of the last log entry: so all replicas that are

@@ -198,6 +198,8 @@ public final class Errors {
       case SHARD_SPLIT -> error(Code.UNAVAILABLE, "SHARD_SPLIT", refusal.message(), metadata, SOON);
       case SHARD_UNAVAILABLE ->
           error(Code.UNAVAILABLE, "SHARD_UNAVAILABLE", refusal.message(), metadata, LATER);
+      case CLOCKS_DIFFER ->
+          error(Code.UNAVAILABLE, "CLOCKS_DIFFER", refusal.message(), metadata, LATER);
       case OVERLOADED -> overloaded(refusal.message(), metadata);
       case DISK_FULL ->
           error(Code.RESOURCE_EXHAUSTED, "DISK_FULL", refusal.message(), metadata, null);

@@ -19,7 +19,8 @@ class FeatureTest {
             "4 USERS",
             "5 QUOTAS_AND_AUDIT",
             "6 HISTORY_AND_LEASES",
-            "7 AVAILABLE_KEYSPACES");
+            "7 AVAILABLE_KEYSPACES",
+            "8 CLOCKS_IN_ENTRIES");
   }
 
   @Test

@@ -12,7 +12,6 @@ import io.ringhold.server.shard.Refusal;
 import io.ringhold.storage.Bytes;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -32,7 +31,8 @@ class CommandLaneTest {
   private static final Instant NOW = Instant.ofEpochMilli(1_700_000_000_000L);
 
   private final HeldLog log = new HeldLog();
-  private final CommandLane lane = new CommandLane(7, log, InstantSource.fixed(NOW), () -> true);
+  private final CommandLane lane =
+      new CommandLane(7, log, commands -> new LogEntry(NOW.toEpochMilli(), commands, true));
 
   /// A log that answers an entry when it is told to.
   private static final class HeldLog implements CommandLane.Proposer {

@@ -10,23 +10,35 @@ class MedianTimeTest {
 
   @Test
   void aClockThatIsNearlyRightIsLeftAlone() {
-    assertThat(MedianTime.of(NOW)).isEqualTo(NOW);
-    assertThat(MedianTime.of(NOW + 4_000, NOW, NOW)).isEqualTo(NOW + 4_000);
-    assertThat(MedianTime.of(NOW - 4_000, NOW, NOW)).isEqualTo(NOW - 4_000);
+    assertThat(MedianTime.of(0, NOW)).isEqualTo(surely(NOW));
+    assertThat(MedianTime.of(0, NOW + 900, NOW, NOW)).isEqualTo(surely(NOW + 900));
+    assertThat(MedianTime.of(0, NOW - 900, NOW)).isEqualTo(surely(NOW - 900));
   }
 
   @Test
-  void oneWrongClockOfThreeDecidesNothing() {
-    assertThat(MedianTime.of(NOW + DAY, NOW, NOW + 1)).isEqualTo(NOW + 1);
-    assertThat(MedianTime.of(NOW - DAY, NOW, NOW + 1)).isEqualTo(NOW);
-    assertThat(MedianTime.of(NOW, NOW + DAY, NOW + 1)).isEqualTo(NOW);
-    assertThat(MedianTime.of(NOW, NOW - DAY, NOW + 1)).isEqualTo(NOW);
+  void oneWrongClockOfThreeOrMoreDecidesNothing() {
+    for (long wrong : new long[] {NOW - DAY, NOW - 4_900, NOW + 4_900, NOW + DAY}) {
+      assertThat(MedianTime.of(NOW, wrong, NOW, NOW)).isEqualTo(surely(NOW));
+      assertThat(MedianTime.of(NOW, NOW, wrong, NOW)).isEqualTo(surely(NOW));
+      assertThat(MedianTime.of(NOW, wrong, NOW, NOW, NOW)).isEqualTo(surely(NOW));
+    }
   }
 
   @Test
-  void ofTwoThatDifferTheEarlierOneCounts() {
-    assertThat(MedianTime.of(NOW + DAY, NOW)).isEqualTo(NOW);
-    assertThat(MedianTime.of(NOW, NOW + DAY)).isEqualTo(NOW);
-    assertThat(MedianTime.of(NOW + DAY, NOW, NOW, NOW + DAY)).isEqualTo(NOW);
+  void ofTwoThatDifferEitherMayBeRight() {
+    var either = new MedianTime(NOW, NOW + DAY);
+    assertThat(MedianTime.of(NOW, NOW + DAY, NOW)).isEqualTo(either);
+    assertThat(MedianTime.of(NOW + 5_000, NOW, NOW + DAY)).isEqualTo(either);
+    assertThat(MedianTime.of(NOW, NOW + DAY, NOW, NOW, NOW + DAY)).isEqualTo(either);
+  }
+
+  @Test
+  void ofTwoTheOneThatIsFarBehindTheLogIsWrong() {
+    assertThat(MedianTime.of(NOW - 60_000, NOW - DAY, NOW)).isEqualTo(surely(NOW));
+    assertThat(MedianTime.of(NOW - 60_000, NOW, NOW - DAY)).isEqualTo(surely(NOW));
+  }
+
+  private static MedianTime surely(long ms) {
+    return new MedianTime(ms, ms);
   }
 }

@@ -3,13 +3,16 @@ package io.ringhold.server.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 
 class PeerClocksTest {
@@ -26,7 +29,7 @@ class PeerClocksTest {
       clocks.start();
       await()
           .untilAsserted(() ->
-              assertThat(clocks.millis(List.of("wrong")))
+              assertThat(clocks.time(List.of("wrong"), 0).earliestMs())
                   .isBetween(NOW_MS - SLACK_MS, NOW_MS + SLACK_MS));
     }
   }
@@ -36,7 +39,38 @@ class PeerClocksTest {
     var others = Map.of("wrong", NOW_MS - Duration.ofDays(3).toMillis());
     try (var clocks = new PeerClocks(new Clocks(others), () -> NOW, Set::of, _ -> {})) {
       clocks.ask(others.keySet(), _ -> {}).join();
-      assertThat(clocks.millis(others.keySet())).isLessThan(NOW_MS - SLACK_MS);
+      assertThat(clocks.time(others.keySet(), 0).earliestMs()).isLessThan(NOW_MS - SLACK_MS);
+    }
+  }
+
+  /// Never more than one clock is wrong, but this node has heard two say the same wrong time.
+  @Test
+  void theWrongClockOfASilentNodeIsForgotten() {
+    long wrongMs = NOW_MS + Duration.ofDays(3).toMillis();
+    var others = new ConcurrentHashMap<>(Map.of("first", wrongMs, "second", NOW_MS));
+    Set<String> both = Set.copyOf(others.keySet());
+    try (var clocks = new PeerClocks(new Clocks(others), () -> NOW, () -> both, _ -> {})) {
+      clocks.ask(both, _ -> {}).join();
+      others.remove("first");
+      clocks.start();
+      await().until(() -> clocks.isPrompt("second"));
+      others.put("second", wrongMs);
+      await().until(() -> clocks.time(both, 0).latestMs() > NOW_MS + SLACK_MS);
+      assertThat(clocks.time(both, 0).earliestMs()).isLessThan(NOW_MS + SLACK_MS);
+    }
+  }
+
+  /// The only voter of a shard has just started, and has not looked at its neighbours yet.
+  @Test
+  void aLeaderWithFewVotersAsksItsNeighbours() throws InterruptedException {
+    var others = Map.of("first", NOW_MS, "second", NOW_MS);
+    InstantSource wrong = () -> NOW.plus(Duration.ofDays(3));
+    try (var clocks = new PeerClocks(new Clocks(others), wrong, others::keySet, _ -> {})) {
+      var stopwatch = new EntryStopwatch(() -> 0, () -> 0);
+      var clock = new LeaderClock("self", clocks, () -> 0, stopwatch, _ -> true);
+      var claim = new Standing.Claim(1, 0, List.of(Set.of("self")));
+      assertThat(clock.await(claim, Deadline.in(TestCluster.TIMEOUT))).isTrue();
+      assertThat(clock.stamp(List.of()).timestampMs()).isLessThan(NOW_MS + SLACK_MS);
     }
   }
 
@@ -44,7 +78,9 @@ class PeerClocksTest {
   private record Clocks(Map<String, Long> millis) implements Peers {
     @Override
     public CompletableFuture<OptionalLong> clock(String peerId) {
-      return CompletableFuture.completedFuture(OptionalLong.of(millis.getOrDefault(peerId, 0L)));
+      return millis.get(peerId) instanceof Long ms
+          ? CompletableFuture.completedFuture(OptionalLong.of(ms))
+          : CompletableFuture.failedFuture(new IOException("down"));
     }
 
     @Override

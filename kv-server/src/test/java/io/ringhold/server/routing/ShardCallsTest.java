@@ -258,7 +258,10 @@ class ShardCallsTest {
     EnumSet<Refusal.Reason> others = EnumSet.allOf(Refusal.Reason.class);
     others.removeAll(
         EnumSet.of(
-            Refusal.Reason.NOT_LEADER, Refusal.Reason.NO_LEADER, Refusal.Reason.SHARD_SPLIT));
+            Refusal.Reason.NOT_LEADER,
+            Refusal.Reason.NO_LEADER,
+            Refusal.Reason.SHARD_SPLIT,
+            Refusal.Reason.CLOCKS_DIFFER));
     for (Refusal.Reason reason : others) {
       here.asked = 0;
       here.outcome = () -> refused(reason);

@@ -175,6 +175,23 @@ class HistoryAndLeasesTest {
   }
 
   @Test
+  void aLeaseRunsOnTheTimeThatLeadersHaveMeasured() {
+    acquire(LEASE);
+    pass(86_400_000, new LogEntry.Clocks(0, 400, 1));
+    restart();
+    pass(-5_000, new LogEntry.Clocks(0, 599, 1));
+    pass(10_000, new LogEntry.Clocks(0, 5_000, 0)); // measured in an earlier term
+    assertThat(machine.leases()).isOne();
+    pass(0, new LogEntry.Clocks(0, 1, 1));
+    assertThat(machine.leases()).isZero();
+  }
+
+  private void pass(long byTheClockMs, LogEntry.Clocks clocks) {
+    nowMs += byTheClockMs;
+    machine.apply(new LogEntry(nowMs, List.of(), true, clocks), 1, store.applied().index() + 1);
+  }
+
+  @Test
   void aWriteOfItsKeyEndsALease() {
     long token = acquire(LEASE);
     write(put("jobs", "broken"), attach("{jobs}/a", token));

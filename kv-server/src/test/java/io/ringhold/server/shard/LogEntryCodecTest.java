@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class LogEntryCodecTest {
   private static final long SEED = Long.getLong("ringhold.seed", System.nanoTime());
-  private static final int HEADER_BYTES = 1 + Long.BYTES + Integer.BYTES;
+  private static final int HEADER_BYTES = 37;
 
   /// One of each: kinds of commands, verbs and conditions.
   private static final LogEntry EACH =
@@ -57,6 +57,10 @@ class LogEntryCodecTest {
     Golden.check(
         "log-entry-v2",
         LogEntryCodec.encode(new LogEntry(EACH.timestampMs(), EACH.commands(), true)));
+    var clocks = new LogEntry.Clocks(50_000, 7, 3);
+    Golden.check(
+        "log-entry-v3",
+        LogEntryCodec.encode(new LogEntry(EACH.timestampMs(), EACH.commands(), true, clocks)));
   }
 
   @Test
@@ -87,10 +91,10 @@ class LogEntryCodecTest {
   @Test
   void anEntryOfANewerFormatIsRefused() {
     byte[] newer = LogEntryCodec.encode(EACH);
-    newer[0] = 3;
+    newer[0] = 4;
     assertThatIllegalArgumentException()
         .isThrownBy(() -> decode(newer))
-        .withMessageContaining("format 3, known are 1 and 2");
+        .withMessageContaining("format 4, known are 1 to 3");
   }
 
   /// Whatever the bytes are, they are refused or are the one encoding of what they are read as; and

@@ -29,10 +29,13 @@ final class RandomLog {
   LogEntry next() {
     boolean pause = random.nextInt(40) == 0;
     clockMs += pause ? Sessions.IDLE_MS + 1 : random.nextInt(-500, 2_000);
-    return new LogEntry(
-        clockMs,
-        Stream.generate(this::command).limit(random.nextInt(1, 6)).toList(),
-        random.nextBoolean());
+    List<Command> commands = Stream.generate(this::command).limit(random.nextInt(1, 6)).toList();
+    if (random.nextBoolean()) {
+      return new LogEntry(clockMs, commands, random.nextBoolean());
+    }
+    long doubtMs = random.nextInt(5) == 0 ? random.nextInt(5_000) : 0;
+    var clocks = new LogEntry.Clocks(doubtMs, random.nextInt(2_000), random.nextInt(1, 3));
+    return new LogEntry(clockMs, commands, true, clocks);
   }
 
   private Command command() {
@@ -60,6 +63,11 @@ final class RandomLog {
   }
 
   private List<Operation> operations() {
+    if (random.nextInt(10) == 0) {
+      Bytes lease = Bytes.utf8("lease-" + random.nextInt(KEYS));
+      return List.of(
+          new Operation.Put(lease, Bytes.EMPTY, new Condition.Acquire(random.nextInt(1, 20_000))));
+    }
     return Stream.generate(this::operation).limit(random.nextInt(1, 4)).toList();
   }
 

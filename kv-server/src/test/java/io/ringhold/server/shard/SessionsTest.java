@@ -8,7 +8,9 @@ import io.ringhold.storage.Bytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class SessionsTest {
@@ -22,7 +24,7 @@ class SessionsTest {
   @Test
   void anAnsweredRequestIsRepeated() {
     remember(request(ANN, 1, 0, NOW), NOW);
-    assertThat(sessions.judge(request(ANN, 1, 0, NOW), NOW))
+    assertThat(sessions.judge(request(ANN, 1, 0, NOW), at(NOW)))
         .isEqualTo(new Sessions.Verdict.Repeat(answer(1)));
     assertApplies(request(ANN, 2, 0, NOW), NOW);
     assertApplies(request(BOB, 1, 0, NOW), NOW);
@@ -33,7 +35,7 @@ class SessionsTest {
     remember(request(ANN, 1, 0, NOW), NOW);
     remember(request(ANN, 2, 2, NOW), NOW);
     assertRefused(request(ANN, 1, 0, NOW), NOW, "below 2 are forgotten");
-    assertThat(sessions.judge(request(ANN, 2, 0, NOW), NOW))
+    assertThat(sessions.judge(request(ANN, 2, 0, NOW), at(NOW)))
         .isInstanceOf(Sessions.Verdict.Repeat.class);
   }
 
@@ -50,7 +52,7 @@ class SessionsTest {
       remember(request(ANN, id, 0, NOW), NOW);
     }
     assertRefused(request(ANN, 1, 0, NOW), NOW, "below 2 are forgotten");
-    assertThat(sessions.judge(request(ANN, 2, 0, NOW), NOW))
+    assertThat(sessions.judge(request(ANN, 2, 0, NOW), at(NOW)))
         .isEqualTo(new Sessions.Verdict.Repeat(answer(2)));
   }
 
@@ -85,7 +87,7 @@ class SessionsTest {
     assertThat(sessions.size()).isEqualTo(Sessions.CLIENTS_MAX);
     long later = NOW + Sessions.CLIENTS_MAX;
     assertRefused(request(0, 1, 0, NOW), later, "not known (any more)");
-    assertThat(sessions.judge(request(1, 1, 0, NOW + 1), later))
+    assertThat(sessions.judge(request(1, 1, 0, NOW + 1), at(later)))
         .isInstanceOf(Sessions.Verdict.Repeat.class);
   }
 
@@ -104,12 +106,12 @@ class SessionsTest {
   void askingAgainIsNotWriting() {
     remember(request(ANN, 1, 0, NOW), NOW);
     remember(request(BOB, 1, 0, NOW + 1), NOW + 1);
-    assertThat(sessions.judge(request(ANN, 1, 0, NOW), NOW + 1))
+    assertThat(sessions.judge(request(ANN, 1, 0, NOW), at(NOW + 1)))
         .isInstanceOf(Sessions.Verdict.Repeat.class);
     long later = NOW + Sessions.IDLE_MS + 1;
     remember(request(EVE, 1, 0, later), later);
     assertRefused(request(ANN, 1, 0, NOW), later, "not known (any more)");
-    assertThat(sessions.judge(request(BOB, 1, 0, NOW + 1), later))
+    assertThat(sessions.judge(request(BOB, 1, 0, NOW + 1), at(later)))
         .isInstanceOf(Sessions.Verdict.Repeat.class);
   }
 
@@ -117,9 +119,71 @@ class SessionsTest {
   void aClockThatIsTooFarAheadIsRefused() {
     long atTheLimit = NOW + Sessions.CLOCK_AHEAD_MS_MAX;
     assertApplies(request(ANN, 1, 0, atTheLimit), NOW);
-    assertThat(sessions.judge(request(ANN, 1, 0, atTheLimit + 1), NOW))
-        .isEqualTo(new Sessions.Verdict.TooEarly(60_001));
+    assertThat(sessions.judge(request(ANN, 1, 0, atTheLimit + 1), at(NOW)))
+        .isEqualTo(new Sessions.Verdict.TooEarly(60_001, 60_000));
     assertApplies(request(ANN, 1, 0, atTheLimit + 1), NOW + 1);
+  }
+
+  @Test
+  void aFloodOfClientsWithAFastClockKeepsNobodyElseOut() {
+    assertThat(othersRefusedInAFlood(true)).isZero();
+  }
+
+  @Test
+  void withoutTheGuardItIsCaughtThatTheyDo() {
+    assertThat(othersRefusedInAFlood(false)).isPositive();
+  }
+
+  /// Five minutes of 500 idempotency keys a second, dated 55 s ahead, each sent again 100 s later.
+  /// The others' requests are a second old. A second replica is restarted now and then.
+  private int othersRefusedInAFlood(boolean guardsWatermark) {
+    Sessions restarted = new Sessions();
+    Set<RequestIdentity> applied = new HashSet<>();
+    int refused = 0;
+    for (int i = 0; i < 150_000; i++) {
+      long nowMs = NOW + 2L * i;
+      var moment = new Moment(nowMs, nowMs, guardsWatermark);
+      boolean isOther = i % 100 == 1;
+      int key = i % 10 == 0 && i > 50_000 ? i - 49_998 : i;
+      var request = request(key, 1, 1, isOther ? nowMs - 1_000 : NOW + 2L * key + 55_000);
+      Sessions.Verdict verdict = sessions.judge(request, moment);
+      assertThat(restarted.judge(request, moment)).isEqualTo(verdict);
+      if (verdict instanceof Sessions.Verdict.Apply) {
+        assertThat(applied.add(request)).as("applied once").isTrue();
+        sessions.remember(request, answer(1), moment);
+        restarted.remember(request, answer(1), moment);
+      } else if (isOther) {
+        refused++;
+      }
+      if (i % 20_011 == 0) {
+        restarted = Sessions.decode(restarted.encode());
+      }
+    }
+    assertThat(sessions.size()).isEqualTo(Sessions.CLIENTS_MAX);
+    assertThat(restarted.encode()).isEqualTo(sessions.encode());
+    return refused;
+  }
+
+  @Test
+  void whenTooManyAreAheadOnlyFurtherOnesWait() {
+    for (int client = 0; client < Sessions.CLIENTS_AHEAD_MAX; client++) {
+      remember(request(client, 1, 0, NOW + 55_000), NOW);
+    }
+    assertThat(sessions.judge(request(-1, 1, 0, NOW + 3_000), at(NOW)))
+        .isEqualTo(new Sessions.Verdict.TooEarly(3_000, 1_000));
+    assertApplies(request(-1, 1, 0, NOW + 3_000), NOW + 2_000);
+    assertApplies(request(ANN, 2, 0, NOW + 57_000), NOW + 2_000);
+    assertApplies(request(-1, 1, 0, NOW + 100_000), NOW + 54_000);
+  }
+
+  @Test
+  void aBusyClientWithASlowClockIsNotForgottenFirst() {
+    for (int client = 2; client < 2 * Sessions.CLIENTS_MAX; client++) {
+      remember(request(client, 1, 0, NOW + client), NOW + client);
+      RequestIdentity slow = request(ANN, client, client, NOW + client - 600_000);
+      assertApplies(slow, NOW + client);
+      remember(slow, NOW + client);
+    }
   }
 
   /// Batches have the largest answers.
@@ -129,13 +193,13 @@ class SessionsTest {
     int requests = 4_000;
     for (int client = 1; client <= clients; client++) {
       for (int id = 1; id <= requests; id++) {
-        sessions.remember(request(client, id, 0, NOW), batchAnswer(id), NOW);
+        sessions.remember(request(client, id, 0, NOW), batchAnswer(id), at(NOW));
         sessions.limitAnswers();
       }
       assertThat(sessions.encode().length()).isLessThan((int) Sessions.ANSWER_BYTES_MAX);
     }
     assertRefused(request(clients, 1, 0, NOW), NOW, "are forgotten");
-    assertThat(sessions.judge(request(clients, requests, 0, NOW), NOW))
+    assertThat(sessions.judge(request(clients, requests, 0, NOW), at(NOW)))
         .isEqualTo(new Sessions.Verdict.Repeat(batchAnswer(requests)));
   }
 
@@ -147,12 +211,12 @@ class SessionsTest {
     }
     for (int client = 2; client < 6; client++) {
       for (int id = 1; id <= Sessions.ANSWERS_PER_CLIENT_MAX; id++) {
-        sessions.remember(request(client, id, 0, NOW), batchAnswer(id), NOW);
+        sessions.remember(request(client, id, 0, NOW), batchAnswer(id), at(NOW));
         sessions.limitAnswers();
       }
     }
     for (int id = 1; id <= few; id++) {
-      assertThat(sessions.judge(request(ANN, id, 0, NOW), NOW))
+      assertThat(sessions.judge(request(ANN, id, 0, NOW), at(NOW)))
           .isEqualTo(new Sessions.Verdict.Repeat(answer(id)));
     }
   }
@@ -163,7 +227,7 @@ class SessionsTest {
     Sessions copy = new Sessions();
     for (int id = 1; id <= 10_000; id++) {
       for (Sessions each : List.of(sessions, copy)) {
-        each.remember(request(id % 7, id, 0, NOW), batchAnswer(id), NOW);
+        each.remember(request(id % 7, id, 0, NOW), batchAnswer(id), at(NOW));
         each.limitAnswers();
       }
       if (id % 997 == 0) {
@@ -183,11 +247,11 @@ class SessionsTest {
     Sessions copy = Sessions.decode(sessions.encode());
     assertThat(copy.encode()).isEqualTo(sessions.encode());
     for (Sessions each : List.of(sessions, copy)) {
-      each.remember(request(EVE, 1, 0, later), answer(1), later);
+      each.remember(request(EVE, 1, 0, later), answer(1), at(later));
       assertThat(each.size()).isEqualTo(2);
-      assertThat(each.judge(request(BOB, 1, 0, NOW + 2), later))
+      assertThat(each.judge(request(BOB, 1, 0, NOW + 2), at(later)))
           .isInstanceOf(Sessions.Verdict.Refuse.class);
-      assertThat(each.judge(request(ANN, 1, 0, NOW), later))
+      assertThat(each.judge(request(ANN, 1, 0, NOW), at(later)))
           .isEqualTo(new Sessions.Verdict.Repeat(answer(1)));
     }
     assertThat(copy.encode()).isEqualTo(sessions.encode());
@@ -207,7 +271,7 @@ class SessionsTest {
     sessions.remember(
         request(BOB, 4, 3, later + 1),
         new Outcome.ConditionFailed(new Receipt(2, 3, 8), 1, 77),
-        later + 1);
+        at(later + 1));
     remember(request(ANN, 2, 0, later + 2), later + 2);
     Golden.check("sessions-v1", sessions.encode().toArray());
   }
@@ -221,16 +285,20 @@ class SessionsTest {
         .withMessageContaining("format 2, known is 1");
   }
 
+  private static Moment at(long nowMs) {
+    return new Moment(nowMs, nowMs, true);
+  }
+
   private void remember(RequestIdentity request, long nowMs) {
-    sessions.remember(request, answer(request.requestId()), nowMs);
+    sessions.remember(request, answer(request.requestId()), at(nowMs));
   }
 
   private void assertApplies(RequestIdentity request, long nowMs) {
-    assertThat(sessions.judge(request, nowMs)).isEqualTo(new Sessions.Verdict.Apply());
+    assertThat(sessions.judge(request, at(nowMs))).isEqualTo(new Sessions.Verdict.Apply());
   }
 
   private void assertRefused(RequestIdentity request, long nowMs, String why) {
-    assertThat(sessions.judge(request, nowMs))
+    assertThat(sessions.judge(request, at(nowMs)))
         .isInstanceOfSatisfying(
             Sessions.Verdict.Refuse.class, refuse -> assertThat(refuse.why()).contains(why));
   }

@@ -56,6 +56,32 @@ class ShardMachineTest {
   }
 
   @Test
+  void whileTheTimeIsInDoubtOnlyWhatDependsOnItIsRefused() {
+    write(new Operation.Put(Bytes.utf8("brief"), Bytes.utf8("1"), NONE, 1_000));
+    write(new Operation.Put(Bytes.utf8("lasting"), Bytes.utf8("1"), NONE, 1_001));
+    Operation expiring = new Operation.Put(Bytes.utf8("new"), Bytes.utf8("1"), NONE, 5_000);
+    for (Operation operation :
+        List.of(put("brief", "2", IF_ABSENT), delete("brief", NONE), expiring)) {
+      assertThat(inDoubt(1, operation)).isEqualTo(new Outcome.Refused(machine.clocksDiffer(1_000)));
+    }
+    assertThat(inDoubt(2, put("lasting", "2", IF_ABSENT)))
+        .isInstanceOf(Outcome.ConditionFailed.class);
+    assertThat(inDoubt(3, put("brief", "2"))).isEqualTo(written(3, false));
+
+    // A refusal is not remembered, and an answer is repeated in doubt, too.
+    Outcome first = write(1, expiring);
+    assertThat(first).isEqualTo(written(4, false));
+    assertThat(inDoubt(1, expiring)).isEqualTo(first);
+  }
+
+  private Outcome inDoubt(long requestId, Operation operation) {
+    var write =
+        new Command.Write(new RequestIdentity(client(), requestId, 0, NOW), List.of(operation));
+    var entry = new LogEntry(NOW, List.of(write), true, new LogEntry.Clocks(1_000, 0, TERM));
+    return machine.apply(entry, TERM, ++index).getFirst();
+  }
+
+  @Test
   void aValueIsSeenForItsTimeToLiveCountedInTheTimeOfTheLog() {
     Operation brief = new Operation.Put(Bytes.utf8("a"), Bytes.utf8("1"), NONE, 1_000);
     assertThat(writeAt(NOW, brief)).isEqualTo(written(1, false));

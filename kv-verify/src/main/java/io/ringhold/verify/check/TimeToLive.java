@@ -8,11 +8,7 @@ import java.time.Duration;
 final class TimeToLive {
   /// The clocks of two leaders differ by no more than this, if they are on one machine or kept
   /// right: over a slow network, leaders know each other's clocks only roughly.
-  private static final long EARLY_NANOS = Duration.ofSeconds(2).toNanos();
-
-  /// A node that has just started goes by the earlier of two clocks until it has heard a third one,
-  /// and the earlier one may be wrong.
-  private static final long LATE_NANOS = Duration.ofSeconds(15).toNanos();
+  private static final long SLACK_NANOS = Duration.ofSeconds(2).toNanos();
 
   private TimeToLive() {}
 
@@ -21,13 +17,13 @@ final class TimeToLive {
   static long earliestEnd(Access.Write write) {
     return write.ttlNanos() == 0
         ? Long.MAX_VALUE
-        : write.start() + Math.max(0, write.ttlNanos() - EARLY_NANOS);
+        : write.start() + Math.max(0, write.ttlNanos() - SLACK_NANOS);
   }
 
   /// From when on nobody may see any more what was written; [Long#MAX_VALUE] when nobody knows.
   static long latestEnd(Access.Write write) {
     return write.ttlNanos() == 0 || write.receipt() == null
         ? Long.MAX_VALUE
-        : write.end() + write.ttlNanos() + LATE_NANOS;
+        : write.end() + write.ttlNanos() + SLACK_NANOS;
   }
 }
