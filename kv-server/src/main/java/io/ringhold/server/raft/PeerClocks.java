@@ -1,6 +1,7 @@
 package io.ringhold.server.raft;
 
 import com.google.common.collect.Sets;
+import io.ringhold.server.time.Timing;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -24,11 +25,6 @@ import java.util.stream.Collectors;
 /// clock of another one is wrong.
 final class PeerClocks implements AutoCloseable {
   private static final Logger LOG = System.getLogger(PeerClocks.class.getName());
-  private static final Duration PERIOD = Duration.ofSeconds(1);
-
-  /// The node has just started, and opens its shards.
-  private static final Duration UNTIL_OPEN = Duration.ofMillis(500);
-
   private static final long ANSWER_MS_MAX = 1_000;
 
   /// A clock that is further off is reported.
@@ -36,6 +32,7 @@ final class PeerClocks implements AutoCloseable {
 
   private final Peers peers;
   private final InstantSource clock;
+  private final Duration period;
   private final Supplier<Set<String>> neighbours;
   private final Consumer<String> heard;
   private final Thread thread;
@@ -52,11 +49,16 @@ final class PeerClocks implements AutoCloseable {
   private volatile long aheadMs;
 
   /// @param neighbours peer ids of the nodes that this one shares shards with
-  /// @param heard told of each of them that answers, once a second
+  /// @param heard told of each of them that answers, once in a period
   PeerClocks(
-      Peers peers, InstantSource clock, Supplier<Set<String>> neighbours, Consumer<String> heard) {
+      Peers peers,
+      InstantSource clock,
+      Timing timing,
+      Supplier<Set<String>> neighbours,
+      Consumer<String> heard) {
     this.peers = peers;
     this.clock = clock;
+    this.period = timing.peerPeriod();
     this.neighbours = neighbours;
     this.heard = heard;
     this.thread = Thread.ofVirtual().name("peer-clocks").unstarted(this::run);
@@ -121,7 +123,7 @@ final class PeerClocks implements AutoCloseable {
         });
   }
 
-  /// Whether a neighbour answered the last question for its time within a second.
+  /// Whether a neighbour answered the last question for its time before the next one.
   boolean isPrompt(String peerId) {
     return prompt.contains(peerId);
   }
@@ -149,7 +151,10 @@ final class PeerClocks implements AutoCloseable {
     try {
       Set<String> others = neighbours.get();
       Set<String> answered = ConcurrentHashMap.newKeySet();
-      ask(others, heard.andThen(answered::add)).join();
+      // Waiting longer for one would make the others seem silent.
+      ask(others, heard.andThen(answered::add))
+          .completeOnTimeout(null, period.toMillis(), TimeUnit.MILLISECONDS)
+          .join();
       near = others;
       MedianTime time = time(others, 0);
       compare(others, time);
@@ -157,13 +162,14 @@ final class PeerClocks implements AutoCloseable {
         forgetWrong(Sets.difference(others, answered), time);
       }
       prompt = answered;
-      return others.isEmpty() ? UNTIL_OPEN : PERIOD;
+      // A node without neighbours has just started, and opens its shards.
+      return others.isEmpty() ? period.dividedBy(2) : period;
     } catch (RuntimeException e) {
       LOG.log(
           Level.WARNING,
           "the clocks of the other nodes are asked again in a moment: {0}",
           e.toString());
-      return PERIOD;
+      return period;
     }
   }
 

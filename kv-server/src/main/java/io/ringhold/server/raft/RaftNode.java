@@ -136,8 +136,9 @@ public final class RaftNode implements AutoCloseable {
     this.leaderships = new Leaderships(server, options.timing());
     this.transfers = new ReplicaTransfers(transfers, this, clock, seams.checkpoints());
     this.confirmation = new TermConfirmation(options.peerId(), peers, TermConfirmation.LATE_AFTER);
-    var returning = new ReturningPeers(server);
-    this.clocks = new PeerClocks(peers, clock, this::neighbours, returning::heard);
+    var returning = new ReturningPeers(server, options.timing());
+    this.clocks =
+        new PeerClocks(peers, clock, options.timing(), this::neighbours, returning::heard);
     this.watchdog =
         new LeadershipWatchdog(this, seams.watchdog(), new WedgedFollowers(this, peers), returning);
     this.balancer = new LeaderBalancer(this, peers, clocks);

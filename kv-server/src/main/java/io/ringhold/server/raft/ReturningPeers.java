@@ -1,5 +1,6 @@
 package io.ringhold.server.raft;
 
+import io.ringhold.server.time.Timing;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -20,20 +21,19 @@ import org.apache.ratis.server.RaftServer;
 final class ReturningPeers {
   private static final Logger LOG = System.getLogger(ReturningPeers.class.getName());
 
-  /// Nodes are asked each second. One lost answer is no silence, two are.
-  static final Duration SILENCE_MAX = Duration.ofMillis(2_500);
-
+  private final long silenceNanosMax;
   private final Consumer<String> renewConnection;
   private final LongSupplier nanos;
   private final long startedAtNanos;
   private final Map<String, Long> heardAtNanos = new ConcurrentHashMap<>();
 
-  ReturningPeers(RaftServer server) {
-    this(peerId -> Connections.renew(server, peerId), System::nanoTime);
+  ReturningPeers(RaftServer server, Timing timing) {
+    this(peerId -> Connections.renew(server, peerId), timing, System::nanoTime);
   }
 
   /// @param renewConnection given a peer id
-  ReturningPeers(Consumer<String> renewConnection, LongSupplier nanos) {
+  ReturningPeers(Consumer<String> renewConnection, Timing timing, LongSupplier nanos) {
+    this.silenceNanosMax = timing.peerSilence().toNanos();
     this.renewConnection = renewConnection;
     this.nanos = nanos;
     this.startedAtNanos = nanos.getAsLong();
@@ -44,8 +44,7 @@ final class ReturningPeers {
   void followed(String peerId, long agoMs) {
     long answered = nanos.getAsLong() - Duration.ofMillis(agoMs).toNanos();
     heardAtNanos.computeIfPresent(
-        peerId,
-        (_, last) -> answered - last > SILENCE_MAX.toNanos() ? last : Math.max(last, answered));
+        peerId, (_, last) -> answered - last > silenceNanosMax ? last : Math.max(last, answered));
   }
 
   /// A peer has just answered on its gRPC port.
@@ -54,7 +53,7 @@ final class ReturningPeers {
     Long last = heardAtNanos.put(peerId, now);
     // One that was down when this node started has been silent since then.
     long before = last == null ? startedAtNanos : last;
-    if (now - before > SILENCE_MAX.toNanos()) {
+    if (now - before > silenceNanosMax) {
       LOG.log(
           Level.INFO,
           "peer={0} answers after {1,number,#} ms of silence: making a new connection",

@@ -6,8 +6,7 @@ import java.time.Duration;
 /// together. No promise about data rests on them: shorter ones only make a node less patient.
 ///
 /// Deadlines of calls are not here. They depend on the speed of the machine, and nobody waits for
-/// them while calls are answered. Nor is the silence after which a peer gets a new connection,
-/// which is counted in missed deadlines.
+/// them while calls are answered.
 ///
 /// @param scale 1 in production, less in tests
 public record Timing(double scale) {
@@ -58,6 +57,17 @@ public record Timing(double scale) {
   /// A follower that is silent for longer, though its node answers, gets a new connection.
   public Duration followerSilence() {
     return millis(10_000);
+  }
+
+  /// How often a node asks its neighbours for the time.
+  public Duration peerPeriod() {
+    return millis(1_000);
+  }
+
+  /// A neighbour that answers after this silence gets a new connection. One lost answer is no
+  /// silence, two are.
+  public Duration peerSilence() {
+    return millis(2_500);
   }
 
   public Duration watchdogPeriod() {

@@ -25,7 +25,9 @@ class PeerClocksTest {
   @Test
   void theClocksOfNeighboursCountWhenThereAreTwoVoters() {
     var others = Map.of("wrong", NOW_MS - Duration.ofDays(3).toMillis(), "right", NOW_MS);
-    try (var clocks = new PeerClocks(new Clocks(others), () -> NOW, others::keySet, _ -> {})) {
+    try (var clocks =
+        new PeerClocks(
+            new Clocks(others), () -> NOW, TestCluster.TIMING, others::keySet, _ -> {})) {
       clocks.start();
       await()
           .untilAsserted(() ->
@@ -37,7 +39,8 @@ class PeerClocksTest {
   @Test
   void ofTwoClocksTheEarlierOneCounts() {
     var others = Map.of("wrong", NOW_MS - Duration.ofDays(3).toMillis());
-    try (var clocks = new PeerClocks(new Clocks(others), () -> NOW, Set::of, _ -> {})) {
+    try (var clocks =
+        new PeerClocks(new Clocks(others), () -> NOW, TestCluster.TIMING, Set::of, _ -> {})) {
       clocks.ask(others.keySet(), _ -> {}).join();
       assertThat(clocks.time(others.keySet(), 0).earliestMs()).isLessThan(NOW_MS - SLACK_MS);
     }
@@ -49,7 +52,8 @@ class PeerClocksTest {
     long wrongMs = NOW_MS + Duration.ofDays(3).toMillis();
     var others = new ConcurrentHashMap<>(Map.of("first", wrongMs, "second", NOW_MS));
     Set<String> both = Set.copyOf(others.keySet());
-    try (var clocks = new PeerClocks(new Clocks(others), () -> NOW, () -> both, _ -> {})) {
+    try (var clocks =
+        new PeerClocks(new Clocks(others), () -> NOW, TestCluster.TIMING, () -> both, _ -> {})) {
       clocks.ask(both, _ -> {}).join();
       others.remove("first");
       clocks.start();
@@ -65,7 +69,8 @@ class PeerClocksTest {
   void aLeaderWithFewVotersAsksItsNeighbours() throws InterruptedException {
     var others = Map.of("first", NOW_MS, "second", NOW_MS);
     InstantSource wrong = () -> NOW.plus(Duration.ofDays(3));
-    try (var clocks = new PeerClocks(new Clocks(others), wrong, others::keySet, _ -> {})) {
+    try (var clocks =
+        new PeerClocks(new Clocks(others), wrong, TestCluster.TIMING, others::keySet, _ -> {})) {
       var stopwatch = new EntryStopwatch(() -> 0, () -> 0);
       var clock = new LeaderClock("self", clocks, () -> 0, stopwatch, _ -> true);
       var claim = new Standing.Claim(1, 0, List.of(Set.of("self")));

@@ -2,6 +2,7 @@ package io.ringhold.server.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringhold.server.time.Timing;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +12,8 @@ import org.junit.jupiter.api.Test;
 class ReturningPeersTest {
   private final AtomicLong nanos = new AtomicLong(1);
   private final List<String> renewed = new ArrayList<>();
-  private final ReturningPeers peers = new ReturningPeers(renewed::add, nanos::get);
+  private final ReturningPeers peers =
+      new ReturningPeers(renewed::add, Timing.PRODUCTION, nanos::get);
 
   private void passSeconds(long seconds) {
     nanos.addAndGet(Duration.ofSeconds(seconds).toNanos());

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Outcome;
-import io.ringhold.server.time.Timing;
 import io.ringhold.server.transfer.Checkpoints;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -192,12 +191,10 @@ class SelfDefenceTest {
     }
   }
 
-  /// Nobody leads, so no leader can find out which connections are dead. With shorter timeouts the
-  /// leader would step down, and so end the failure, before [ReturningPeers] counts it as one.
+  /// Nobody leads, so no leader can find out which connections are dead.
   @Test
   void afterANetworkFailureVotesGoThroughNewConnections() throws Exception {
-    try (TestCluster cluster =
-        new TestCluster(root, TestCluster.Weakness.none(), TestCluster.NAMES, Timing.PRODUCTION)) {
+    try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
       String leader = cluster.awaitLeader();
       CatchUpTest.fill(cluster, leader, "before", 2);
       cluster.awaitFirstEntries();

@@ -3,7 +3,6 @@ package io.ringhold.server.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.ringhold.server.time.Timing;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -21,11 +20,9 @@ class SlowNodeTest {
 
   @Test
   void itGetsNoLeadershipAndKeepsItsRaftConnection(@TempDir Path root) throws IOException {
-    // It counts questions for the clock as checks of the balancer: in production both come each
-    // second.
+    // It counts questions for the clock as checks of the balancer: both have the same period.
     try (var cluster =
-        new TestCluster(
-            root, TestCluster.Weakness.none(), TestCluster.othersThan(SLOW), Timing.PRODUCTION)) {
+        new TestCluster(root, TestCluster.Weakness.none(), TestCluster.othersThan(SLOW))) {
       String leader = cluster.awaitLeader();
       cluster.start(SLOW);
       cluster.raft(leader).preferLeaders(Map.of(TestCluster.SHARD, cluster.replica(SLOW).peerId()));

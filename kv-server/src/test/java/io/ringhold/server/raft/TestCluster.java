@@ -96,7 +96,6 @@ final class TestCluster implements AutoCloseable {
 
   private final Path root;
   private final Weakness weakness;
-  private final Timing timing;
   private final UUID groupId = UUID.randomUUID();
   private final Firewall firewall = new Firewall();
   private final Map<String, Integer> ports = new TreeMap<>();
@@ -127,11 +126,6 @@ final class TestCluster implements AutoCloseable {
 
   /// @param first those of the three that are started now
   TestCluster(Path root, Weakness weakness, List<String> first) throws IOException {
-    this(root, weakness, first, TIMING);
-  }
-
-  TestCluster(Path root, Weakness weakness, List<String> first, Timing timing) throws IOException {
-    this.timing = timing;
     this.root = root;
     this.weakness = weakness;
     for (String name : NAMES) {
@@ -177,7 +171,7 @@ final class TestCluster implements AutoCloseable {
                 port(name),
                 LogDirectories.under(home),
                 Optional.empty(),
-                timing),
+                TIMING),
             engine,
             new LocalPeers(name),
             new ReplicaTransfers.Options(home, new LocalCheckpoints(name), () -> 0),

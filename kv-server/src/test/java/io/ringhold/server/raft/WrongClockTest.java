@@ -78,8 +78,11 @@ class WrongClockTest {
 
   @Test
   void withoutTheOtherClocksItIsCaughtThatTheValueIsGone() throws Exception {
-    try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
+    try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none(), List.of())) {
       cluster.clocksAreTold = false;
+      for (String name : TestCluster.NAMES) {
+        cluster.start(name);
+      }
       assertThat(readAfterTheLeadersClockJumpedADay(cluster)).isEqualTo("null");
     }
   }
