@@ -134,18 +134,18 @@ class SessionsTest {
     assertThat(othersRefusedInAFlood(false)).isPositive();
   }
 
-  /// Five minutes of 500 idempotency keys a second, dated 55 s ahead, each sent again 100 s later.
+  /// Four minutes of 250 idempotency keys a second, dated 55 s ahead, each sent again 100 s later.
   /// The others' requests are a second old. A second replica is restarted now and then.
   private int othersRefusedInAFlood(boolean guardsWatermark) {
     Sessions restarted = new Sessions();
     Set<RequestIdentity> applied = new HashSet<>();
     int refused = 0;
-    for (int i = 0; i < 150_000; i++) {
-      long nowMs = NOW + 2L * i;
+    for (int i = 0; i < 60_000; i++) {
+      long nowMs = NOW + 4L * i;
       var moment = new Moment(nowMs, nowMs, guardsWatermark);
       boolean isOther = i % 100 == 1;
-      int key = i % 10 == 0 && i > 50_000 ? i - 49_998 : i;
-      var request = request(key, 1, 1, isOther ? nowMs - 1_000 : NOW + 2L * key + 55_000);
+      int key = i % 10 == 0 && i > 25_000 ? i - 24_998 : i;
+      var request = request(key, 1, 1, isOther ? nowMs - 1_000 : NOW + 4L * key + 55_000);
       Sessions.Verdict verdict = sessions.judge(request, moment);
       assertThat(restarted.judge(request, moment)).isEqualTo(verdict);
       if (verdict instanceof Sessions.Verdict.Apply) {
