@@ -18,8 +18,9 @@ COPY kv-cli/target/kv-cli.jar /opt/ringhold/cli/
 COPY kv-server/server.jvm deploy/images/kv-server/pod.jvm deploy/images/dns.security /opt/ringhold/
 COPY --chmod=755 deploy/images/kv-server/kv /usr/local/bin/kv
 
+# A user that the platform assigns is in group 0.
 RUN cd /opt/ringhold && grep -hv '^-Xmx' server.jvm pod.jvm >server.args && rm server.jvm pod.jvm && \
-    mkdir /data && chown 10001:10001 /data
+    install -d -o 10001 -g 0 -m 775 /data
 # See kv-server/train.
 ARG KV_TRAINING
 RUN --mount=type=bind,source=deploy/images/kv-server/train,target=/train \
