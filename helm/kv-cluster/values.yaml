@@ -38,11 +38,12 @@ spec:
   # failover: {mode: Auto, afterSeconds: 600}
   # rebalance: {mode: Auto, movesAtOnce: 2, bytesPerSecond: 0}
   # pod: {labels: {}, annotations: {}, nodeSelector: {}, tolerations: [], priorityClassName: "", env: [], terminationGracePeriodSeconds: 60}
+  # pod: {assignedUser: true}            on OpenShift: the pods name no user and no group
   # replaceDisks: ["5d0c81f2a6b94e37"]   replace these disks by new ones; the ids are in status.members[].storeId
   # maintenance: [orders-2]              takes these members out of service while you work on them
   # restartTime: "2026-11-21T10:00:00Z"  a new value restarts the members one by one
   # restoreFrom: {repository: {url: "s3://backups/orders", secretName: orders-backup}}   fills a new cluster: docs/backup.md
-  # paused: false                        if true, the operator changes nothing
+  # paused: false                        if true, the operator only reports, and passes on new keys of tokens
   # hibernated: false                    if true, all pods stop and the volumes stay
 
 networkPolicy:
@@ -71,6 +72,7 @@ ingress:
   annotations: {nginx.ingress.kubernetes.io/backend-protocol: HTTPS}
 httpRoute:
   # -- Creates an HTTPRoute for these gateways, and a BackendTLSPolicy. Needs Gateway API 1.4.
+  # The gateway must offer TLS 1.3 to backends. For Envoy Gateway, set backendTLS.maxVersion: "1.3" in its EnvoyProxy.
   parentRefs: []
   hostnames: []
 

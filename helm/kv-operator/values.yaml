@@ -45,6 +45,9 @@ logging:
   # -- TRACE, DEBUG, INFO, WARN or ERROR.
   level: INFO
 
+# -- If true, the pods name no user and no group, so that the platform can assign them. OpenShift needs this.
+assignedUser: false
+
 podLabels: {}
 podAnnotations: {}
 nodeSelector: {}

@@ -39,6 +39,7 @@ spec:
                 description: "Name of a KvCluster in this namespace."
                 maxLength: 40
                 minLength: 1
+                pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
                 type: "string"
               mibPerSecond:
                 description: "A fixed speed; 0 means no limit. By default a backup slows down when the nodes are busy."
@@ -51,10 +52,12 @@ spec:
                     description: "A Secret with RINGHOLD_BACKUP_KEY, which encrypts the backups. It can also have AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION and AWS_ENDPOINT_URL. Keep a copy of the key outside of Kubernetes."
                     maxLength: 253
                     minLength: 1
+                    pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
                     type: "string"
                   serviceAccountName:
                     description: "The pods run as this service account. Set it if your cloud gives them access to the bucket by their identity."
                     maxLength: 253
+                    pattern: "^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)?$"
                     type: "string"
                   url:
                     description: "For example s3://backups/orders."

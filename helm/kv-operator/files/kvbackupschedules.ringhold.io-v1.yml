@@ -44,6 +44,7 @@ spec:
                 description: "Name of a KvCluster in this namespace."
                 maxLength: 40
                 minLength: 1
+                pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
                 type: "string"
               continuous:
                 description: "If true, a pod uploads all changes every 5 seconds, so you can restore any moment.\nDefault: true"
@@ -65,10 +66,12 @@ spec:
                     description: "A Secret with RINGHOLD_BACKUP_KEY, which encrypts the backups. It can also have AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION and AWS_ENDPOINT_URL. Keep a copy of the key outside of Kubernetes."
                     maxLength: 253
                     minLength: 1
+                    pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
                     type: "string"
                   serviceAccountName:
                     description: "The pods run as this service account. Set it if your cloud gives them access to the bucket by their identity."
                     maxLength: 253
+                    pattern: "^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)?$"
                     type: "string"
                   url:
                     description: "For example s3://backups/orders."
@@ -83,8 +86,28 @@ spec:
                 description: "When to back up, in the format of a CronJob, in UTC.\nDefault: 0 2 * * *"
                 default: "0 2 * * *"
                 type: "string"
+              scratch:
+                description: "A volume on which the job rebuilds the data. It is deleted with the job's pod. If not set, the job uses the disk of its machine, where Kubernetes may evict it for using too much."
+                properties:
+                  size:
+                    description: "Room for one copy of all data, for example 20Gi."
+                    anyOf:
+                    - type: "integer"
+                    - type: "string"
+                    x-kubernetes-int-or-string: true
+                  storageClassName:
+                    description: "Storage class of the volume. If not set, the default class of Kubernetes."
+                    maxLength: 253
+                    pattern: "^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)?$"
+                    type: "string"
+                required:
+                - "size"
+                type: "object"
+                x-kubernetes-validations:
+                - message: "scratch.size is an amount of bytes, for example 10Gi"
+                  rule: "isQuantity(string(self.size)) && quantity(string(self.size)).isGreaterThan(quantity('0'))"
               verifySchedule:
-                description: "When to restore into a scratch directory and compare digests. The pod needs local disk space for one copy of the data.\nDefault: 0 5 * * *"
+                description: "When to restore into a scratch directory and compare digests.\nDefault: 0 5 * * *"
                 default: "0 5 * * *"
                 type: "string"
             required:

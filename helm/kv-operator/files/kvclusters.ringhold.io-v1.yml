@@ -128,7 +128,7 @@ spec:
                 maxItems: 8
                 type: "array"
               paused:
-                description: "If true, the operator changes nothing and only reports. The cluster keeps working, but its certificates are not renewed: they end after 30 to 90 days.\nDefault: false"
+                description: "If true, the operator only reports, and passes on new keys of service account tokens. The cluster keeps working, but its certificates are not renewed: they end after 30 to 90 days.\nDefault: false"
                 default: false
                 type: "boolean"
               pod:
@@ -148,6 +148,10 @@ spec:
                     default: {}
                     maxProperties: 32
                     type: "object"
+                  assignedUser:
+                    description: "If true, the pods of members and backups name no user and no group, so that the platform can assign them. OpenShift needs this. If false, they run as user and group 10001.\nDefault: false"
+                    default: false
+                    type: "boolean"
                   env:
                     description: "Additional environment variables of the server, as in kubectl explain pod.spec.containers.env. You cannot set variables that begin with RINGHOLD_."
                     default: []
@@ -353,10 +357,12 @@ spec:
                         description: "A Secret with RINGHOLD_BACKUP_KEY, which encrypts the backups. It can also have AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION and AWS_ENDPOINT_URL. Keep a copy of the key outside of Kubernetes."
                         maxLength: 253
                         minLength: 1
+                        pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
                         type: "string"
                       serviceAccountName:
                         description: "The pods run as this service account. Set it if your cloud gives them access to the bucket by their identity."
                         maxLength: 253
+                        pattern: "^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)?$"
                         type: "string"
                       url:
                         description: "For example s3://backups/orders."
@@ -367,6 +373,26 @@ spec:
                     - "secretName"
                     - "url"
                     type: "object"
+                  scratch:
+                    description: "A volume on which the job rebuilds the data. It is deleted with the job's pod. If not set, the job uses the disk of its machine, where Kubernetes may evict it for using too much."
+                    properties:
+                      size:
+                        description: "Room for one copy of all data, for example 20Gi."
+                        anyOf:
+                        - type: "integer"
+                        - type: "string"
+                        x-kubernetes-int-or-string: true
+                      storageClassName:
+                        description: "Storage class of the volume. If not set, the default class of Kubernetes."
+                        maxLength: 253
+                        pattern: "^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)?$"
+                        type: "string"
+                    required:
+                    - "size"
+                    type: "object"
+                    x-kubernetes-validations:
+                    - message: "scratch.size is an amount of bytes, for example 10Gi"
+                      rule: "isQuantity(string(self.size)) && quantity(string(self.size)).isGreaterThan(quantity('0'))"
                   time:
                     description: "For example 2026-12-17T07:00:00Z."
                     maxLength: 64
@@ -417,6 +443,7 @@ spec:
                   storageClassName:
                     description: "Storage class of the volumes. If not set, the default class of Kubernetes. You cannot change it later."
                     maxLength: 253
+                    pattern: "^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)?$"
                     type: "string"
                   whenDeleted:
                     description: "What happens to the volumes when the KvCluster is deleted.\nRetain: The volumes stay. A new KvCluster with the same name uses them.\nDelete: The volumes and all data are deleted.\nDefault: Retain"
@@ -446,6 +473,7 @@ spec:
                   secretName:
                     description: "Name of a Secret with ca.crt, tls.crt and tls.key, for example from cert-manager. The certificate needs the URI ringhold://NAMESPACE.NAME/node and the host names of the cluster's services. If not set, the operator makes the certificates."
                     maxLength: 253
+                    pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
                     type: "string"
                 type: "object"
                 x-kubernetes-validations:
@@ -509,7 +537,7 @@ spec:
                 description: "Id of the cluster, set when it was created. If the pods belong to a cluster with another id, the operator changes nothing."
                 type: "string"
               conditions:
-                description: "Conditions that tools can wait for. Available: every shard takes writes. Ready: the cluster is as the spec says. Progressing: the operator is changing something. Degraded: something is wrong. Paused: spec.paused is true. ScaleInBlocked: a member cannot be removed now. UpdatePending: the pods use older settings until their next restart. ReplaceIgnored, only while spec.replace is set: a disk that it asks for is not in spec.replaceDisks."
+                description: "Conditions that tools can wait for. Available: every shard takes writes. Ready: the cluster is as the spec says. Progressing: the operator is changing something. Degraded: something is wrong. Paused: spec.paused is true. ScaleInBlocked: a member cannot be removed now. UpdatePending: the pods use older settings until their next restart. TlsDegraded: the operator cannot use the certificate, or read the keys of tokens. ReplaceIgnored, only while spec.replace is set: a disk that it asks for is not in spec.replaceDisks."
                 items:
                   properties:
                     lastTransitionTime:

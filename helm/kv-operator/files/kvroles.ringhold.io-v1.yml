@@ -38,6 +38,7 @@ spec:
                 description: "Name of the KvCluster. You cannot change it later."
                 maxLength: 40
                 minLength: 1
+                pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
                 type: "string"
               grants:
                 description: "The role permits all that its grants permit."

@@ -48,6 +48,7 @@ spec:
                 description: "Name of the KvCluster. You cannot change it later."
                 maxLength: 40
                 minLength: 1
+                pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
                 type: "string"
               operationsPerSecond:
                 description: "Gets, puts, deletes and scan pages per second on each member. 0 means no limit.\nDefault: 0"
@@ -65,6 +66,7 @@ spec:
                 description: "Name of a service account in the application's namespace. If not set, the operator makes a password, and writes it to the Secret CLUSTER-user-NAME in that namespace."
                 maxLength: 160
                 minLength: 1
+                pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
                 type: "string"
             required:
             - "cluster"

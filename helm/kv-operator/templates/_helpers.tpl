@@ -45,9 +45,11 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- /* As Pod Security's level "restricted" wants it. */}}
 {{- define "kv-operator.podSecurityContext" -}}
 runAsNonRoot: true
+{{- if not .Values.assignedUser }}
 runAsUser: 10001
 runAsGroup: 10001
 fsGroup: 10001
+{{- end }}
 seccompProfile: {type: RuntimeDefault}
 {{- end }}
 

@@ -17,9 +17,11 @@ spec:
   automountServiceAccountToken: false
   securityContext:
     runAsNonRoot: true
+    {{- if not (dig "pod" "assignedUser" false .Values.spec) }}
     runAsUser: 10001
     runAsGroup: 10001
     fsGroup: 10001
+    {{- end }}
     seccompProfile: {type: RuntimeDefault}
   {{- with .Values.spec.image.pullSecrets }}
   imagePullSecrets:

@@ -21,16 +21,23 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Makes a change in the cluster that a KvUser or a KvRole names, and reports how it went.
-record AccessChanges(KubernetesClient client) {
+///
+/// @param address `host:port` of a cluster
+record AccessChanges(KubernetesClient client, Function<KvCluster, String> address) {
   private static final Logger LOG = System.getLogger(AccessChanges.class.getName());
 
   /// Short enough to copy a new certificate authority before the nodes use it.
   private static final Duration PERIOD = Duration.ofMinutes(1);
 
   private static final Duration AFTER_FAILURE = Duration.ofSeconds(5);
+
+  AccessChanges(KubernetesClient client) {
+    this(client, cluster -> Names.host(cluster) + ":" + Names.GRPC);
+  }
 
   interface Change {
     void make(KvCluster cluster, AccessClient access) throws AdminRefusal, NotReady;
@@ -100,7 +107,7 @@ record AccessChanges(KubernetesClient client) {
     }
     try {
       var credentials = TlsReader.credentials(cluster, TlsReader.certificate(client, cluster));
-      var service = new AdminClient.Endpoint(name, Names.host(cluster) + ":" + Names.GRPC);
+      var service = new AdminClient.Endpoint(name, address.apply(cluster));
       change.make(cluster, new AccessClient(new AdminClient(credentials, List.of(service))));
       return null;
     } catch (AdminRefusal | NotReady e) {

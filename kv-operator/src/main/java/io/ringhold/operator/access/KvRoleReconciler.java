@@ -9,6 +9,7 @@ import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
 import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
 import io.javaoperatorsdk.operator.processing.retry.GradualRetry;
 import io.ringhold.operator.api.KvRole;
+import jakarta.inject.Inject;
 
 /// Creates, changes and drops the role of a KvRole.
 @ControllerConfiguration(name = "kvrole")
@@ -16,8 +17,13 @@ import io.ringhold.operator.api.KvRole;
 public final class KvRoleReconciler implements Reconciler<KvRole>, Cleaner<KvRole> {
   private final AccessChanges changes;
 
+  @Inject
   KvRoleReconciler(KubernetesClient client) {
-    changes = new AccessChanges(client);
+    this(new AccessChanges(client));
+  }
+
+  KvRoleReconciler(AccessChanges changes) {
+    this.changes = changes;
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
 import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
 import io.javaoperatorsdk.operator.processing.retry.GradualRetry;
 import io.ringhold.operator.api.KvUser;
+import jakarta.inject.Inject;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -26,9 +27,14 @@ public final class KvUserReconciler implements Reconciler<KvUser>, Cleaner<KvUse
   private final KubernetesClient client;
   private final AccessChanges changes;
 
+  @Inject
   KvUserReconciler(KubernetesClient client) {
-    this.client = client;
-    changes = new AccessChanges(client);
+    this(new AccessChanges(client));
+  }
+
+  KvUserReconciler(AccessChanges changes) {
+    this.client = changes.client();
+    this.changes = changes;
   }
 
   @Override

@@ -151,7 +151,9 @@ public final class Actuator {
             .withMetadata(new ObjectMetaBuilder().withName(name).withNamespace(namespace).build())
             .withDeleteOptions(only(uid))
             .build();
-    client.pods().inNamespace(namespace).withName(name).evict(eviction);
+    // The client's own way to evict keeps a refusal, and its reason, to itself.
+    client.raw(
+        "/api/v1/namespaces/%s/pods/%s/eviction".formatted(namespace, name), "POST", eviction);
   }
 
   private static Map<String, String> with(HasMetadata object, String key, String value) {

@@ -17,11 +17,13 @@ public final class BackupRepository {
   /// AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION and AWS_ENDPOINT_URL. Keep a copy of the
   /// key outside of Kubernetes.
   @Required
+  @Pattern(ObjectName.PATTERN)
   @Size(min = 1, max = 253)
   public String secretName = "";
 
   /// The pods run as this service account. Set it if your cloud gives them access to the bucket by
   /// their identity.
+  @Pattern(ObjectName.OR_EMPTY)
   @Size(max = 253)
   public @Nullable String serviceAccountName;
 }

@@ -2,6 +2,7 @@ package io.ringhold.operator.api;
 
 import io.fabric8.generator.annotation.Default;
 import io.fabric8.generator.annotation.Min;
+import io.fabric8.generator.annotation.Pattern;
 import io.fabric8.generator.annotation.Required;
 import io.fabric8.generator.annotation.Size;
 import org.jspecify.annotations.Nullable;
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 public final class KvBackupScheduleSpec {
   /// Name of a KvCluster in this namespace.
   @Required
+  @Pattern(ObjectName.PATTERN)
   @Size(min = 1, max = 40)
   public String cluster = "";
 
@@ -23,10 +25,11 @@ public final class KvBackupScheduleSpec {
   @Default("0 2 * * *")
   public String schedule = "0 2 * * *";
 
-  /// When to restore into a scratch directory and compare digests. The pod needs local disk space
-  /// for one copy of the data.
+  /// When to restore into a scratch directory and compare digests.
   @Default("0 5 * * *")
   public String verifySchedule = "0 5 * * *";
+
+  public @Nullable ScratchVolume scratch;
 
   /// How many backups stay in the repository. Those of a KvBackup count too.
   @Default("7")

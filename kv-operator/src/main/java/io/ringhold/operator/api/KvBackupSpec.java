@@ -1,6 +1,7 @@
 package io.ringhold.operator.api;
 
 import io.fabric8.generator.annotation.Min;
+import io.fabric8.generator.annotation.Pattern;
 import io.fabric8.generator.annotation.Required;
 import io.fabric8.generator.annotation.Size;
 import io.fabric8.generator.annotation.ValidationRule;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class KvBackupSpec {
   /// Name of a KvCluster in this namespace.
   @Required
+  @Pattern(ObjectName.PATTERN)
   @Size(min = 1, max = 40)
   public String cluster = "";
 

@@ -7,13 +7,10 @@ import io.fabric8.generator.annotation.Pattern;
 import io.fabric8.generator.annotation.Required;
 import io.fabric8.generator.annotation.Size;
 import io.fabric8.generator.annotation.ValidationRule;
-import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
-import io.fabric8.kubernetes.api.model.Toleration;
 import io.fabric8.kubernetes.model.annotation.SpecReplicas;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The cluster that you want. The operator changes the cluster step by step until it is like this.
@@ -121,7 +118,7 @@ public final class KvClusterSpec {
   public Rebalance rebalance = new Rebalance();
 
   @Default("{}")
-  public Pod pod = new Pod();
+  public PodSettings pod = new PodSettings();
 
   /// Ids of disks to replace, from `status.members[].storeId`. The operator deletes their volumes
   /// one after the other, only when no shard loses its majority. Each member gets a new volume and
@@ -152,8 +149,8 @@ public final class KvClusterSpec {
   @Size(max = 64)
   public @Nullable String restartAt;
 
-  /// If true, the operator changes nothing and only reports. The cluster keeps working, but its
-  /// certificates are not renewed: they end after 30 to 90 days.
+  /// If true, the operator only reports, and passes on new keys of service account tokens. The
+  /// cluster keeps working, but its certificates are not renewed: they end after 30 to 90 days.
   @Default("false")
   public boolean paused;
 
@@ -164,19 +161,6 @@ public final class KvClusterSpec {
 
   /// Fills a new cluster from a backup. The cluster is not Ready until that is done.
   public @Nullable RestoreFrom restoreFrom;
-
-  /// Which moment to restore. Without time and backup, it is the last one that the repository has.
-  public static final class RestoreFrom {
-    @Required public BackupRepository repository = new BackupRepository();
-
-    /// For example 2026-12-17T07:00:00Z.
-    @Size(max = 64)
-    public @Nullable String time;
-
-    /// The id of a backup, from `kv backup list`.
-    @Size(max = 64)
-    public @Nullable String backup;
-  }
 
   /// Where the server's image comes from.
   public static final class Image {
@@ -213,6 +197,7 @@ public final class KvClusterSpec {
     /// Name of a Secret with ca.crt, tls.crt and tls.key, for example from cert-manager. The
     /// certificate needs the URI ringhold://NAMESPACE.NAME/node and the host names of the cluster's
     /// services. If not set, the operator makes the certificates.
+    @Pattern(ObjectName.PATTERN)
     @Size(max = 253)
     public @Nullable String secretName;
 
@@ -242,6 +227,7 @@ public final class KvClusterSpec {
 
     /// Storage class of the volumes. If not set, the default class of Kubernetes. You cannot change
     /// it later.
+    @Pattern(ObjectName.OR_EMPTY)
     @Size(max = 253)
     public @Nullable String storageClassName;
 
@@ -356,52 +342,5 @@ public final class KvClusterSpec {
     @Default("0")
     @Min(0)
     public long bytesPerSecond;
-  }
-
-  /// Additional settings of the pods. A change restarts the members one by one.
-  @ValidationRule(
-      value =
-          "self.labels.all(k, !k.startsWith('app.kubernetes.io/') && !k.startsWith('ringhold.io/'))",
-      message = "labels under app.kubernetes.io/ and ringhold.io/ belong to the operator")
-  @ValidationRule(
-      value = "self.env.all(e, !e.name.startsWith('RINGHOLD_'))",
-      message = "RINGHOLD_ variables are set by the operator")
-  public static final class Pod {
-    /// Additional labels. You cannot use the prefixes app.kubernetes.io/ and ringhold.io/.
-    @Default("{}")
-    @Size(max = 32)
-    public Map<String, String> labels = Map.of();
-
-    /// Additional annotations.
-    @Default("{}")
-    @Size(max = 32)
-    public Map<String, String> annotations = Map.of();
-
-    /// Labels that a machine must have to run a member.
-    @Default("{}")
-    @Size(max = 32)
-    public Map<String, String> nodeSelector = Map.of();
-
-    /// Taints of machines that the pods tolerate, as in `kubectl explain pod.spec.tolerations`.
-    @Default("[]")
-    @Size(max = 32)
-    public List<Toleration> tolerations = List.of();
-
-    /// Name of the PriorityClass of the pods. If not set, the default class of Kubernetes.
-    @Size(max = 253)
-    public @Nullable String priorityClassName;
-
-    /// Additional environment variables of the server, as in `kubectl explain
-    /// pod.spec.containers.env`. You cannot set variables that begin with RINGHOLD_.
-    @Default("[]")
-    @Size(max = 64)
-    public List<EnvVar> env = List.of();
-
-    /// Seconds that a pod has to stop before it is killed. It passes its leaderships on and closes
-    /// its data in this time.
-    @Default("60")
-    @Min(30)
-    @Max(3600)
-    public int terminationGracePeriodSeconds = 60;
   }
 }

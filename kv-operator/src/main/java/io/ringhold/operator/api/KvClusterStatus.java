@@ -76,8 +76,9 @@ public final class KvClusterStatus {
   /// Conditions that tools can wait for. Available: every shard takes writes. Ready: the cluster is
   /// as the spec says. Progressing: the operator is changing something. Degraded: something is
   /// wrong. Paused: `spec.paused` is true. ScaleInBlocked: a member cannot be removed now.
-  /// UpdatePending: the pods use older settings until their next restart. ReplaceIgnored, only
-  /// while `spec.replace` is set: a disk that it asks for is not in `spec.replaceDisks`.
+  /// UpdatePending: the pods use older settings until their next restart. TlsDegraded: the operator
+  /// cannot use the certificate, or read the keys of tokens. ReplaceIgnored, only while
+  /// `spec.replace` is set: a disk that it asks for is not in `spec.replaceDisks`.
   public List<Condition> conditions = List.of();
 
   /// How many shards have all their replicas. The meta group, which stores the configuration of the

@@ -1,6 +1,7 @@
 package io.ringhold.operator.api;
 
 import io.fabric8.generator.annotation.Default;
+import io.fabric8.generator.annotation.Pattern;
 import io.fabric8.generator.annotation.Required;
 import io.fabric8.generator.annotation.Size;
 import io.fabric8.generator.annotation.ValidationRule;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class KvRoleSpec {
   /// Name of the KvCluster. You cannot change it later.
   @Required
+  @Pattern(ObjectName.PATTERN)
   @Size(min = 1, max = 40)
   public String cluster = "";
 

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class KvUserSpec {
   /// Name of the KvCluster. You cannot change it later.
   @Required
+  @Pattern(ObjectName.PATTERN)
   @Size(min = 1, max = 40)
   public String cluster = "";
 
@@ -28,6 +29,7 @@ public final class KvUserSpec {
 
   /// Name of a service account in the application's namespace. If not set, the operator makes a
   /// password, and writes it to the Secret CLUSTER-user-NAME in that namespace.
+  @Pattern(ObjectName.PATTERN)
   @Size(min = 1, max = 160)
   public @Nullable String serviceAccount;
 

@@ -73,7 +73,8 @@ public final class KvBackupScheduleReconciler implements Reconciler<KvBackupSche
     lastSuccess(create).ifPresent(time -> status.lastBackup = time);
     CronJob verify =
         workloads.apply(
-            objects.cronJob("verify", List.of(), spec.verifySchedule, status.lastBackup == null));
+            new BackupObjects(schedule, cluster, spec.repository, spec.scratch)
+                .cronJob("verify", List.of(), spec.verifySchedule, status.lastBackup == null));
     lastSuccess(verify).ifPresent(time -> status.lastVerifiedRestore = time);
     requireNoFailure(create);
     requireNoFailure(verify);

@@ -5,8 +5,8 @@ import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
-import io.ringhold.operator.api.KvClusterSpec;
 import io.ringhold.operator.api.KvClusterStatus;
+import io.ringhold.operator.api.RestoreFrom;
 import io.ringhold.operator.objects.BackupObjects;
 import io.ringhold.operator.observe.Observed;
 import io.ringhold.operator.report.ReadyCondition;
@@ -20,7 +20,7 @@ public record Restores(KubernetesClient client) {
   /// Adds the state of the restore to the new status of a cluster.
   public void advance(Observed seen, KvClusterStatus status) {
     status.restoreTime = seen.status().restoreTime;
-    KvClusterSpec.RestoreFrom from = seen.spec().restoreFrom;
+    RestoreFrom from = seen.spec().restoreFrom;
     if (from == null
         || status.restoreTime != null
         || status.conditions.stream().noneMatch(Restores::isReady)) {
@@ -35,7 +35,7 @@ public record Restores(KubernetesClient client) {
     }
     try {
       Job wanted =
-          new BackupObjects(seen.cluster(), seen.cluster(), from.repository)
+          new BackupObjects(seen.cluster(), seen.cluster(), from.repository, from.scratch)
               .job("restore", options);
       if (client.resource(wanted).get() instanceof Job job && !source(job).equals(source(wanted))) {
         throw new Workloads.Unfinished(

@@ -13,6 +13,8 @@ import io.fabric8.kubernetes.api.model.PodSpecBuilder;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpecBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.Volume;
+import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.DeploymentBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
@@ -24,6 +26,7 @@ import io.fabric8.kubernetes.api.model.batch.v1.JobSpecBuilder;
 import io.ringhold.operator.api.BackupRepository;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.api.KvClusterSpec;
+import io.ringhold.operator.api.ScratchVolume;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +36,12 @@ import org.jspecify.annotations.Nullable;
 /// The workloads that run `kv backup` for a cluster, with the image of its servers.
 ///
 /// @param owner they are named after it, and deleted with it
-public record BackupObjects(HasMetadata owner, KvCluster cluster, BackupRepository repository) {
+/// @param scratch where their pods rebuild data; null for the disk of the machine
+public record BackupObjects(
+    HasMetadata owner,
+    KvCluster cluster,
+    BackupRepository repository,
+    @Nullable ScratchVolume scratch) {
   private static final String TLS_DIR = "/etc/ringhold-tls";
   private static final int RETRIES = 3;
   private static final List<String> OPTIONAL_SECRETS =
@@ -43,6 +51,10 @@ public record BackupObjects(HasMetadata owner, KvCluster cluster, BackupReposito
           "AWS_SESSION_TOKEN",
           "AWS_REGION",
           "AWS_ENDPOINT_URL");
+
+  public BackupObjects(HasMetadata owner, KvCluster cluster, BackupRepository repository) {
+    this(owner, cluster, repository, null);
+  }
 
   /// @param verb of `kv backup`
   public Job job(String verb, List<String> options) {
@@ -116,16 +128,12 @@ public record BackupObjects(HasMetadata owner, KvCluster cluster, BackupReposito
             .withServiceAccountName(repository.serviceAccountName)
             .withAutomountServiceAccountToken(false)
             .withEnableServiceLinks(false)
-            .withSecurityContext(StatefulSets.podSecurity())
+            .withSecurityContext(Privileges.ofPod(spec.pod))
             .withTolerations(spec.pod.tolerations)
             .withNodeSelector(spec.pod.nodeSelector)
             .withImagePullSecrets(
                 spec.image.pullSecrets.stream().distinct().map(LocalObjectReference::new).toList())
-            .addNewVolume()
-            .withName("tmp")
-            .withNewEmptyDir()
-            .endEmptyDir()
-            .endVolume();
+            .withVolumes(tmp());
     if (!verb.equals("verify")) {
       connect(pod, container);
     }
@@ -135,6 +143,26 @@ public record BackupObjects(HasMetadata owner, KvCluster cluster, BackupReposito
         .addToLabels("ringhold.io/backup-of", cluster.getMetadata().getName())
         .endMetadata()
         .withSpec(pod.withContainers(container.build()).build())
+        .build();
+  }
+
+  private Volume tmp() {
+    var volume = new VolumeBuilder().withName("tmp");
+    if (scratch == null) {
+      return volume.withNewEmptyDir().endEmptyDir().build();
+    }
+    return volume
+        .withNewEphemeral()
+        .withNewVolumeClaimTemplate()
+        .withNewSpec()
+        .withAccessModes("ReadWriteOnce")
+        .withStorageClassName(scratch.storageClassName)
+        .withNewResources()
+        .withRequests(Map.of("storage", scratch.size))
+        .endResources()
+        .endSpec()
+        .endVolumeClaimTemplate()
+        .endEphemeral()
         .build();
   }
 
@@ -148,7 +176,7 @@ public record BackupObjects(HasMetadata owner, KvCluster cluster, BackupReposito
         .withArgs(options.stream().map(BackupObjects::literal).toList())
         .withEnv(OPTIONAL_SECRETS.stream().map(name -> secret(name, true)).toList())
         .addToEnv(secret("RINGHOLD_BACKUP_KEY", false))
-        .withSecurityContext(StatefulSets.containerSecurity())
+        .withSecurityContext(Privileges.ofContainer())
         .withTerminationMessagePolicy("FallbackToLogsOnError")
         .withNewResources()
         .withRequests(Map.of("cpu", new Quantity("50m"), "memory", new Quantity("256Mi")))

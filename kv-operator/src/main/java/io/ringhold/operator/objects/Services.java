@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.ServicePort;
 import io.fabric8.kubernetes.api.model.ServicePortBuilder;
 import io.ringhold.operator.api.KvCluster;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The names under which pods are found.
 final class Services {
@@ -14,12 +15,17 @@ final class Services {
 
   /// Members find each other before they are ready.
   static Service peers(KvCluster cluster) {
-    return headless(cluster, Names.peers(cluster), true, List.of(grpc(), port("raft", Names.RAFT)));
+    return headless(
+        cluster,
+        Names.peers(cluster),
+        true,
+        List.of(grpc(cluster), port("raft", Names.RAFT, rpcProtocol(cluster))));
   }
 
   /// Clients that balance over all ready members themselves.
   static Service ready(KvCluster cluster) {
-    return headless(cluster, cluster.getMetadata().getName() + "-ready", false, List.of(grpc()));
+    return headless(
+        cluster, cluster.getMetadata().getName() + "-ready", false, List.of(grpc(cluster)));
   }
 
   /// One address for all clients.
@@ -29,7 +35,8 @@ final class Services {
         .withNewSpec()
         .withType("ClusterIP")
         .withSelector(Names.selector(cluster))
-        .withPorts(grpc(), port("http", Names.HTTP))
+        .withPorts(
+            grpc(cluster), port("http", Names.HTTP, cluster.getSpec().tls == null ? null : "https"))
         .endSpec()
         .build();
   }
@@ -48,14 +55,24 @@ final class Services {
         .build();
   }
 
-  private static ServicePort grpc() {
-    return port("grpc", Names.GRPC);
+  private static ServicePort grpc(KvCluster cluster) {
+    return port("grpc", Names.GRPC, rpcProtocol(cluster));
   }
 
-  private static ServicePort port(String name, int number) {
+  /// Without it, a service mesh goes by the name of the port, and reads TLS as HTTP.
+  private static @Nullable String rpcProtocol(KvCluster cluster) {
+    return switch (TlsStage.goal(cluster)) {
+      case OFF -> null;
+      case SEND, ACCEPT -> "tcp";
+      case REFUSE -> "tls";
+    };
+  }
+
+  private static ServicePort port(String name, int number, @Nullable String appProtocol) {
     return new ServicePortBuilder()
         .withName(name)
         .withProtocol("TCP")
+        .withAppProtocol(appProtocol)
         .withPort(number)
         .withTargetPort(new IntOrString(name))
         .build();

@@ -1,8 +1,5 @@
 package io.ringhold.operator.objects;
 
-import io.fabric8.generator.annotation.Required;
-import io.fabric8.kubernetes.api.model.Affinity;
-import io.fabric8.kubernetes.api.model.AffinityBuilder;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.ContainerPort;
@@ -13,19 +10,11 @@ import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.LocalObjectReference;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
-import io.fabric8.kubernetes.api.model.PodAffinityTermBuilder;
-import io.fabric8.kubernetes.api.model.PodSecurityContext;
-import io.fabric8.kubernetes.api.model.PodSecurityContextBuilder;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpecBuilder;
 import io.fabric8.kubernetes.api.model.Probe;
 import io.fabric8.kubernetes.api.model.ProbeBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
-import io.fabric8.kubernetes.api.model.SecurityContext;
-import io.fabric8.kubernetes.api.model.SecurityContextBuilder;
-import io.fabric8.kubernetes.api.model.TopologySpreadConstraint;
-import io.fabric8.kubernetes.api.model.TopologySpreadConstraintBuilder;
-import io.fabric8.kubernetes.api.model.WeightedPodAffinityTermBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import io.fabric8.kubernetes.client.utils.Serialization;
@@ -47,10 +36,6 @@ import org.jspecify.annotations.Nullable;
 /// The set that makes the pods and their volumes. All pods start at once, for they need each other,
 /// and Kubernetes never restarts one by itself: it cannot see which shards that would stop.
 public final class StatefulSets {
-  private static final String ZONE = "topology.kubernetes.io/zone";
-  private static final String HOST = "kubernetes.io/hostname";
-  private static final long USER = 10001;
-
   private static final String TLS_DIR = "/etc/ringhold-tls";
 
   /// Time for readiness to be seen to be gone, before requests are refused.
@@ -155,7 +140,7 @@ public final class StatefulSets {
             .withAutomountServiceAccountToken(false)
             .withEnableServiceLinks(false)
             .withTerminationGracePeriodSeconds((long) spec.pod.terminationGracePeriodSeconds)
-            .withSecurityContext(podSecurity())
+            .withSecurityContext(Privileges.ofPod(spec.pod))
             .withContainers(container(cluster, founders, tls))
             .addNewVolume()
             .withName("cluster-info")
@@ -168,8 +153,8 @@ public final class StatefulSets {
             .withNewEmptyDir()
             .endEmptyDir()
             .endVolume()
-            .withTopologySpreadConstraints(zones(cluster))
-            .withAffinity(hosts(cluster))
+            .withTopologySpreadConstraints(Placement.zones(cluster))
+            .withAffinity(Placement.hosts(cluster))
             .withTolerations(spec.pod.tolerations)
             .withNodeSelector(spec.pod.nodeSelector)
             .withPriorityClassName(spec.pod.priorityClassName)
@@ -246,7 +231,7 @@ public final class StatefulSets {
         .withName("tmp")
         .withMountPath("/tmp")
         .endVolumeMount()
-        .withSecurityContext(containerSecurity())
+        .withSecurityContext(Privileges.ofContainer())
         .build();
   }
 
@@ -331,54 +316,6 @@ public final class StatefulSets {
         .build();
   }
 
-  private static List<TopologySpreadConstraint> zones(KvCluster cluster) {
-    return switch (cluster.getSpec().topology.zones) {
-      case Ignored -> List.of();
-      case Preferred -> List.of(spread(cluster, "ScheduleAnyway"));
-      case Required -> List.of(spread(cluster, "DoNotSchedule"));
-    };
-  }
-
-  private static TopologySpreadConstraint spread(KvCluster cluster, String otherwise) {
-    return new TopologySpreadConstraintBuilder()
-        .withTopologyKey(ZONE)
-        .withMaxSkew(1)
-        .withWhenUnsatisfiable(otherwise)
-        .withNewLabelSelector()
-        .withMatchLabels(Names.selector(cluster))
-        .endLabelSelector()
-        .build();
-  }
-
-  private static @Nullable Affinity hosts(KvCluster cluster) {
-    var term =
-        new PodAffinityTermBuilder()
-            .withTopologyKey(HOST)
-            .withNewLabelSelector()
-            .withMatchLabels(Names.selector(cluster))
-            .endLabelSelector()
-            .build();
-    return switch (cluster.getSpec().topology.hosts) {
-      case Ignored -> null;
-      case Preferred ->
-          new AffinityBuilder()
-              .withNewPodAntiAffinity()
-              .withPreferredDuringSchedulingIgnoredDuringExecution(
-                  new WeightedPodAffinityTermBuilder()
-                      .withWeight(100)
-                      .withPodAffinityTerm(term)
-                      .build())
-              .endPodAntiAffinity()
-              .build();
-      case Required ->
-          new AffinityBuilder()
-              .withNewPodAntiAffinity()
-              .withRequiredDuringSchedulingIgnoredDuringExecution(term)
-              .endPodAntiAffinity()
-              .build();
-    };
-  }
-
   private static PersistentVolumeClaim volume(KvCluster cluster) {
     KvClusterSpec.Storage storage = cluster.getSpec().storage;
     return new PersistentVolumeClaimBuilder()
@@ -405,28 +342,5 @@ public final class StatefulSets {
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException(e);
     }
-  }
-
-  static PodSecurityContext podSecurity() {
-    return new PodSecurityContextBuilder()
-        .withRunAsNonRoot(true)
-        .withRunAsUser(USER)
-        .withRunAsGroup(USER)
-        .withFsGroup(USER)
-        .withFsGroupChangePolicy("OnRootMismatch")
-        .withNewSeccompProfile()
-        .withType("RuntimeDefault")
-        .endSeccompProfile()
-        .build();
-  }
-
-  static SecurityContext containerSecurity() {
-    return new SecurityContextBuilder()
-        .withAllowPrivilegeEscalation(false)
-        .withReadOnlyRootFilesystem(true)
-        .withNewCapabilities()
-        .withDrop("ALL")
-        .endCapabilities()
-        .build();
   }
 }

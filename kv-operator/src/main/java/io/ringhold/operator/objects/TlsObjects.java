@@ -154,6 +154,21 @@ public final class TlsObjects {
     return data;
   }
 
+  /// What others trust, with the present keys of tokens and no other change; empty if it has them.
+  public static Optional<ConfigMap> withNewIssuers(KvCluster cluster, Kube kube) {
+    String issuers = kube.tls().issuers();
+    if (issuers == null || issuers.equals(issuers(kube.objects()))) {
+      return Optional.empty();
+    }
+    return kube.object(trust(cluster, Map.of()))
+        .map(there -> {
+          Map<String, String> data = new LinkedHashMap<>(((ConfigMap) there).getData());
+          data.keySet().retainAll(List.of(AUTHORITIES));
+          data.put(ISSUERS, issuers);
+          return trust(cluster, data);
+        });
+  }
+
   /// What the nodes were told last. The API server may be out of reach for its keys.
   public static @Nullable String issuers(List<HasMetadata> objects) {
     return objects.stream()

@@ -37,8 +37,13 @@ public record Kube(
   /// @param certificate the Secret that the nodes use; null while there is none
   /// @param issuers whose tokens the nodes shall believe; null when nobody knows
   /// @param lowest of all pods and their template; the last stage if there are none
-  public record Tls(@Nullable Secret certificate, @Nullable String issuers, TlsStage lowest) {
-    public static final Tls NONE = new Tls(null, null, TlsStage.OFF);
+  /// @param problems what could not be read, what that means, and what to do
+  public record Tls(
+      @Nullable Secret certificate,
+      @Nullable String issuers,
+      TlsStage lowest,
+      List<String> problems) {
+    public static final Tls NONE = new Tls(null, null, TlsStage.OFF, List.of());
   }
 
   /// What there is of an object.

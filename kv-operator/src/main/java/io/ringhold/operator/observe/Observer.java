@@ -1,5 +1,8 @@
 package io.ringhold.operator.observe;
 
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.net.HostAndPort;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -52,7 +55,10 @@ public final class Observer {
         kube.pods().stream()
             .filter(pod -> pod.address() != null && !pod.terminating())
             .sorted(Comparator.comparing(Kube.Pod::ready).reversed())
-            .map(pod -> new AdminClient.Endpoint(pod.name(), pod.address() + ":" + Names.GRPC))
+            .map(pod ->
+                new AdminClient.Endpoint(
+                    pod.name(),
+                    HostAndPort.fromParts(requireNonNull(pod.address()), Names.GRPC).toString()))
             .toList());
   }
 

@@ -18,8 +18,10 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +35,21 @@ public final class TlsReader {
     if (cluster.getSpec().tls == null) {
       return Kube.Tls.NONE;
     }
-    String issuers = TokenIssuer.read(client, cluster);
+    List<String> problems = new ArrayList<>();
+    String issuers = TlsObjects.issuers(ours);
+    try {
+      issuers = TokenIssuer.read(client, cluster);
+    } catch (IOException e) {
+      problems.add(
+          "the keys of service account tokens cannot be read (%s). The members keep the keys that they have, and refuse tokens that are signed with others. Bind the ClusterRole system:service-account-issuer-discovery to the operator"
+              .formatted(e.getMessage()));
+    }
+    Secret certificate = certificate(client, cluster);
+    if (certificate != null && secure(certificate).isEmpty()) {
+      problems.add(
+          "the Secret %s cannot be used, so the operator cannot log in and no member can start. Give it ca.crt, tls.crt and tls.key as PEM, the key as PKCS #8"
+              .formatted(Names.certificate(cluster)));
+    }
     Stream<PodSpec> template =
         ours.stream()
             .filter(StatefulSet.class::isInstance)
@@ -43,8 +59,7 @@ public final class TlsReader {
             .map(TlsStage::of)
             .min(Comparator.naturalOrder())
             .orElse(TlsStage.REFUSE);
-    return new Kube.Tls(
-        certificate(client, cluster), issuers == null ? TlsObjects.issuers(ours) : issuers, lowest);
+    return new Kube.Tls(certificate, issuers, lowest, List.copyOf(problems));
   }
 
   /// The Secret that the nodes use; null when there is none.
@@ -60,9 +75,14 @@ public final class TlsReader {
 
   /// The operator shows what the nodes show to each other: whoever has that may do everything.
   public static Credentials credentials(KvCluster cluster, @Nullable Secret certificate) {
-    if (certificate == null) {
-      return Credentials.PLAIN;
-    }
+    return Optional.ofNullable(certificate)
+        .flatMap(TlsReader::secure)
+        .map(channel -> new Credentials(channel, Names.host(cluster)))
+        .orElse(Credentials.PLAIN);
+  }
+
+  /// Empty when the Secret cannot be used. Why not is left out: it could quote the key.
+  private static Optional<ChannelCredentials> secure(Secret certificate) {
     try {
       ChannelCredentials credentials =
           TlsChannelCredentials.newBuilder()
@@ -71,9 +91,9 @@ public final class TlsReader {
               .build();
       // Only this looks at the key.
       Grpc.newChannelBuilder("localhost", credentials);
-      return new Credentials(credentials, Names.host(cluster));
+      return Optional.of(credentials);
     } catch (IOException | RuntimeException _) {
-      return Credentials.PLAIN; // nobody answers, and the reason is in the Secret
+      return Optional.empty();
     }
   }
 

@@ -1,13 +1,15 @@
 package io.ringhold.operator.observe;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
+import static java.util.Objects.requireNonNullElse;
+
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.objects.Names;
-import org.jspecify.annotations.Nullable;
+import java.io.IOException;
 
 /// The keys with which Kubernetes signs the tokens of service accounts. The operator hands them to
 /// the nodes, which then need not reach the API server.
@@ -16,20 +18,32 @@ final class TokenIssuer {
 
   private TokenIssuer() {}
 
-  /// The file for the nodes; null when the API server does not tell.
-  static @Nullable String read(KubernetesClient client, KvCluster cluster) {
+  /// The file for the nodes.
+  ///
+  /// @throws IOException when the API server does not tell
+  static String read(KubernetesClient client, KvCluster cluster) throws IOException {
+    ObjectNode one = JSON.createObjectNode();
+    one.set(
+        "issuer", document(client, "/.well-known/openid-configuration", "issuer").get("issuer"));
+    one.put("audience", "ringhold://" + Names.clusterName(cluster));
+    one.set("keys", document(client, "/openid/v1/jwks", "keys"));
+    ObjectNode all = JSON.createObjectNode();
+    all.putArray("issuers").add(one);
+    return JSON.writeValueAsString(all);
+  }
+
+  /// @param field that it must have
+  private static JsonNode document(KubernetesClient client, String path, String field)
+      throws IOException {
     try {
-      String issuer =
-          JSON.readTree(client.raw("/.well-known/openid-configuration")).path("issuer").asText();
-      ObjectNode one = JSON.createObjectNode();
-      one.put("issuer", issuer);
-      one.put("audience", "ringhold://" + Names.clusterName(cluster));
-      one.set("keys", JSON.readTree(client.raw("/openid/v1/jwks")));
-      ObjectNode all = JSON.createObjectNode();
-      all.putArray("issuers").add(one);
-      return JSON.writeValueAsString(all);
-    } catch (KubernetesClientException | JsonProcessingException | IllegalArgumentException _) {
-      return null;
+      JsonNode document = JSON.readTree(requireNonNullElse(client.raw(path), "{}"));
+      if (!document.hasNonNull(field)) {
+        throw new IOException("%s has no %s".formatted(path, field));
+      }
+      return document;
+    } catch (KubernetesClientException e) {
+      throw new IOException(
+          path + ": " + (e.getStatus() == null ? e.getMessage() : e.getStatus().getMessage()), e);
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.ringhold.operator.plan;
 
+import io.ringhold.operator.objects.TlsObjects;
 import io.ringhold.operator.observe.KvView;
 import io.ringhold.operator.observe.Observed;
 import java.util.Optional;
@@ -16,7 +17,10 @@ final class Preconditions {
     return seen.spec().paused
         ? Optional.of(
             new Plan(
-                new Action.Nothing(),
+                // Some clouds change these keys every week, which would lock applications out.
+                TlsObjects.withNewIssuers(seen.cluster(), seen.kube())
+                    .<Action>map(Action.Apply::new)
+                    .orElseGet(Action.Nothing::new),
                 new Operation(
                     Operation.Type.Paused, "", "Paused", "paused: the operator only looks on"),
                 Plan.LATER))

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The conditions of a cluster: what tools wait for.
 final class Conditions {
+  static final String TLS_DEGRADED = "TlsDegraded";
+
   private final Observed seen;
 
   private Conditions(Observed seen) {
@@ -29,7 +31,8 @@ final class Conditions {
         all.degraded(operation, error),
         all.paused(),
         all.scaleInBlocked(operation, error),
-        all.updatePending());
+        all.updatePending(),
+        all.tlsDegraded());
   }
 
   private Condition available(Operation operation) {
@@ -116,6 +119,13 @@ final class Conditions {
             "OperatorChanged",
             "this operator would make the pods in another way; set spec.restartTime or rollout.onOperatorUpgrade: Auto to let it")
         : condition("UpdatePending", "False", "UpToDate", "pods are made as they should be");
+  }
+
+  private Condition tlsDegraded() {
+    List<String> problems = seen.kube().tls().problems();
+    return problems.isEmpty()
+        ? condition(TLS_DEGRADED, "False", "Readable", "nothing that TLS needs is unreadable")
+        : condition(TLS_DEGRADED, "True", "TlsUnreadable", String.join("; ", problems));
   }
 
   private static String reason(Operation operation, String otherwise) {

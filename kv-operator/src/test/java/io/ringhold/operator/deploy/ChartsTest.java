@@ -14,6 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Charts and samples say what the definition of KvCluster and the operator's pods say.
@@ -117,6 +118,32 @@ final class ChartsTest {
         .anyMatch(right ->
             texts(right.path("resources")).contains("kvclusters/finalizers")
                 && texts(right.path("verbs")).contains("update"));
+  }
+
+  /// The operator puts these names into the paths of its requests.
+  @ParameterizedTest
+  @CsvSource({
+    "kvusers, cluster",
+    "kvusers, serviceAccount",
+    "kvroles, cluster",
+    "kvbackups, cluster",
+    "kvbackups, repository.secretName",
+    "kvbackups, repository.serviceAccountName",
+    "kvbackupschedules, cluster",
+    "kvclusters, tls.secretName",
+    "kvclusters, storage.storageClassName"
+  })
+  void aFieldThatNamesAnObjectTakesOnlyNames(String kinds, String field) {
+    String pattern =
+        Checkout.document("crds/%s.ringhold.io-v1.yml".formatted(kinds))
+            .at("/spec/versions/0/schema/openAPIV3Schema/properties/spec/properties")
+            .at("/" + field.replace(".", "/properties/") + "/pattern")
+            .asText();
+
+    assertThat(
+            List.of("a", "0", "orders-2", "a--b.example.com", "../../b/kvclusters/a", "..", "a?b"))
+        .filteredOn(Pattern.compile(pattern).asPredicate())
+        .containsExactly("a", "0", "orders-2", "a--b.example.com");
   }
 
   private static Set<String> fields(JsonNode schema) {

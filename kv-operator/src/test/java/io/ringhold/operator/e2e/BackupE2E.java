@@ -16,6 +16,8 @@ import io.ringhold.operator.api.KvBackupSchedule;
 import io.ringhold.operator.api.KvBackupScheduleSpec;
 import io.ringhold.operator.api.KvBackupSpec;
 import io.ringhold.operator.api.KvClusterSpec;
+import io.ringhold.operator.api.RestoreFrom;
+import io.ringhold.operator.api.ScratchVolume;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -74,9 +76,10 @@ final class BackupE2E {
           spec -> {
             spec.replicationFactor = 1;
             spec.tls = new KvClusterSpec.Tls();
-            spec.restoreFrom = new KvClusterSpec.RestoreFrom();
+            spec.restoreFrom = new RestoreFrom();
             spec.restoreFrom.repository = repository;
             spec.restoreFrom.time = time;
+            spec.restoreFrom.scratch = time == null ? null : new ScratchVolume();
           });
       cluster.awaitReady("restored");
       assertThat(cluster.kv("get only-in-the-log")).contains("yes");

@@ -45,7 +45,8 @@ final class TlsObjectsTest {
   }
 
   private List<HasMetadata> next(List<HasMetadata> there, Instant at) {
-    return TlsObjects.of(cluster, kube(there, new Kube.Tls(null, "{}", TlsStage.REFUSE)), at);
+    return TlsObjects.of(
+        cluster, kube(there, new Kube.Tls(null, "{}", TlsStage.REFUSE, List.of())), at);
   }
 
   private static Identity identity(HasMetadata secret) throws Exception {
@@ -155,7 +156,9 @@ final class TlsObjectsTest {
     cluster.getSpec().tls = tls;
     assertThat(
             TlsObjects.of(
-                cluster, kube(List.of(), new Kube.Tls(theirs, null, TlsStage.REFUSE)), now))
+                cluster,
+                kube(List.of(), new Kube.Tls(theirs, null, TlsStage.REFUSE, List.of())),
+                now))
         .singleElement()
         .isInstanceOfSatisfying(
             ConfigMap.class, trust -> assertThat(trust.getData()).containsOnlyKeys("ca.crt"));

@@ -1,6 +1,7 @@
 package io.ringhold.operator.observe;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -94,6 +95,47 @@ final class ObserverTest {
         .withOwnerReferences(owners)
         .endMetadata()
         .build();
+  }
+
+  @Test
+  void aMemberWithAnIpv6AddressIsAsked() throws Exception {
+    Pod pod =
+        new PodBuilder()
+            .withNewMetadata()
+            .withName("orders-0")
+            .withNamespace("shop")
+            .withLabels(Names.selector(cluster))
+            .withCreationTimestamp("2026-12-17T07:00:00Z")
+            .endMetadata()
+            .withNewSpec()
+            .endSpec()
+            .withNewStatus()
+            .withPodIP("::1")
+            .endStatus()
+            .build();
+    Kube kube =
+        new Kube(
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(PodReader.read(pod)),
+            List.of(),
+            List.of(),
+            true,
+            Kube.Tls.NONE);
+
+    String asked = Observer.admin(cluster, kube).call(stub -> stub.getChannel().authority());
+
+    assertThat(asked).isEqualTo("[::1]:7400");
+  }
+
+  @Test
+  void anEvictionThatIsRefusedIsNotTakenForDone() {
+    kubernetes.refuse("/eviction", 429, "it would violate the disruption budget");
+    Actuator actuator = new Actuator(kubernetes.client(), unchanged);
+
+    assertThatThrownBy(() -> actuator.act(look(), new Action.EvictPod("orders-0", "uid")))
+        .hasMessageContaining("disruption budget");
   }
 
   @Test

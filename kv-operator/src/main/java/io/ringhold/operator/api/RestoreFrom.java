@@ -1,0 +1,20 @@
+package io.ringhold.operator.api;
+
+import io.fabric8.generator.annotation.Required;
+import io.fabric8.generator.annotation.Size;
+import org.jspecify.annotations.Nullable;
+
+/// Which moment to restore. Without time and backup, it is the last one that the repository has.
+public final class RestoreFrom {
+  @Required public BackupRepository repository = new BackupRepository();
+
+  /// For example 2026-12-17T07:00:00Z.
+  @Size(max = 64)
+  public @Nullable String time;
+
+  /// The id of a backup, from `kv backup list`.
+  @Size(max = 64)
+  public @Nullable String backup;
+
+  public @Nullable ScratchVolume scratch;
+}

@@ -1,0 +1,143 @@
+package io.ringhold.operator.access;
+
+import static io.ringhold.operator.observe.Resources.named;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.grpc.Server;
+import io.grpc.TlsServerCredentials;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.StreamObserver;
+import io.ringhold.api.admin.v1.AccessRequest;
+import io.ringhold.api.admin.v1.AccessResponse;
+import io.ringhold.api.admin.v1.AddPasswordRequest;
+import io.ringhold.api.admin.v1.AdminGrpc;
+import io.ringhold.api.admin.v1.ChangeResponse;
+import io.ringhold.api.admin.v1.ClusterRequest;
+import io.ringhold.api.admin.v1.ClusterResponse;
+import io.ringhold.api.admin.v1.DropRoleRequest;
+import io.ringhold.api.admin.v1.DropUserRequest;
+import io.ringhold.api.admin.v1.LimitUserRequest;
+import io.ringhold.api.admin.v1.Role;
+import io.ringhold.api.admin.v1.SetRoleRequest;
+import io.ringhold.api.admin.v1.SetUserRequest;
+import io.ringhold.api.admin.v1.User;
+import io.ringhold.operator.api.KvCluster;
+import io.ringhold.operator.api.KvClusterSpec;
+import io.ringhold.operator.objects.TlsObjects;
+import io.ringhold.operator.observe.ApiServer;
+import io.ringhold.operator.observe.Kube;
+import io.ringhold.operator.observe.TlsReader;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// A node that keeps users and roles, with TLS as the operator sets it up.
+final class Node extends AdminGrpc.AdminImplBase implements AutoCloseable {
+  final KvCluster cluster = named(new KvCluster(), "orders");
+  final Map<String, Role> roles = new ConcurrentHashMap<>();
+  final Map<String, User> users = new ConcurrentHashMap<>();
+  final Map<String, AddPasswordRequest> passwords = new ConcurrentHashMap<>();
+  final Map<String, LimitUserRequest> limits = new ConcurrentHashMap<>();
+  final AccessChanges changes;
+
+  private final Server server;
+
+  Node(ApiServer kubernetes) throws IOException {
+    cluster.getSpec().tls = new KvClusterSpec.Tls();
+    kubernetes.put("kvclusters", cluster);
+    var nothing =
+        new Kube(
+            List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), true, Kube.Tls.NONE);
+    for (HasMetadata object : TlsObjects.of(cluster, nothing, Instant.now())) {
+      kubernetes.put(object.getPlural(), object);
+    }
+    Secret secret = requireNonNull(TlsReader.certificate(kubernetes.client(), cluster));
+    server =
+        NettyServerBuilder.forAddress(
+                new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0),
+                TlsServerCredentials.create(
+                    in(secret, TlsObjects.CERTIFICATE), in(secret, TlsObjects.KEY)))
+            .addService(this)
+            .build()
+            .start();
+    String address = "127.0.0.1:" + server.getPort();
+    changes = new AccessChanges(kubernetes.client(), _ -> address);
+  }
+
+  private static InputStream in(Secret secret, String name) {
+    return new ByteArrayInputStream(TlsObjects.text(secret, name).getBytes(UTF_8));
+  }
+
+  @Override
+  public void cluster(ClusterRequest request, StreamObserver<ClusterResponse> out) {
+    out.onNext(ClusterResponse.getDefaultInstance());
+    out.onCompleted();
+  }
+
+  @Override
+  public void access(AccessRequest request, StreamObserver<AccessResponse> out) {
+    out.onNext(
+        AccessResponse.newBuilder()
+            .addAllRoles(roles.values())
+            .addAllUsers(users.values())
+            .build());
+    out.onCompleted();
+  }
+
+  @Override
+  public void setRole(SetRoleRequest request, StreamObserver<ChangeResponse> out) {
+    roles.put(request.getRole().getName(), request.getRole());
+    changed(out);
+  }
+
+  @Override
+  public void dropRole(DropRoleRequest request, StreamObserver<ChangeResponse> out) {
+    roles.remove(request.getName());
+    changed(out);
+  }
+
+  @Override
+  public void setUser(SetUserRequest request, StreamObserver<ChangeResponse> out) {
+    users.put(
+        request.getName(),
+        User.newBuilder().setName(request.getName()).addAllRoles(request.getRolesList()).build());
+    changed(out);
+  }
+
+  @Override
+  public void dropUser(DropUserRequest request, StreamObserver<ChangeResponse> out) {
+    users.remove(request.getName());
+    changed(out);
+  }
+
+  @Override
+  public void addPassword(AddPasswordRequest request, StreamObserver<ChangeResponse> out) {
+    passwords.put(request.getUser(), request);
+    changed(out);
+  }
+
+  @Override
+  public void limitUser(LimitUserRequest request, StreamObserver<ChangeResponse> out) {
+    limits.put(request.getUser(), request);
+    changed(out);
+  }
+
+  private static void changed(StreamObserver<ChangeResponse> out) {
+    out.onNext(ChangeResponse.getDefaultInstance());
+    out.onCompleted();
+  }
+
+  @Override
+  public void close() {
+    server.shutdownNow();
+  }
+}

@@ -1,0 +1,106 @@
+package io.ringhold.operator.backup;
+
+import static io.ringhold.operator.observe.Resources.context;
+import static io.ringhold.operator.observe.Resources.named;
+import static io.ringhold.operator.observe.Resources.ready;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.ringhold.operator.api.KvBackup;
+import io.ringhold.operator.api.KvBackupSpec;
+import io.ringhold.operator.api.KvCluster;
+import io.ringhold.operator.api.KvClusterStatus;
+import io.ringhold.operator.api.RestoreFrom;
+import io.ringhold.operator.observe.ApiServer;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+final class KvBackupReconcilerTest {
+  @AutoClose private final ApiServer kubernetes = new ApiServer();
+  private final KvCluster cluster = named(new KvCluster(), "orders");
+  private final KvBackup backup = named(new KvBackup(), "once");
+
+  KvBackupReconcilerTest() throws IOException {
+    cluster.setStatus(new KvClusterStatus());
+    cluster.getStatus().clusterId = "c";
+    kubernetes.put("kvclusters", cluster);
+    backup.setSpec(new KvBackupSpec());
+    backup.getSpec().cluster = "orders";
+  }
+
+  private String reconcile() {
+    return ready(
+        backup, new KvBackupReconciler(kubernetes.client()).reconcile(backup, context(List.of())));
+  }
+
+  private Job job() {
+    return kubernetes
+        .client()
+        .resources(Job.class)
+        .inNamespace("shop")
+        .withName("once-create")
+        .require();
+  }
+
+  @Test
+  void theJobRunsOnceEvenIfItIsDeletedAfterwards() throws IOException {
+    assertThat(reconcile()).startsWith("False: the job is running");
+    kubernetes.put(
+        "jobs",
+        job()
+            .edit()
+            .withNewStatus()
+            .withCompletionTime("2026-12-17T08:00:00Z")
+            .endStatus()
+            .build());
+    assertThat(reconcile()).isEqualTo("True: complete");
+    assertThat(backup.getStatus().lastBackup).isEqualTo("2026-12-17T08:00:00Z");
+
+    kubernetes.client().resource(job()).delete();
+    assertThat(reconcile()).isEqualTo("True: complete");
+    assertThat(kubernetes.created).hasSize(1);
+  }
+
+  @Test
+  void aFailedJobIsTold() throws IOException {
+    reconcile();
+    kubernetes.put(
+        "jobs",
+        job()
+            .edit()
+            .withNewStatus()
+            .addNewCondition()
+            .withType("Failed")
+            .endCondition()
+            .endStatus()
+            .build());
+
+    assertThat(reconcile()).startsWith("False: the job has failed").endsWith("job/once-create");
+  }
+
+  @Test
+  void theJobOfSomebodyElseDoesNotCount() {
+    reconcile();
+    backup.getMetadata().setUid("the uid of a new one with the same name");
+
+    assertThat(reconcile()).contains("belongs to somebody else");
+  }
+
+  @Test
+  void aHalfRestoredClusterIsNotBackedUp() throws IOException {
+    cluster.getSpec().restoreFrom = new RestoreFrom();
+    kubernetes.put("kvclusters", cluster);
+
+    assertThat(reconcile()).startsWith("False: waiting");
+    assertThat(kubernetes.created).isEmpty();
+  }
+
+  @Test
+  void aRefusalOfTheApiServerIsTold() {
+    kubernetes.refuse("/jobs", 403, "exceeded quota");
+
+    assertThat(reconcile()).isEqualTo("False: exceeded quota");
+  }
+}

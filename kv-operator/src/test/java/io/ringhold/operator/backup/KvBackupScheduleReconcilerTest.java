@@ -1,0 +1,124 @@
+package io.ringhold.operator.backup;
+
+import static io.ringhold.operator.observe.Resources.context;
+import static io.ringhold.operator.observe.Resources.named;
+import static io.ringhold.operator.observe.Resources.ready;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJobStatusBuilder;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.ringhold.operator.api.KvBackupSchedule;
+import io.ringhold.operator.api.KvBackupScheduleSpec;
+import io.ringhold.operator.api.KvCluster;
+import io.ringhold.operator.api.KvClusterStatus;
+import io.ringhold.operator.api.ScratchVolume;
+import io.ringhold.operator.observe.ApiServer;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+final class KvBackupScheduleReconcilerTest {
+  private static final String MONDAY = "2026-12-21T02:00:00Z";
+  private static final String TUESDAY = "2026-12-22T02:00:00Z";
+
+  @AutoClose private final ApiServer kubernetes = new ApiServer();
+  private final KvCluster cluster = named(new KvCluster(), "orders");
+  private final KvBackupSchedule schedule = named(new KvBackupSchedule(), "nightly");
+  private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
+
+  KvBackupScheduleReconcilerTest() throws IOException {
+    cluster.setStatus(new KvClusterStatus());
+    cluster.getStatus().clusterId = "c";
+    kubernetes.put("kvclusters", cluster);
+    schedule.setSpec(new KvBackupScheduleSpec());
+    schedule.getSpec().cluster = "orders";
+  }
+
+  private String reconcile() {
+    var reconciler = new KvBackupScheduleReconciler(kubernetes.client(), meters);
+    return ready(schedule, reconciler.reconcile(schedule, context(List.of(schedule))));
+  }
+
+  /// The spec that was applied last.
+  private JsonNode spec(String verb) {
+    return kubernetes.applied.stream()
+        .filter(applied -> applied.path().endsWith("/nightly-" + verb))
+        .toList()
+        .getLast()
+        .object()
+        .path("spec");
+  }
+
+  private void backedUp(String began, String succeeded) throws IOException {
+    CronJob job =
+        kubernetes
+            .client()
+            .resources(CronJob.class)
+            .inNamespace("shop")
+            .withName("nightly-create")
+            .require();
+    job.setStatus(
+        new CronJobStatusBuilder()
+            .withLastScheduleTime(began)
+            .withLastSuccessfulTime(succeeded)
+            .build());
+    kubernetes.put("cronjobs", job);
+  }
+
+  private Instant published() {
+    return Instant.ofEpochSecond(
+        (long) meters.get("ringhold_operator_last_backup_timestamp_seconds").gauge().value());
+  }
+
+  @Test
+  void nothingIsVerifiedBeforeTheFirstBackup() throws IOException {
+    assertThat(reconcile()).isEqualTo("True: scheduled, but there is no backup yet");
+    assertThat(spec("create").toString()).contains("--keep=7");
+    assertThat(spec("verify").path("suspend").asBoolean()).isTrue();
+    assertThat(published()).hasToString(schedule.getMetadata().getCreationTimestamp());
+
+    backedUp(MONDAY, MONDAY);
+    assertThat(reconcile()).isEqualTo("True: scheduled");
+    assertThat(spec("verify").path("suspend").asBoolean()).isFalse();
+    assertThat(published()).hasToString(MONDAY);
+  }
+
+  @Test
+  void aFailureIsToldAndTheLastSuccessStays() throws IOException {
+    reconcile();
+    backedUp(TUESDAY, MONDAY);
+
+    assertThat(reconcile()).startsWith("False: the last job has failed").endsWith("nightly-create");
+    assertThat(schedule.getStatus().lastBackup).isEqualTo(MONDAY);
+  }
+
+  @Test
+  void aHibernatedClusterIsLeftAlone() throws IOException {
+    reconcile();
+    assertThat(spec("follow").path("replicas").asInt()).isOne();
+    assertThat(spec("create").path("suspend").asBoolean()).isFalse();
+
+    cluster.getSpec().hibernated = true;
+    kubernetes.put("kvclusters", cluster);
+    reconcile();
+    assertThat(spec("follow").path("replicas").asInt()).isZero();
+    assertThat(spec("create").path("suspend").asBoolean()).isTrue();
+  }
+
+  @Test
+  void onlyTheJobThatRebuildsDataClaimsTheScratchVolume() {
+    schedule.getSpec().scratch = new ScratchVolume();
+    schedule.getSpec().scratch.size = new Quantity("20Gi");
+
+    reconcile();
+
+    assertThat(spec("verify").findPath("ephemeral").findPath("storage").asText()).isEqualTo("20Gi");
+    assertThat(spec("create").findValues("ephemeral")).isEmpty();
+    assertThat(spec("follow").findValues("ephemeral")).isEmpty();
+  }
+}

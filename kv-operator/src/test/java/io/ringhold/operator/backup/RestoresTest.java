@@ -1,0 +1,90 @@
+package io.ringhold.operator.backup;
+
+import static io.ringhold.operator.observe.Resources.named;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.fabric8.kubernetes.api.model.Condition;
+import io.fabric8.kubernetes.api.model.ConditionBuilder;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.ringhold.operator.api.KvCluster;
+import io.ringhold.operator.api.KvClusterStatus;
+import io.ringhold.operator.api.RestoreFrom;
+import io.ringhold.operator.api.ScratchVolume;
+import io.ringhold.operator.observe.ApiServer;
+import io.ringhold.operator.observe.Kube;
+import io.ringhold.operator.observe.KvView;
+import io.ringhold.operator.observe.Observed;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+final class RestoresTest {
+  @AutoClose private final ApiServer kubernetes = new ApiServer();
+  private final KvCluster cluster = named(new KvCluster(), "orders");
+  private final RestoreFrom from = new RestoreFrom();
+
+  RestoresTest() throws IOException {
+    cluster.getSpec().restoreFrom = from;
+  }
+
+  /// The condition Ready, of a cluster that has this one without the restore.
+  private Condition advance(String readyOtherwise) {
+    var status = new KvClusterStatus();
+    status.conditions =
+        List.of(new ConditionBuilder().withType("Ready").withStatus(readyOtherwise).build());
+    var kube =
+        new Kube(
+            List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), true, Kube.Tls.NONE);
+    new Restores(kubernetes.client())
+        .advance(
+            new Observed(Instant.EPOCH, cluster, kube, new KvView.Unknown("not asked")), status);
+    cluster.setStatus(status);
+    return status.conditions.getFirst();
+  }
+
+  @Test
+  void itBeginsWhenTheMembersAreReadyAndTheClusterIsReadyWhenItHasEnded() throws IOException {
+    advance("False");
+    assertThat(kubernetes.created).isEmpty();
+    assertThat(advance("True").getReason()).isEqualTo("Restoring");
+
+    Job job =
+        kubernetes
+            .client()
+            .resources(Job.class)
+            .inNamespace("shop")
+            .withName("orders-restore")
+            .require();
+    kubernetes.put(
+        "jobs",
+        job.edit().withNewStatus().withCompletionTime("2026-12-17T08:00:00Z").endStatus().build());
+    assertThat(advance("True").getStatus()).isEqualTo("True");
+
+    kubernetes.client().resource(job).delete();
+    assertThat(advance("True").getStatus()).isEqualTo("True");
+    assertThat(kubernetes.created).hasSize(1);
+  }
+
+  @Test
+  void theJobOfAnotherSourceDoesNotCount() {
+    advance("True");
+    from.time = "2026-12-17T07:00:00Z";
+
+    assertThat(advance("True").getMessage()).contains("restoreFrom has changed");
+  }
+
+  @Test
+  void theJobClaimsTheScratchVolume() {
+    from.scratch = new ScratchVolume();
+    from.scratch.storageClassName = "fast";
+
+    advance("True");
+
+    JsonNode claim = kubernetes.created.getFirst().findPath("ephemeral");
+    assertThat(claim.findPath("storage").asText()).isEqualTo("10Gi");
+    assertThat(claim.findPath("storageClassName").asText()).isEqualTo("fast");
+  }
+}

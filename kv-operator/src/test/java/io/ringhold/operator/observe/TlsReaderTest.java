@@ -1,0 +1,101 @@
+package io.ringhold.operator.observe;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.api.model.Condition;
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.SecretBuilder;
+import io.ringhold.operator.api.KvCluster;
+import io.ringhold.operator.api.KvClusterSpec;
+import io.ringhold.operator.objects.TlsObjects;
+import io.ringhold.operator.plan.Action;
+import io.ringhold.operator.plan.Operation;
+import io.ringhold.operator.plan.Plan;
+import io.ringhold.operator.plan.Planner;
+import io.ringhold.operator.report.StatusReport;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+/// Nodes get the present keys of service account tokens, and what cannot be read is told.
+final class TlsReaderTest {
+  private static final Instant NOW = Instant.parse("2026-12-17T07:00:00Z");
+  private static final String KEYS = "/openid/v1/jwks";
+
+  @AutoClose private final ApiServer kubernetes = new ApiServer();
+  private final KvCluster cluster = new KvCluster();
+
+  TlsReaderTest() throws IOException {
+    cluster.getMetadata().setName("orders");
+    cluster.getMetadata().setNamespace("shop");
+    cluster.getMetadata().setUid("the uid of orders");
+    cluster.getSpec().tls = new KvClusterSpec.Tls();
+    cluster.getSpec().paused = true;
+    kubernetes.put("kvclusters", cluster);
+    kubernetes.serve("/.well-known/openid-configuration", "{\"issuer\":\"https://issuer\"}");
+    kubernetes.serve(KEYS, "{\"keys\":[{\"kid\":\"old\"}]}");
+    for (HasMetadata object : TlsObjects.of(cluster, look().kube(), NOW)) {
+      kubernetes.put(object.getPlural(), object);
+    }
+  }
+
+  private Observed look() {
+    return new Observer(kubernetes.client(), InstantSource.fixed(NOW), new UnchangedObjects())
+        .observe("shop", "orders")
+        .orElseThrow();
+  }
+
+  private List<String> problems() {
+    Observed seen = look();
+    return StatusReport.of(seen, Planner.next(seen).operation(), null).conditions.stream()
+        .filter(c -> c.getType().equals("TlsDegraded") && c.getStatus().equals("True"))
+        .map(Condition::getMessage)
+        .toList();
+  }
+
+  @Test
+  void aPausedClusterGetsNewKeysAndNothingElse() throws IOException {
+    assertThat(Planner.next(look()).action()).isEqualTo(new Action.Nothing());
+    assertThat(problems()).isEmpty();
+    ConfigMap before =
+        kubernetes.client().configMaps().inNamespace("shop").withName("orders-ca").get();
+
+    kubernetes.serve(KEYS, "{\"keys\":[{\"kid\":\"new\"}]}");
+    Plan plan = Planner.next(look());
+
+    assertThat(plan.operation().type()).isEqualTo(Operation.Type.Paused);
+    assertThat(plan.action()).isInstanceOf(Action.Apply.class);
+    var after = (ConfigMap) ((Action.Apply) plan.action()).object();
+    assertThat(after.getData().get("issuers.json")).contains("new");
+    assertThat(after.getData()).containsEntry("ca.crt", before.getData().get("ca.crt"));
+  }
+
+  @Test
+  void keysThatCannotBeReadAreToldAndTheOldOnesStay() {
+    kubernetes.refuse(KEYS, 403, "not for you");
+
+    assertThat(look().kube().tls().issuers()).contains("old");
+    assertThat(problems()).singleElement().asString().contains("not for you");
+  }
+
+  @Test
+  void anAnswerWithoutKeysDoesNotReplaceTheOldOnes() throws IOException {
+    kubernetes.serve(KEYS, "{}");
+
+    assertThat(look().kube().tls().issuers()).contains("old");
+    assertThat(problems()).hasSize(1);
+  }
+
+  @Test
+  void aCertificateThatCannotBeUsedIsTold() throws IOException {
+    kubernetes.put(
+        "secrets",
+        new SecretBuilder(look().kube().tls().certificate()).removeFromData("tls.key").build());
+
+    assertThat(problems()).singleElement().asString().contains("Secret orders-tls");
+  }
+}
