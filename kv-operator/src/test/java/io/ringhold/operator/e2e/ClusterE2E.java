@@ -80,6 +80,8 @@ final class ClusterE2E {
           }
           return same;
         });
+    Written.requireObjects(cluster);
+    AssignedUser.require(cluster);
   }
 
   private static Map<String, String> versions() {
@@ -119,6 +121,7 @@ final class ClusterE2E {
             status.members.size() == 5 && status.members.stream().allMatch(m -> m.leaders > 0));
     cluster.edit(c -> c.getSpec().replicas = 3);
     cluster.awaitReady("5 -> 3");
+    Written.requireEvents(cluster, "Create", "ScaleOut", "ScaleIn", "Converge");
     assertThat(volumes()).hasSize(3);
     finish();
   }

@@ -1,8 +1,10 @@
 package io.ringhold.operator.e2e;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Instant;
+import java.util.List;
 
 /// What can happen to the operator, which is installed as `kv-operator` in a namespace of that
 /// name.
@@ -14,15 +16,22 @@ final class Operators {
 
   /// Kills every operator that has been ready for some seconds, long enough for some steps.
   static void killOld(KubernetesClient client) {
-    client
+    pods(client).stream()
+        .filter(Operators::isOld)
+        .forEach(pod -> client.resource(pod).withGracePeriod(0).delete());
+  }
+
+  static List<Pod> pods(KubernetesClient client) {
+    return client
         .pods()
         .inNamespace(NAME)
         .withLabel("app.kubernetes.io/name", NAME)
         .list()
-        .getItems()
-        .stream()
-        .filter(Operators::isOld)
-        .forEach(pod -> client.resource(pod).withGracePeriod(0).delete());
+        .getItems();
+  }
+
+  static Lease lease(KubernetesClient client) {
+    return client.leases().inNamespace(NAME).withName(NAME).require();
   }
 
   private static boolean isOld(Pod pod) {

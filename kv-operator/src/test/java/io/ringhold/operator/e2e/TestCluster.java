@@ -85,6 +85,7 @@ final class TestCluster implements AutoCloseable {
     spec.replicas = replicas;
     spec.storage.size = new Quantity("1Gi");
     spec.failover.afterSeconds = 10;
+    spec.pod.assignedUser = true; // deploy/e2e assigns one
     spec.resources.setRequests(
         Map.of("cpu", new Quantity("100m"), "memory", new Quantity("512Mi")));
     spec.resources.setLimits(Map.of("memory", new Quantity("1Gi")));
