@@ -1,24 +1,41 @@
 package io.ringhold.server.raft;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.server.raftlog.RaftLog;
 
-/// Hands the entries that leaders send to the log of a replica. Entries that are being written
-/// already have to wait until that has ended.
+/// Hands the entries that leaders send to the log of a replica, and makes wait whatever must not
+/// happen while they are being written.
 ///
-/// Ratis 3.3.0 compares only the first index of a request with those that are being written. Of a
-/// request that begins like one of them and reaches further it writes nothing, and then confirms
-/// all of it. The leader would count, and acknowledge, writes that this replica does not have.
+/// Ratis 3.3.0 checks a request under its lock, and puts the entries into the log later, when those
+/// before them are synced. Meanwhile it judges by a log that is about to change:
+/// - It votes for a candidate that lacks the entries, and then confirms them to the old leader.
+/// - It lets a new leader build on an entry that they will replace, and lets a heartbeat commit
+///   such an entry.
+/// - Of a request that begins like one of them and reaches further it writes nothing, and then
+///   confirms all of it.
 final class Appends {
   interface Log {
     CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request)
         throws IOException;
   }
 
+  interface Election {
+    Object call() throws IOException;
+  }
+
   private final Log log;
+  private final Duration patience;
+
+  /// Of the leader whose entries were the last to come.
+  private long term;
 
   /// The last index that is being written.
   private long last;
@@ -29,25 +46,51 @@ final class Appends {
   /// Done when no request waits.
   private CompletableFuture<?> handedOver = written;
 
-  Appends(Log log) {
+  /// @param patience how long a part of an election waits for the disk
+  Appends(Log log, Duration patience) {
     this.log = log;
+    this.patience = patience;
   }
 
   @SuppressWarnings("FutureReturnValueIgnored") // The reply is looked at below.
   synchronized CompletableFuture<AppendEntriesReplyProto> append(
       AppendEntriesRequestProto request) {
+    boolean idle = written.isDone();
     if (request.getEntriesCount() == 0) {
-      return handOver(request);
+      return handOver(
+          idle ? request : request.toBuilder().setLeaderCommit(RaftLog.INVALID_LOG_INDEX).build());
     }
     long first = request.getEntries(0).getIndex();
     long end = first + request.getEntriesCount() - 1;
-    boolean idle = written.isDone();
-    var turn = (!idle && first <= last ? written : handedOver).thenApply(_ -> handOver(request));
+    boolean follows = idle || (first > last && request.getLeaderTerm() == term);
+    var turn = (follows ? handedOver : written).thenApply(_ -> handOver(request));
+    term = request.getLeaderTerm();
     last = idle ? end : Math.max(last, end);
     handedOver = turn;
     CompletableFuture<AppendEntriesReplyProto> reply = turn.thenCompose(Function.identity());
     written = CompletableFuture.allOf(written, reply).exceptionally(_ -> null);
-    return reply;
+    // Not sooner, or the heartbeat that commits these entries could still find them being written.
+    return written.thenCompose(_ -> reply);
+  }
+
+  /// Votes, or stands for election, when all entries that have come are in the log. Later ones
+  /// wait.
+  Object between(Election election) throws IOException {
+    CompletableFuture<Void> over = new CompletableFuture<>();
+    CompletableFuture<?> before;
+    synchronized (this) {
+      before = written;
+      written = CompletableFuture.allOf(before, over);
+      handedOver = written;
+    }
+    try {
+      Uninterruptibles.getUninterruptibly(before, patience);
+      return election.call();
+    } catch (ExecutionException | TimeoutException e) {
+      throw new IOException("the replica still writes entries, and does not vote before", e);
+    } finally {
+      over.complete(null);
+    }
   }
 
   private CompletableFuture<AppendEntriesReplyProto> handOver(AppendEntriesRequestProto request) {

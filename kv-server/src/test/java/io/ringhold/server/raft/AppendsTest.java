@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -19,13 +20,19 @@ class AppendsTest {
   private final List<String> written = new ArrayList<>();
   private final List<CompletableFuture<AppendEntriesReplyProto>> disk = new ArrayList<>();
   private final List<CompletableFuture<AppendEntriesReplyProto>> replies = new ArrayList<>();
+  private final List<Long> commits = new ArrayList<>();
+  private long term = 1;
   private final Appends appends =
-      new Appends(request -> {
-        written.add(
-            request.getEntriesList().stream().map(entry -> "" + entry.getIndex()).toList() + "");
-        disk.add(new CompletableFuture<>());
-        return disk.getLast();
-      });
+      new Appends(
+          request -> {
+            written.add(
+                request.getEntriesList().stream().map(entry -> "" + entry.getIndex()).toList()
+                    + "");
+            commits.add(request.getLeaderCommit());
+            disk.add(new CompletableFuture<>());
+            return disk.getLast();
+          },
+          Duration.ZERO);
 
   @Test
   void entriesThatFollowEachOtherAreHandedOverAtOnce() {
@@ -101,10 +108,87 @@ class AppendsTest {
     }
   }
 
+  /// Else the old leader acknowledges a write that the new one lacks.
+  @Test
+  void aReplicaDoesNotVoteForALogThatLacksWhatItWillConfirm(@TempDir Path root) throws Exception {
+    assertThat(votesWhileItWrites(root, true)).isFalse();
+  }
+
+  @Test
+  void aVoteThatDoesNotWaitIsCaught(@TempDir Path root) throws Exception {
+    assertThat(votesWhileItWrites(root, false)).isTrue();
+  }
+
+  /// Entry 1 has passed the check of its term, and waits for the sync of entry 0. A candidate that
+  /// has only entry 0 asks for the vote. In the end entry 1 is confirmed.
+  private static boolean votesWhileItWrites(Path root, boolean guarded) throws Exception {
+    CompletableFuture<Boolean> slowDisk = new CompletableFuture<>();
+    CodeInjectionForTesting.put("SegmentedRaftLogWorker.runWorker", (_, _, _) -> slowDisk.join());
+    try (TestCluster cluster =
+            new TestCluster(root, TestCluster.Weakness.none(), List.of("node-0"));
+        var leader = new FakeLeader(cluster, "node-0")) {
+      leader.append(0, 0);
+      leader.append(1, 1);
+      leader.awaitArrival();
+      var candidacy = leader.candidacy(0);
+      boolean granted =
+          guarded
+              ? leader.isGranted(candidacy)
+              : cluster
+                  .raft("node-0")
+                  .server()
+                  .requestVote(candidacy)
+                  .getServerReply()
+                  .getSuccess();
+      slowDisk.complete(true);
+      assertThat(leader.confirmed()).isEqualTo(0);
+      assertThat(leader.confirmed()).isEqualTo(1);
+      assertThat(leader.isGranted(leader.candidacy(1))).isTrue();
+      return granted;
+    } finally {
+      slowDisk.complete(true);
+      CodeInjectionForTesting.remove("SegmentedRaftLogWorker.runWorker");
+    }
+  }
+
+  @Test
+  void entriesWaitForAVote() throws IOException {
+    var _ =
+        appends.between(() -> {
+          append(1, 1);
+          assertThat(written).isEmpty();
+          return "granted";
+        });
+    assertThat(written).containsExactly("[1]");
+  }
+
+  /// Entry 5 may be about to replace the one that the new leader builds on.
+  @Test
+  void entriesOfAnotherLeaderWait() {
+    append(5, 5);
+    term++;
+    append(6, 6);
+    assertThat(written).containsExactly("[5]");
+    ends(0);
+    assertThat(written).containsExactly("[5]", "[6]");
+  }
+
+  /// The log may still have an entry there that is about to be replaced.
+  @Test
+  void aHeartbeatCommitsNothingWhileEntriesAreWritten() {
+    append(5, 5);
+    append(6, 5);
+    ends(0);
+    append(6, 5);
+    assertThat(commits).containsExactly(4L, -1L, 5L);
+  }
+
   private void append(long first, long last) {
     replies.add(
         appends.append(
             AppendEntriesRequestProto.newBuilder()
+                .setLeaderTerm(term)
+                .setLeaderCommit(first - 1)
                 .addAllEntries(
                     LongStream.rangeClosed(first, last)
                         .mapToObj(index -> LogEntryProto.newBuilder().setIndex(index).build())
