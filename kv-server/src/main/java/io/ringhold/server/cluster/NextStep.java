@@ -8,7 +8,6 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What to do next for a move, from the document and what was observed just now.
@@ -58,7 +57,16 @@ public sealed interface NextStep {
         OptionalLong bytes)
         implements Group {
       public boolean isWhole() {
-        return voters.stream().allMatch(store -> store.equals(leader) || inReach.contains(store));
+        return voters.stream().allMatch(this::isCurrent);
+      }
+
+      boolean isCurrent(String store) {
+        return store.equals(leader) || inReach.contains(store);
+      }
+
+      /// Whether it votes, and is silent or far behind.
+      public boolean lags(@Nullable String store) {
+        return store != null && voters.contains(store) && !isCurrent(store);
       }
     }
   }
@@ -169,13 +177,20 @@ public sealed interface NextStep {
   }
 
   /// The voters shall be those of the document, with the move's disks exchanged: whatever else they
-  /// are by then is mended on the way.
+  /// are by then is mended on the way. A current replica keeps its vote until the new one is
+  /// current too.
   private static NextStep swap(ClusterState state, Move move, Observed observed, long nowMs) {
     return switch (observed.group()) {
       case Group.Unknown(var why) -> new Wait(why);
       case Group.Led led when led.changing() -> new Wait("the voters are being changed");
       case Group.Led led when isGone(state, move.to()) && !led.voters().contains(move.to()) ->
           calledOff(state, move, nowMs);
+      case Group.Led led when led.lags(move.to()) && observed.to() instanceof Replica.Open ->
+          new Wait("the new replica on node %s catches up".formatted(name(state, move.to())));
+      // A silent voter weakens the majority, and a damaged one cannot be copied again.
+      case Group.Led led
+          when led.lags(move.to()) && move.from() != null && led.voters().contains(move.from()) ->
+          order(state, move, led, led.voters().stream().filter(s -> !s.equals(move.to())).toList());
       case Group.Led led -> {
         List<String> goal = goal(state, Plans.after(state.storesOf(move.shard()), move), led);
         yield Set.copyOf(led.voters()).equals(Set.copyOf(goal))
@@ -186,16 +201,13 @@ public sealed interface NextStep {
   }
 
   private static NextStep swap(ClusterState state, Move move, Group.Led led, List<String> goal) {
-    if (led.voters().stream().noneMatch(goal::contains)) {
-      // The only replica goes: it hands the shard over before it does.
-      return order(state, move, led, Stream.concat(led.voters().stream(), goal.stream()).toList());
-    }
-    if (!goal.contains(led.leader())) {
-      return pass(move.shard(), led, goal);
-    }
     List<String> missing = missing(goal, led);
-    return order(
-        state, move, led, missing.size() > 1 ? withOneOf(goal, led, missing.getFirst()) : goal);
+    if (!missing.isEmpty()) {
+      return order(state, move, led, withOneOf(goal, led, missing.getFirst()));
+    }
+    return goal.contains(led.leader())
+        ? order(state, move, led, goal)
+        : pass(move.shard(), led, goal);
   }
 
   /// Who should vote: a disk that was removed and has no vote will never have one.
@@ -223,13 +235,7 @@ public sealed interface NextStep {
 
   /// With fewer voters one that is silent weighs more: none goes that the others cannot do without.
   private static NextStep order(int shard, long fence, Group.Led led, List<String> after) {
-    long answering =
-        after.stream()
-            .filter(store ->
-                store.equals(led.leader())
-                    || led.inReach().contains(store)
-                    || !led.voters().contains(store))
-            .count();
+    long answering = after.stream().filter(store -> !led.lags(store)).count();
     return answering * 2 <= after.size()
         ? new Wait("too few of the replicas that would remain answer")
         : new Swap(shard, fence, led.leader(), led.voters(), after);
@@ -243,12 +249,12 @@ public sealed interface NextStep {
         .orElseGet(() -> new Wait("no other replica is fit to lead the shard"));
   }
 
-  /// What a shard without a move needs, so that those vote that hold it by the document: an order
-  /// of a move that was called off may still have gone through.
+  /// What a shard without a running move needs, so that those vote that hold it by the document: an
+  /// order of a move that was called off may still have gone through.
   static NextStep mend(
       ClusterState state, int shard, Group group, Function<String, Replica> replicaOf) {
-    if (state.moves().open().stream().anyMatch(move -> move.shard() == shard)) {
-      return new Wait("a move of the shard is open");
+    if (state.moves().open().stream().anyMatch(move -> move.shard() == shard && move.isRunning())) {
+      return new Wait("a move of the shard runs");
     }
     return switch (group) {
       case Group.Unknown(var why) -> new Wait(why);
@@ -280,11 +286,11 @@ public sealed interface NextStep {
         .orElseGet(() -> new Wait("a replica that should vote is not there"));
   }
 
-  /// One comes at a time, for one that should not vote, unless that one leads.
+  /// One comes at a time, for one that should not vote, unless that one is current.
   private static List<String> withOneOf(List<String> goal, Group.Led led, String comes) {
     List<String> after = new ArrayList<>(led.voters());
     after.stream()
-        .filter(store -> !goal.contains(store) && !store.equals(led.leader()))
+        .filter(store -> !goal.contains(store) && led.lags(store))
         .findFirst()
         .ifPresent(after::remove);
     after.add(comes);

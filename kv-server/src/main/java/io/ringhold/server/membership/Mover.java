@@ -338,7 +338,12 @@ public final class Mover implements AutoCloseable {
       case PLANNED, DONE, CANCELLED -> new NextStep.Observed(unseen, absent, absent);
       case COPYING ->
           new NextStep.Observed(unseen, absent, replica(state, move.to(), move.shard()));
-      case SWAPPING -> new NextStep.Observed(group(state, move), absent, absent);
+      case SWAPPING -> {
+        NextStep.Group group = group(state, move);
+        boolean lags = group instanceof NextStep.Group.Led led && led.lags(move.to());
+        yield new NextStep.Observed(
+            group, absent, lags ? replica(state, move.to(), move.shard()) : absent);
+      }
       case CLEANING ->
           new NextStep.Observed(unseen, replica(state, move.from(), move.shard()), absent);
     };

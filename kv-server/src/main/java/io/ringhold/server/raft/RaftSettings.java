@@ -58,6 +58,8 @@ final class RaftSettings {
     // A long pause of the process must not close the Raft server inside a living process; the
     // step-down it causes is enough.
     RaftServerConfigKeys.setCloseThreshold(settings, time(Duration.ofMinutes(5)));
+    // By default a new replica gets its vote 1,000 entries behind, which can be 500 MiB.
+    RaftServerConfigKeys.setStagingCatchupGap(settings, (int) Replica.NEAR);
     RaftServerConfigKeys.Log.Appender.setWaitTimeMin(settings, TimeDuration.ZERO);
     // A silent follower is tried every second. By default a node that comes back would hear of its
     // leaders only after 5 s, and after an hour and a half it would be tried without any pause.

@@ -1,5 +1,7 @@
 package io.ringhold.server.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ringhold.server.cluster.NextStep.Group;
 import io.ringhold.server.cluster.NextStep.Replica;
 import java.util.ArrayList;
@@ -33,6 +35,9 @@ final class FakeCluster {
     Set<String> stores = new LinkedHashSet<>();
     @Nullable String leader;
     long fence;
+
+    /// Voters that have not caught up since they came.
+    final Set<String> behind = new HashSet<>();
   }
 
   private final Random random;
@@ -102,7 +107,20 @@ final class FakeCluster {
             observe(move.shard()),
             move.from() == null ? new Replica.Absent() : observe(read, move.from(), move.shard()),
             move.to() == null ? new Replica.Absent() : observe(read, move.to(), move.shard()));
-    take(read, NextStep.of(read, move, observed, 0));
+    NextStep step = NextStep.of(read, move, observed, 0);
+    if (step instanceof NextStep.Swap swap
+        && observed.group() instanceof Group.Led led
+        && move.to() != null) {
+      Set<String> placed = Set.copyOf(read.storesOf(move.shard()));
+      assertThat(swap.after().stream().filter(s -> isCurrent(led, s)).count())
+          .as("current replicas after %s in %s", swap, led)
+          .isGreaterThanOrEqualTo(placed.stream().filter(s -> isCurrent(led, s)).count());
+    }
+    take(read, step);
+  }
+
+  private static boolean isCurrent(Group.Led led, String store) {
+    return led.leader().equals(store) || led.inReach().contains(store);
   }
 
   /// Looks whether those vote in a shard that should.
@@ -134,6 +152,7 @@ final class FakeCluster {
             false,
             group.stores.stream()
                 .filter(store -> isUp(store) && !store.equals(group.leader))
+                .filter(store -> !group.behind.contains(store))
                 .toList(),
             OptionalLong.empty());
   }
@@ -215,6 +234,7 @@ final class FakeCluster {
     if (group.stores.equals(new HashSet<>(order.before()))
         && caughtUp
         && answering * 2 > order.after().size()) {
+      order.after().stream().filter(s -> !group.stores.contains(s)).forEach(group.behind::add);
       group.stores = new LinkedHashSet<>(order.after());
     }
   }
@@ -233,6 +253,7 @@ final class FakeCluster {
     if (!isUp(store)) {
       return;
     }
+    group(shard).behind.remove(store);
     ClusterState view = view(store);
     boolean comes =
         view.moves().open().stream()
