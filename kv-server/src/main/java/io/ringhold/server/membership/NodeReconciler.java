@@ -191,15 +191,16 @@ public final class NodeReconciler implements AutoCloseable {
 
   /// When a shard is split, each of its replicas makes one of the new shard, which is written down
   /// here. If that is still missing after 30 s, because this node copied the old shard after the
-  /// split, it is rebuilt like a damaged one.
+  /// split, it is rebuilt like a damaged one. One that has moved away meanwhile is written down
+  /// too, since only those are deleted.
   private void adoptWhatWasSplitOff(ClusterState state) {
     for (int shard = 0; shard < state.shards(); shard++) {
-      if (manifest.held().containsKey(shard)
-          || !state.isPlaced(shard, self.storeId())
-          || comes(state, shard)) {
+      if (manifest.held().containsKey(shard) || comes(state, shard)) {
         missingSince.remove(shard);
       } else if (isAdopted(Groups.joined(state.clusterId(), shard))) {
         LOG.log(Level.INFO, "shard={0} is here since another one was split", shard);
+      } else if (!state.isPlaced(shard, self.storeId())) {
+        missingSince.remove(shard);
       } else if (missingSince.computeIfAbsent(shard, _ -> System.nanoTime())
               + raft.timing().missingShard().toNanos()
           < System.nanoTime()) {

@@ -186,7 +186,16 @@ final class RaftCallFilter implements ServerInterceptor {
           && !isPreVote) {
         keep(vote);
       }
-      super.sendMessage(message);
+      super.sendMessage(withoutShutdown(message));
+    }
+
+    /// A replica that has missed its own removal would be told to close its group, which looks like
+    /// a failure of its disk. It gets no vote anyway, and its node deletes it.
+    @SuppressWarnings("unchecked") // It stays a message of the same type.
+    private A withoutShutdown(A message) {
+      return message instanceof RequestVoteReplyProto vote
+          ? (A) vote.toBuilder().clearShouldShutdown().build()
+          : message;
     }
   }
 }

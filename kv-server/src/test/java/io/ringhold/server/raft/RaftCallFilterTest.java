@@ -31,6 +31,7 @@ class RaftCallFilterTest {
       RaftGroupIdProto.newBuilder().setId(RaftGroupId.valueOf(GROUP).toByteString()).build();
 
   private final List<String> events = new ArrayList<>();
+  private final List<RequestVoteReplyProto> sent = new ArrayList<>();
 
   @Test
   void aVoteIsOnTheDiskBeforeTheCandidateHearsOfIt() {
@@ -55,6 +56,12 @@ class RaftCallFilterTest {
     answer(filter, false, false);
     answer(filter, true, true);
     assertThat(events).containsExactly("sent", "sent");
+  }
+
+  @Test
+  void aCandidateThatLostItsVoteIsNotToldToShutDown() {
+    answer(filter(_ -> {}), false, true);
+    assertThat(sent).singleElement().returns(false, RequestVoteReplyProto::getShouldShutdown);
   }
 
   @Test
@@ -91,6 +98,7 @@ class RaftCallFilterTest {
         RequestVoteReplyProto.newBuilder()
             .setServerReply(
                 RaftRpcReplyProto.newBuilder().setRaftGroupId(GROUP_ID).setSuccess(granted))
+            .setShouldShutdown(!granted)
             .build();
     filter
         .interceptCall(
@@ -116,6 +124,7 @@ class RaftCallFilterTest {
     @Override
     public void sendMessage(A message) {
       events.add("sent");
+      sent.add((RequestVoteReplyProto) message);
     }
 
     @Override

@@ -76,6 +76,29 @@ class SplitTest {
     }
   }
 
+  /// It makes the new shard from its log, although that has moved on. Its links would keep all
+  /// tables from before the split.
+  @Test
+  void aNodeThatWasAwayDeletesTheHalfThatHasMovedAway() throws Exception {
+    try (ElasticCluster cluster = new ElasticCluster(root, 1, ElasticCluster.Protection.ALL)) {
+      cluster.join("d", "new-d");
+      allowSplits(cluster);
+      var values = new TreeMap<String, String>();
+      write(cluster, values, "first");
+      cluster.stop("c");
+      split(cluster, 0);
+      cluster.verb(verbs -> verbs.moveShard(1, "c", "d"));
+      cluster.awaitNoMoves();
+      cluster.start("c");
+      ElasticCluster.Node late = cluster.up("c");
+      await().atMost(TIMEOUT).until(() -> late.raft().state(1).incarnation() > 0);
+      await().atMost(TIMEOUT).until(() -> late.raft().state(1) instanceof ReplicaState.Absent);
+      assertThat(late.engine().shardExists(RaftNode.storeName(1))).isFalse();
+      assertThat(late.raft().damaged()).isEmpty();
+      assertAllThere(cluster, values);
+    }
+  }
+
   /// The leader of the new shard has then forgotten the entry at which the late replica begins.
   @Test
   void aNodeThatWasAwayCatchesUpAfterTheNewShardHasFlushed() throws Exception {
