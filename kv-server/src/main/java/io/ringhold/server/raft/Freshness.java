@@ -95,7 +95,7 @@ final class Freshness {
     boolean isYoung =
         point.index() >= 0
             && Duration.ofNanos(System.nanoTime() - point.beganAtNanos()).compareTo(age) <= 0;
-    return isYoung ? awaitApplied(point.index(), deadline) : awaitConfirmed(deadline);
+    return isYoung && isSoonApplied(point.index(), deadline) ? null : awaitConfirmed(deadline);
   }
 
   private @Nullable Refusal awaitApplied(long index, Deadline deadline)

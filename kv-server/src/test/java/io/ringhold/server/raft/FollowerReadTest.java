@@ -87,6 +87,27 @@ class FollowerReadTest {
     }
   }
 
+  /// The node forwards a read that is refused so. One that waits for its deadline is lost.
+  @Test
+  void aFollowerThatIsBehindLeavesBoundedReadsToTheLeader() throws Exception {
+    try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
+      String leader = awaitFollowers(cluster);
+      String follower = TestCluster.othersThan(leader).getFirst();
+      put(cluster, leader, "old");
+      cluster.firewall().freeze(leader, follower);
+      put(cluster, leader, "new");
+      var bounded = new ReadLevel.Bounded(Duration.ofHours(1));
+      for (int read = 0; read < 2; read++) {
+        assertThat(cluster.get(follower, "key", bounded, Duration.ofSeconds(1)))
+            .satisfiesAnyOf(
+                answer -> assertThat(TestCluster.text(answer)).isEqualTo("new"),
+                answer ->
+                    assertThat(((Answer.Refused) answer).refusal().reason())
+                        .isIn(Refusal.Reason.NOT_LEADER, Refusal.Reason.NO_LEADER));
+      }
+    }
+  }
+
   /// Only the leader knows whether it has expired.
   @Test
   void aValueThatExpiresIsLeftToTheLeader() throws Exception {
