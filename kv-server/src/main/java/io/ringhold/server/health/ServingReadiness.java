@@ -1,11 +1,13 @@
 package io.ringhold.server.health;
 
+import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.raft.RaftNode;
 import io.ringhold.server.raft.Replica;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Predicate;
 import org.eclipse.microprofile.health.HealthCheck;
 import org.eclipse.microprofile.health.HealthCheckResponse;
@@ -50,13 +52,16 @@ public class ServingReadiness implements HealthCheck {
       return response.down().withData("reason", "in maintenance").build();
     }
     RaftNode raft = node.raft();
-    long leaderless = count(raft, replica -> replica.leader() == null && belongs(node, replica));
-    long behind = count(raft, replica -> replica.lag() > LAG_MAX && belongs(node, replica));
-    long voting = count(raft, replica -> belongs(node, replica));
+    List<Replica> served = raft.replicas().stream().filter(one -> one.problem() == null).toList();
+    List<Replica> voting = placed(served, node.view().state(), node.self().storeId());
+    long leaderless = count(voting, replica -> replica.leader() == null);
+    long behind = count(voting, replica -> replica.lag() > LAG_MAX);
+    // A node without any replica is new, or has been drained: it can pass requests on.
+    boolean nothingIsServed = served.isEmpty() && !raft.quarantined().isEmpty();
     return response
-        .status(behind == 0 && hasLeaders(voting, leaderless) && !nothingIsServed(raft))
+        .status(behind == 0 && hasLeaders(voting.size(), leaderless) && !nothingIsServed)
         .withData("shards", raft.replicas().size())
-        .withData("leads", count(raft, replica -> node.name().equals(replica.leader())))
+        .withData("leads", count(served, replica -> node.name().equals(replica.leader())))
         .withData("leaderless", leaderless)
         .withData("behind", behind)
         .withData("quarantined", raft.quarantined().size())
@@ -86,19 +91,11 @@ public class ServingReadiness implements HealthCheck {
 
   /// A replica that has just been copied here has no leader before it has a vote, and one that has
   /// lost its vote has none until it is deleted: that takes nothing from the node.
-  private static boolean belongs(ServingNode node, Replica replica) {
-    return node.view().state().isPlaced(replica.shard(), node.self().storeId());
+  private static List<Replica> placed(List<Replica> served, ClusterState state, String storeId) {
+    return served.stream().filter(replica -> state.isPlaced(replica.shard(), storeId)).toList();
   }
 
-  /// A node without any replica is new, or has been drained: it can pass requests on.
-  private static boolean nothingIsServed(RaftNode raft) {
-    return !raft.quarantined().isEmpty() && count(raft, _ -> true) == 0;
-  }
-
-  private static long count(RaftNode raft, Predicate<Replica> question) {
-    return raft.replicas().stream()
-        .filter(replica -> replica.problem() == null)
-        .filter(question)
-        .count();
+  private static long count(List<Replica> replicas, Predicate<Replica> question) {
+    return replicas.stream().filter(question).count();
   }
 }
