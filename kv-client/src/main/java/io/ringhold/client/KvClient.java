@@ -11,6 +11,7 @@ import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.api.v1.PutRequest;
 import io.ringhold.api.v1.ScanRequest;
 import io.ringhold.api.v1.SqlRequest;
+import io.ringhold.api.v1.SqlResponse;
 import io.ringhold.api.v1.WatchRequest;
 import java.time.Duration;
 import java.util.List;
@@ -208,8 +209,20 @@ public final class KvClient implements AutoCloseable {
   /// Runs an SQL statement, or continues one. Call it again with the cursor of the result, until
   /// that is complete. A statement that may have written is never retried.
   ///
+  /// A fraction comes as the nearest Double; [#sqlExact] gives all of its digits. An integer beyond
+  /// Long, and a number beyond the range of Double, come as a BigDecimal.
+  ///
   /// @param cursor empty at first
   public SqlResult sql(String statement, String cursor) {
+    return SqlResult.of(sqlResponse(statement, cursor), false);
+  }
+
+  /// Like [#sql], but every number is a Long or a BigDecimal.
+  public SqlResult sqlExact(String statement, String cursor) {
+    return SqlResult.of(sqlResponse(statement, cursor), true);
+  }
+
+  private SqlResponse sqlResponse(String statement, String cursor) {
     if (!guard.equals(Wire.Guard.NONE)) {
       throw new IllegalStateException("a fence cannot protect SQL; use put, delete or batch");
     }
@@ -222,10 +235,9 @@ public final class KvClient implements AutoCloseable {
             options.deadline(),
             options.deadline().multipliedBy(3).dividedBy(4));
     boolean onlyReads = statement.matches("(?is)\\s*(select|explain)\\b.*");
-    return SqlResult.of(
-        onlyReads
-            ? anyNode.read(KvGrpc.getSqlMethod(), request)
-            : anyNode.changeOnce(KvGrpc.getSqlMethod(), request));
+    return onlyReads
+        ? anyNode.read(KvGrpc.getSqlMethod(), request)
+        : anyNode.changeOnce(KvGrpc.getSqlMethod(), request);
   }
 
   /// Watches the keys of a range; its direction and limit do not matter. The watch must be closed.

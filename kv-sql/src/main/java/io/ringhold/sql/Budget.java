@@ -64,7 +64,9 @@ final class Budget {
   }
 
   static long bytes(Value value) {
-    return BYTES_AROUND_VALUE + (value.number() == null ? value.bytes().length() : 0L);
+    return value instanceof Value.Decimal(var text)
+        ? Math.max(BYTES_AROUND_VALUE, text.length())
+        : BYTES_AROUND_VALUE + (value.isNumber() ? 0L : value.bytes().length());
   }
 
   static long bytes(List<Value> row) {

@@ -80,6 +80,7 @@ final class Expressions {
     nodes +=
         switch (translated) {
           case Expr.Constant(Value.Text(var text)) -> text.length() / BYTES_PER_NODE;
+          case Expr.Constant(Value.Decimal(var text)) -> text.length() / BYTES_PER_NODE;
           case Expr.Member(var path) ->
               path.stream().mapToInt(String::length).sum() / BYTES_PER_NODE;
           default -> 0;
@@ -92,7 +93,10 @@ final class Expressions {
     return switch (expression) {
       case NullValue _ -> new Expr.Constant(new Value.Null());
       case BooleanValue flag -> new Expr.Constant(Value.of(flag.getValue()));
-      case LongValue _, DoubleValue _ -> new Expr.Constant(Value.ofNumber(expression.toString()));
+      case LongValue _, DoubleValue _ -> number("", expression);
+      case SignedExpression signed
+          when signed.getSign() == '-' && signed.getExpression() instanceof DoubleValue digits ->
+          number("-", digits);
       case StringValue text -> new Expr.Constant(Value.of(Tokens.unquoted(text.toString())));
       case HexValue hex when hex.toString().strip().matches("[xX]'\\w*'") ->
           new Expr.Constant(
@@ -129,6 +133,12 @@ final class Expressions {
     };
   }
 
+  /// JSON allows no leading zeros.
+  private static Expr number(String sign, Expression digits) {
+    String json = sign + digits.toString().replaceFirst("^0+(?=\\d)", "");
+    return new Expr.Constant(Value.ofNumber(Arithmetic.requireShort(json)));
+  }
+
   private Expr between(Between between) {
     Expression left = between.getLeftExpression();
     return new Expr.Call(
@@ -154,7 +164,7 @@ final class Expressions {
     Operator mirrored = operator.mirrored();
     if (left instanceof Expr.Constant(var a)
         && right instanceof Expr.Constant(var b)
-        && a.number() != null) {
+        && a.isNumber()) {
       return new Expr.Constant(operator.apply(a, b));
     }
     if (left instanceof Expr.Constant && right == Expr.Column.KEY && mirrored != null) {
@@ -218,7 +228,7 @@ final class Expressions {
             binary(
                 Operator.TIMES,
                 aggregate(Aggregate.Kind.SUM, arguments.getFirst()),
-                new Expr.Constant(new Value.Real(1)));
+                new Expr.Constant(new Value.Decimal("1.0")));
         yield binary(Operator.DIVIDE, sum, aggregate(Aggregate.Kind.COUNT, arguments.getFirst()));
       }
       default ->

@@ -2,9 +2,8 @@ package io.ringhold.sql;
 
 import io.ringhold.storage.Bytes;
 import java.util.Optional;
-import java.util.function.DoubleBinaryOperator;
+import java.util.function.BinaryOperator;
 import java.util.function.IntPredicate;
-import java.util.function.LongBinaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -60,11 +59,11 @@ enum Operator {
       case AT_MOST -> ordered(a, b, order -> order <= 0);
       case GREATER -> ordered(a, b, order -> order > 0);
       case AT_LEAST -> ordered(a, b, order -> order >= 0);
-      case PLUS -> compute(a, b, Math::addExact, Double::sum);
-      case MINUS -> compute(a, b, Math::subtractExact, (x, y) -> x - y);
-      case TIMES -> compute(a, b, Math::multiplyExact, (x, y) -> x * y);
-      case DIVIDE -> compute(a, b, Math::divideExact, (x, y) -> x / y);
-      case REMAINDER -> compute(a, b, (x, y) -> x % y, (x, y) -> x % y);
+      case PLUS -> compute(a, b, Arithmetic::plus);
+      case MINUS -> compute(a, b, Arithmetic::minus);
+      case TIMES -> compute(a, b, Arithmetic::times);
+      case DIVIDE -> compute(a, b, Arithmetic::divide);
+      case REMAINDER -> compute(a, b, Arithmetic::remainder);
       case CONCAT -> new Value.Text(Budget.requireSmall(a.bytes().concat(b.bytes())));
       case LIKE -> Value.of(matches(a.bytes(), b.bytes()));
     };
@@ -73,31 +72,17 @@ enum Operator {
   /// A text is neither less nor greater than a number. Otherwise `DELETE ... WHERE age < '18'`
   /// would delete everybody.
   private static Value ordered(Value a, Value b, IntPredicate holds) {
-    return (a.number() == null) == (b.number() == null)
+    return a.isNumber() == b.isNumber()
         ? Value.of(holds.test(Value.compare(a, b)))
         : new Value.Null();
   }
 
-  private static Value compute(
-      Value a, Value b, LongBinaryOperator exactly, DoubleBinaryOperator roughly) {
-    Number x = number(a);
-    Number y = number(b);
+  private static Value compute(Value a, Value b, BinaryOperator<Value> operation) {
     try {
-      if (x instanceof Long left && y instanceof Long right) {
-        return new Value.Int(exactly.applyAsLong(left, right));
-      }
-    } catch (ArithmeticException _) {
-      // An overflow gives a real number, and a division by zero gives NULL.
+      return operation.apply(a, b);
+    } catch (ArithmeticException _) { // the exponent has overflowed
+      throw Arithmetic.tooLong();
     }
-    return Value.of(roughly.applyAsDouble(x.doubleValue(), y.doubleValue()));
-  }
-
-  private static Number number(Value value) {
-    if (value.number() instanceof Number number) {
-      return number;
-    }
-    throw SqlException.invalid(
-        "arithmetic needs numbers, and found a text. To skip such rows, add a condition like WHERE size >= 0");
   }
 
   /// No regular expression: some patterns would make it run for hours.

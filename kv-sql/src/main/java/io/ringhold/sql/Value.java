@@ -19,7 +19,16 @@ public sealed interface Value {
 
   record Int(long value) implements Value {}
 
-  record Real(double value) implements Value {}
+  /// Any other number, as it is written in JSON. So a copy has the same digits.
+  record Decimal(String text) implements Value {
+    public Decimal {
+      try {
+        var _ = new BigDecimal(text);
+      } catch (NumberFormatException _) {
+        throw Arithmetic.tooLong();
+      }
+    }
+  }
 
   /// The bytes need not be UTF-8.
   record Text(Bytes bytes) implements Value {}
@@ -29,10 +38,6 @@ public sealed interface Value {
 
   static Value of(boolean value) {
     return new Bool(value);
-  }
-
-  static Value of(double value) {
-    return Double.isFinite(value) ? new Real(value) : new Null();
   }
 
   static Value of(String text) {
@@ -51,9 +56,9 @@ public sealed interface Value {
 
   static Value ofNumber(String digits) {
     try {
-      return new Int(Long.parseLong(digits));
+      return digits.equals("-0") ? new Decimal(digits) : new Int(Long.parseLong(digits));
     } catch (NumberFormatException _) {
-      return of(Double.parseDouble(digits));
+      return new Decimal(digits);
     }
   }
 
@@ -76,7 +81,8 @@ public sealed interface Value {
     return switch (this) {
       case Null _ -> Bytes.EMPTY;
       case Text(var bytes) -> bytes;
-      case Bool _, Int _, Real _, Json _ -> json().bytes();
+      case Decimal(var text) -> Bytes.utf8(text);
+      case Bool _, Int _, Json _ -> json().bytes();
     };
   }
 
@@ -86,7 +92,7 @@ public sealed interface Value {
       case Null _ -> JsonText.of(null);
       case Bool(var value) -> JsonText.of(value);
       case Int(var value) -> JsonText.of(value);
-      case Real(var value) -> JsonText.of(value);
+      case Decimal _ -> JsonText.parse(bytes());
       case Json(var json) -> json;
       case Text(var bytes) ->
           bytes.text() instanceof String text
@@ -95,40 +101,36 @@ public sealed interface Value {
     };
   }
 
-  /// A Long or a Double; null if the value is not a number.
-  default @Nullable Number number() {
+  /// Null if the value is not a number.
+  default @Nullable BigDecimal number() {
     return switch (this) {
-      case Bool(var value) -> value ? 1L : 0L;
-      case Int(var value) -> value;
-      case Real(var value) -> value;
+      case Bool(var value) -> value ? BigDecimal.ONE : BigDecimal.ZERO;
+      case Int(var value) -> BigDecimal.valueOf(value);
+      case Decimal(var text) -> new BigDecimal(text);
       case Null _, Text _, Json _ -> null;
     };
   }
 
+  default boolean isNumber() {
+    return this instanceof Bool || this instanceof Int || this instanceof Decimal;
+  }
+
   default boolean isTrue() {
-    return number() instanceof Number number && number.doubleValue() != 0;
+    return number() instanceof BigDecimal number && number.signum() != 0;
   }
 
   static int compare(Value one, Value other) {
     if (one instanceof Null || other instanceof Null) {
       return Boolean.compare(other instanceof Null, one instanceof Null);
     }
-    Number a = one.number();
-    Number b = other.number();
+    BigDecimal a = one.number();
+    BigDecimal b = other.number();
     if (a == null && b == null) {
       return one.bytes().compareTo(other.bytes());
     }
     if (a == null || b == null) {
       return a == null ? 1 : -1;
     }
-    return a instanceof Long x && b instanceof Long y
-        ? Long.compare(x, y)
-        : exact(a).compareTo(exact(b));
-  }
-
-  private static BigDecimal exact(Number number) {
-    return number instanceof Long whole
-        ? BigDecimal.valueOf(whole)
-        : new BigDecimal(number.doubleValue());
+    return a.compareTo(b);
   }
 }

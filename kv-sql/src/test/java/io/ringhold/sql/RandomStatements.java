@@ -44,7 +44,11 @@ record RandomStatements(Random random) {
           "-3",
           "" + random.nextInt(50));
     }
-    String sum = number(depth - 1) + any(" + ", " - ", " * ", " / ") + number(depth - 1);
+    // A double and a decimal would round other quotients differently.
+    String sum =
+        random.nextInt(4) == 0
+            ? any(number(depth - 1) + " / " + any("0", "2", "-4", "0.5"), "(size / LENGTH(key))")
+            : number(depth - 1) + any(" + ", " - ", " * ") + number(depth - 1);
     return any(sum, "(" + sum + ")");
   }
 

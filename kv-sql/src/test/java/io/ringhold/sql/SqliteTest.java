@@ -61,11 +61,11 @@ class SqliteTest {
     }
   }
 
-  /// SQLite adds real numbers with a correction for rounding.
+  /// SQLite rounds an average to a double.
   private static int roughly(Value a, Value b) {
-    return a instanceof Value.Real(var x)
-            && b instanceof Value.Real(var y)
-            && Math.abs(x - y) < 1e-6
+    return a instanceof Value.Decimal(var x)
+            && b instanceof Value.Decimal(var y)
+            && Math.abs(Double.parseDouble(x) - Double.parseDouble(y)) < 1e-6
         ? 0
         : Value.compare(a, b);
   }

@@ -54,7 +54,7 @@ public final class SqlCommand implements Callable<Integer> {
             Interruption.then(() ->
                 console.say("kv: interrupted; rows that the statement has changed stay changed"))) {
       do {
-        page = client.sql(statement, page == null ? "" : page.cursor());
+        page = client.sqlExact(statement, page == null ? "" : page.cursor());
         changed += page.changed();
         read += page.read();
         rows += page.rows().size();

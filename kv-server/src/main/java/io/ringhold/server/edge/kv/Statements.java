@@ -87,7 +87,7 @@ public final class Statements {
       case Value.Null _ -> wire;
       case Value.Bool(var flag) -> wire.setFlag(flag);
       case Value.Int(var number) -> wire.setInteger(number);
-      case Value.Real(var number) -> wire.setReal(number);
+      case Value.Decimal(var text) -> wire.setReal(Double.parseDouble(text)).setDecimal(text);
       case Value.Json(var json) -> wire.setJson(json.toString());
       case Value.Text(var bytes) ->
           bytes.text() instanceof String text
