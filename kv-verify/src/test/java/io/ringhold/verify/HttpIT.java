@@ -154,6 +154,16 @@ class HttpIT extends WithUsers {
   }
 
   @Test
+  void theSchemeOfALoginIgnoresCase() throws Exception {
+    String login =
+        Base64.getEncoder().encodeToString(("boss:" + passwords.get("boss")).getBytes(UTF_8));
+    assertThat(send("", "GET health", "Authorization", "basic  " + login).statusCode())
+        .isEqualTo(200);
+    assertThat(send("", "GET health", "Authorization", "bearer a.b.c").body())
+        .contains("the token was refused");
+  }
+
+  @Test
   void concurrentChangesOfOneValueAllCount() throws Exception {
     expect(200, "PUT kv/shared?ttl=1h {\"n\": 0}");
     List<Callable<String>> changes = new ArrayList<>();

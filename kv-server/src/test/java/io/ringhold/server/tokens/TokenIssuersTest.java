@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JOSEObjectType;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.crypto.ECDSASigner;
@@ -80,10 +81,19 @@ class TokenIssuersTest {
   }
 
   private static String signed(ECKey key, JWTClaimsSet.Builder claims) throws JOSEException {
-    SignedJWT token =
-        new SignedJWT(
-            new JWSHeader.Builder(JWSAlgorithm.ES256).keyID(key.getKeyID()).build(),
-            claims.build());
+    return signed(key, new JWSHeader.Builder(JWSAlgorithm.ES256), claims);
+  }
+
+  private String ofType(String type) throws JOSEException {
+    return signed(
+        key,
+        new JWSHeader.Builder(JWSAlgorithm.ES256).type(new JOSEObjectType(type)),
+        claims(HOUR));
+  }
+
+  private static String signed(ECKey key, JWSHeader.Builder header, JWTClaimsSet.Builder claims)
+      throws JOSEException {
+    SignedJWT token = new SignedJWT(header.keyID(key.getKeyID()).build(), claims.build());
     token.sign(new ECDSASigner(key));
     return token.serialize();
   }
@@ -99,6 +109,15 @@ class TokenIssuersTest {
     nowMs += 10_000;
     assertThat(issuers.identity(signed(key, claims(HOUR))))
         .isEqualTo(Identity.user("k8s/" + SUBJECT));
+  }
+
+  @Test
+  void accessTokensAreTakenButNoTokensForOtherPurposes() throws Exception {
+    for (String type :
+        List.of("JWT", "application/jwt", "at+jwt", "at+JWT", "application/at+jwt")) {
+      assertThat(issuers.identity(ofType(type))).isEqualTo(Identity.user(SUBJECT));
+    }
+    assertRefused(ofType("logout+jwt"));
   }
 
   @Test

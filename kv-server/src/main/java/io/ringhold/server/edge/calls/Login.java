@@ -231,9 +231,14 @@ public class Login implements ServerInterceptor, Prioritized {
   }
 
   private Identity byHeader(String authorization) {
-    return authorization.startsWith(BEARER)
-        ? byToken(authorization.substring(BEARER.length()))
+    return hasScheme(authorization, BEARER)
+        ? byToken(authorization.substring(BEARER.length()).strip())
         : byPassword(authorization);
+  }
+
+  /// A scheme ignores case (RFC 9110, 11.1).
+  private static boolean hasScheme(String authorization, String scheme) {
+    return authorization.regionMatches(true, 0, scheme, 0, scheme.length());
   }
 
   private Identity byToken(String token) {
@@ -256,8 +261,9 @@ public class Login implements ServerInterceptor, Prioritized {
 
   private static String[] userAndPassword(String authorization) {
     try {
-      if (authorization.startsWith(BASIC)) {
-        byte[] decoded = Base64.getDecoder().decode(authorization.substring(BASIC.length()));
+      if (hasScheme(authorization, BASIC)) {
+        byte[] decoded =
+            Base64.getDecoder().decode(authorization.substring(BASIC.length()).strip());
         String[] parts = new String(decoded, StandardCharsets.UTF_8).split(":", 2);
         if (parts.length == 2) {
           return parts;
