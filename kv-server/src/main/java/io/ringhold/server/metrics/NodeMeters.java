@@ -20,6 +20,7 @@ import java.util.function.ToLongFunction;
 
 /// Gauges of a node that serves; they go when it stops.
 public final class NodeMeters implements AutoCloseable {
+  private static final String REPLICAS = "ringhold.node.replicas";
   private static final int LEVELS = 7;
   private static final Duration ONE_SCRAPE = Duration.ofMillis(500);
 
@@ -32,12 +33,15 @@ public final class NodeMeters implements AutoCloseable {
     this.replicas =
         new ReplicaMeters(
             registry, () -> raft.replicas().stream().map(Replica::report).toList(), ONE_SCRAPE);
-    // The first scrape should find the replicas' gauges.
-    var _ = replicas.reports();
     shards(raft);
     tables();
     memory(raft, engine);
     disk(disk);
+  }
+
+  /// Registers the gauges of new replicas and removes those of old ones, by counting the replicas.
+  public static void followReplicas(MeterRegistry registry) {
+    registry.find(REPLICAS).gauges().forEach(Gauge::value);
   }
 
   private void shards(RaftNode raft) {
@@ -49,7 +53,7 @@ public final class NodeMeters implements AutoCloseable {
                 .filter(Replica::leads)
                 .mapToInt(replica -> replica.machine().leases())
                 .sum());
-    gauge("ringhold.node.replicas", "Replicas on this node.", () -> replicas.reports().size());
+    gauge(REPLICAS, "Replicas on this node.", () -> replicas.reports().size());
     gauge(
         "ringhold.node.leaderships",
         "Shards that this node leads.",

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Gauges of each replica of this node, labelled `shard`.
 ///
-/// All gauges of one scrape read the same reports. A scrape that meets a new replica registers its
-/// gauges, and one that misses an old replica removes them.
+/// All gauges of one scrape read the same reports. Reading them registers the gauges of a new
+/// replica, and removes those of an old one.
 final class ReplicaMeters implements AutoCloseable {
   /// @param value negative when the replica cannot tell
   private record Figure(
