@@ -27,6 +27,8 @@ x-node: &node
 x-cluster: &cluster
   RINGHOLD_CLUSTER: compose
   RINGHOLD_MEMBERS: node-0=node-0:7400/node-0:7500,node-1=node-1:7400/node-1:7500,node-2=node-2:7400/node-2:7500
+  # Under any other name, a website could reach the nodes through your browser.
+  RINGHOLD_HTTP_HOSTS: node-0,node-1,node-2,host.docker.internal
   QUARKUS_SHUTDOWN_DELAY: 2s
 
 services:

@@ -69,6 +69,7 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
     patch:
       summary: Changes members of a JSON value in one atomic step (RFC 7396).
+      description: A JSON Patch (RFC 6902) is refused with 415.
       parameters:
       - $ref: "#/components/parameters/key"
       - $ref: "#/components/parameters/keyspace"

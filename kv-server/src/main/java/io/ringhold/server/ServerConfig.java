@@ -64,6 +64,9 @@ public interface ServerConfig {
   @WithDefault("7600")
   int httpPort();
 
+  /// If given, the HTTP API answers only to these names, to `localhost` and to IP addresses.
+  Optional<List<String>> httpHosts();
+
   @WithDefault("7700")
   int managementPort();
 

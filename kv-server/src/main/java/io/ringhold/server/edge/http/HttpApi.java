@@ -22,7 +22,9 @@ import io.vertx.ext.web.RoutingContext;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Singleton;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
@@ -35,7 +37,7 @@ class HttpApi {
   private static final int ORDER = -10;
 
   private final HttpCalls calls;
-  private final boolean isOnLoopback;
+  private final HostNames names;
   private final Timing timing;
 
   /// By path, then by method. A star stands for the rest of the path.
@@ -47,10 +49,12 @@ class HttpApi {
       Histories histories,
       @GrpcService AdminService admin,
       @ConfigProperty(name = "quarkus.http.host") String host,
+      @ConfigProperty(name = "ringhold.http-hosts") Optional<List<String>> listed,
+      @ConfigProperty(name = "kubernetes.service.host") Optional<String> kubernetes,
       Timing timing) {
     this.timing = timing;
     this.calls = calls;
-    this.isOnLoopback = Browsers.isLoopback(host);
+    this.names = new HostNames(host, listed.orElse(List.of()), kubernetes.isPresent());
     var siblings = new SiblingEndpoints(nodes);
     var keys = new KeyEndpoints(nodes, siblings);
     var cluster = new ClusterEndpoints(nodes, admin);
@@ -165,7 +169,7 @@ class HttpApi {
   private void serve(HttpServerRequest http) {
     var exchange = new Exchange(http, timing.stall());
     try {
-      Browsers.requireOwnPage(http, isOnLoopback);
+      Browsers.requireOwnPage(http, names);
       Endpoint endpoint = find(http);
       exchange.begin(
           endpoint,

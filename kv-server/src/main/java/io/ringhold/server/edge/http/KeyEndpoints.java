@@ -22,6 +22,7 @@ import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.wire.Errors;
 import io.ringhold.server.wire.Responses;
 import io.ringhold.storage.Bytes;
+import java.util.Locale;
 import java.util.Map;
 
 /// GET, PUT, PATCH and DELETE of one key. It passes the keys of AVAILABLE keyspaces on.
@@ -115,7 +116,7 @@ record KeyEndpoints(NodeHolder nodes, SiblingEndpoints siblings) {
   Reply patch(Request request) throws InterruptedException {
     request.refuse(
         "With If-Match a patch is applied at most once", "Idempotency-Key", "If-None-Match");
-    JsonText patch = JsonText.parse(request.body());
+    JsonText patch = mergePatch(request);
     Condition asked = request.condition();
     Deadline deadline = Calls.deadline();
     for (long reserved = 0; ; ) {
@@ -140,6 +141,20 @@ record KeyEndpoints(NodeHolder nodes, SiblingEndpoints siblings) {
         Rewrites.backOff();
       }
     }
+  }
+
+  /// As a merge patch, a JSON Patch (RFC 6902) would replace the value with its list of operations.
+  /// The type alone does not tell: curl sends both as a form, or as plain JSON.
+  private static JsonText mergePatch(Request request) {
+    JsonText patch = JsonText.parse(request.body());
+    if (request.header("Content-Type").toLowerCase(Locale.ROOT).contains("json-patch")
+        || (patch.kind() == JsonText.Kind.ARRAY
+            && patch.elements().stream().allMatch(one -> one.members().containsKey("op")))) {
+      throw Errors.invalid(
+          Problems.NOT_MERGE_PATCH,
+          "this is a JSON Patch, which is not supported; nothing was changed. Send the members to set, like {\"a\": 3}, as application/merge-patch+json, or replace the value with PUT");
+    }
+    return patch;
   }
 
   private static PutRequest.Builder putOf(Request request, Bytes value) {

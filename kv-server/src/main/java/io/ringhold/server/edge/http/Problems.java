@@ -14,6 +14,7 @@ final class Problems {
   static final String WRONG_METHOD = "WRONG_METHOD";
   static final String NOT_FOUND = "NOT_FOUND";
   static final String NOT_JSON = "NOT_JSON";
+  static final String NOT_MERGE_PATCH = "NOT_MERGE_PATCH";
 
   private Problems() {}
 
@@ -37,6 +38,9 @@ final class Problems {
                 ". Retry with the same Idempotency-Key if it had one, or read the key"));
     problem.put("metadata", info.getMetadataMap());
     Reply reply = Reply.of(status, "application/problem+json", Reply.line(problem));
+    if (status == 415) {
+      return reply.with("Accept-Patch", "application/merge-patch+json");
+    }
     return status == 401
         // Basic works too, but would make a browser open its own dialog, and remember the password.
         ? reply.with("WWW-Authenticate", "Bearer realm=\"ringhold\"")
@@ -53,6 +57,7 @@ final class Problems {
       case "HISTORY_GONE" -> 410;
       case "CONDITION_FAILED", "FENCED" -> 412;
       case "LIMIT_EXCEEDED" -> 413;
+      case NOT_MERGE_PATCH -> 415;
       case "QUOTA_EXCEEDED" -> 429;
       // Not 502 to 504, which proxies retry.
       case "INDETERMINATE" -> 500;
