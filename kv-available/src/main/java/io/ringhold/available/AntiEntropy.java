@@ -25,6 +25,7 @@ final class AntiEntropy {
 
   void step() {
     pulls.values().forEach(Pull::step);
+    statusOfAll().ifPresent(all -> contents.caughtUp(all.values()));
     statusOfAll().ifPresent(this::collect);
   }
 

@@ -1,6 +1,7 @@
 package io.ringhold.available;
 
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
@@ -13,6 +14,10 @@ import java.util.function.Predicate;
 /// The vector `seen` holds for all keys at once: each write that it covers is here, or was
 /// superseded. It is joined into the vector of every key, present or not. So a collected tombstone
 /// still defeats the values that it deleted, however late a message or a hint brings them.
+///
+/// The disk may be an earlier copy of itself, and then its counter is behind dots that others hold.
+/// So the counter skips every dot of this actor that it hears of, and a new life begins at the
+/// clock.
 final class Contents {
   private static final long PAGE_BYTES = 256 << 10;
 
@@ -24,6 +29,10 @@ final class Contents {
   /// While a replica is down nothing can be collected, and sweeps must stay short.
   private static final long FRUITLESS_LEAF_COST_BYTES = SWEEP_BYTES / 16;
 
+  /// More than one thread can give, so the counter of a life stays behind the clock.
+  private static final long DOTS_PER_MS = 1_000;
+
+  private final Actor self;
   private final Policy policy;
   private final Store store;
   private final MerkleTree tree;
@@ -31,8 +40,11 @@ final class Contents {
   private int sweptLeaf = -1;
   private VersionVector seen;
   private long counter;
+  private boolean hasIssued;
+  private boolean isCatchingUp = true;
 
-  Contents(Policy policy, Store store, int treeDepth) {
+  Contents(Actor self, Policy policy, Store store, int treeDepth) {
+    this.self = self;
     this.policy = policy;
     this.store = store;
     tree = new MerkleTree(treeDepth);
@@ -51,7 +63,24 @@ final class Contents {
   }
 
   Reply.Status status() {
-    return new Reply.Status(counter, seen, tree.root());
+    return new Reply.Status(isCatchingUp ? seen.listed(self) : counter, seen, tree.root());
+  }
+
+  boolean isCatchingUp() {
+    return isCatchingUp;
+  }
+
+  /// It has pulled from all others, so it has each of its own writes that any of them had.
+  void caughtUp(Collection<Reply.Status> others) {
+    others.forEach(status -> skipTo(status.seen().listed(self)));
+    isCatchingUp = false;
+  }
+
+  private void skipTo(long used) {
+    if (used > counter) {
+      counter = used;
+      store.saveCounter(counter);
+    }
   }
 
   Siblings get(Blob key) {
@@ -62,8 +91,9 @@ final class Contents {
     return new Siblings(seen.join(stored.vector()), stored.all());
   }
 
-  Dot nextDot(Actor self) {
-    store.saveCounter(++counter);
+  Dot nextDot(long nowMs) {
+    skipTo(Math.max(counter + 1, hasIssued ? 0 : nowMs * DOTS_PER_MS));
+    hasIssued = true;
     return new Dot(self, counter);
   }
 
@@ -74,6 +104,7 @@ final class Contents {
 
   void replace(Blob key, Siblings before, Siblings after) {
     if (!after.equals(before)) {
+      skipTo(after.vector().listed(self));
       int leaf = tree.leafOf(key);
       store.put(leaf, key, after);
       index(leaf, key, before, after);

@@ -11,4 +11,7 @@ public interface Peers {
 
   /// All of them: this node first, those that seem to be down last. Only speed depends on it.
   List<Actor> nearestFirst(List<Actor> replicas);
+
+  /// Whether it is not worth waiting for when another replica has answered.
+  boolean seemsDown(Actor replica);
 }

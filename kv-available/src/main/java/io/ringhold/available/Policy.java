@@ -60,7 +60,8 @@ public enum Policy {
 
   /// @param before must have every earlier write of the dot's actor: the new vector covers them
   Siblings apply(Siblings before, Change change, Dot dot, long nowMs) {
-    var replaced = replacedBy(change, dot);
+    // Tombstones are not collected while a replica is away, and must not fill the key meanwhile.
+    var replaced = replacedBy(change, dot).or(before::isSpent);
     var next = new ArrayList<>(before.without(replaced).all());
     next.add(sibling(before, change, dot, nowMs));
     next.sort(Siblings.BY_DOT);
@@ -109,13 +110,16 @@ public enum Policy {
       case SIBLINGS, COUNTER -> siblings;
       case LAST_WRITE_WINS_MAY_LOSE_DATA ->
           new Siblings(siblings.vector(), all.stream().max(BY_TIME).stream().toList());
-      case ADD_WINS_SET ->
-          siblings.without(one -> one instanceof Sibling.Value value && isRemoved(value, all));
+      case ADD_WINS_SET -> {
+        var tombstones = all.stream().filter(Sibling.Tombstone.class::isInstance).toList();
+        yield siblings.without(
+            one -> one instanceof Sibling.Value value && isRemoved(value, tombstones));
+      }
     };
   }
 
-  private static boolean isRemoved(Sibling.Value value, List<Sibling> all) {
-    return all.stream()
+  private static boolean isRemoved(Sibling.Value value, List<Sibling> tombstones) {
+    return tombstones.stream()
         .anyMatch(one -> one instanceof Sibling.Tombstone tombstone && tombstone.removes(value));
   }
 }

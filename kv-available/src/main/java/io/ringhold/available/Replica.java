@@ -40,7 +40,7 @@ public final class Replica {
       int treeDepth,
       long firstTicket) {
     this.self = self;
-    contents = new Contents(policy, store, treeDepth);
+    contents = new Contents(self, policy, store, treeDepth);
     nextTicket = firstTicket;
     group = new Group(policy, withMember(self, set), peers);
     antiEntropy = new AntiEntropy(self, group, contents);
@@ -84,6 +84,12 @@ public final class Replica {
     return antiEntropy.takeRound();
   }
 
+  /// True until it has pulled from every other replica once. Till then it cannot know whether its
+  /// disk was set back, and lacks writes of its own.
+  public boolean isCatchingUp() {
+    return contents.isCatchingUp();
+  }
+
   /// Equal on replicas that hold the same writes.
   public long digest() {
     return contents.tree().root();
@@ -113,14 +119,17 @@ public final class Replica {
       tickets.removeFirst();
     }
     tickets.add(++nextTicket);
-    return new Reply.Ticket(nextTicket);
+    return new Reply.Ticket(nextTicket, isCatchingUp());
   }
 
   private Reply issue(Request.Issue issue) {
     var before = contents.get(issue.key());
-    var after = group.policy().apply(before, issue.change(), contents.nextDot(self), issue.nowMs());
+    var after =
+        group
+            .policy()
+            .apply(before, issue.change(), contents.nextDot(issue.nowMs()), issue.nowMs());
     // Merges are never refused, so a key can be over a limit. It must be allowed to shrink.
-    if (after.all().size() > Math.max(SIBLINGS_MAX, before.all().size())
+    if (after.live().count() > Math.max(SIBLINGS_MAX, before.live().count())
         || after.bytes() > Math.max(KEY_BYTES_MAX, before.bytes())) {
       return new Reply.Refused(TOO_LARGE);
     }

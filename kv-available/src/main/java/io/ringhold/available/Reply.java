@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The answer to a [Request].
 public sealed interface Reply {
-  record Ticket(long number) implements Reply {}
+  /// @param catchingUp see [Replica#isCatchingUp]
+  record Ticket(long number, boolean catchingUp) implements Reply {}
 
   record State(Siblings siblings) implements Reply {}
 
@@ -14,7 +15,7 @@ public sealed interface Reply {
 
   record Digest(long hash, VersionVector vector) implements Reply {}
 
-  /// @param counter of the replica's newest dot
+  /// @param counter it has all its own writes up to this one
   /// @param seen the writes, to any key, that it has or knows to be superseded
   /// @param root of its Merkle tree
   record Status(long counter, VersionVector seen, long root) implements Reply {}

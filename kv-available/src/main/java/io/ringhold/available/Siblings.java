@@ -44,6 +44,12 @@ public record Siblings(VersionVector vector, List<Sibling> all) {
     return all.stream().filter(Sibling.Value.class::isInstance).map(Sibling.Value.class::cast);
   }
 
+  /// Whether it is a tombstone that says no more than the vector does: all that it removes has
+  /// arrived. Any later write can take its place.
+  boolean isSpent(Sibling sibling) {
+    return sibling instanceof Sibling.Tombstone tombstone && vector.covers(tombstone.observed());
+  }
+
   /// Keeps what both have, and what one has and the other has not heard of.
   Siblings merge(Siblings other) {
     var kept = new ArrayList<Sibling>();

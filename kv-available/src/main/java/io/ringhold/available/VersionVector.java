@@ -53,6 +53,12 @@ public record VersionVector(long epoch, List<Dot> newest) {
     return new VersionVector(Math.max(epoch, other.epoch), joined);
   }
 
+  /// 0 unless the actor is listed.
+  long listed(Actor actor) {
+    long counter = counter(actor);
+    return counter == Long.MAX_VALUE ? 0 : Math.max(0, counter);
+  }
+
   /// -1 for an unknown actor: one that is listed with 0 must stay listed, or it would be retired.
   private long counter(Actor actor) {
     for (var dot : newest) {

@@ -3,13 +3,19 @@ package io.ringhold.available;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.SequencedMap;
 import java.util.function.Consumer;
 
 /// One write: a ticket from the nearest replica, a dot from the same, then copies to all others.
 ///
 /// Until a ticket is spent, a failure means "not applied". After that it means "indeterminate", and
 /// no other replica is asked for a dot: the write would exist twice.
+///
+/// A dot supersedes the earlier writes of its actor that the actor does not have. So a replica that
+/// [is catching up][Replica#isCatchingUp] gives one only if no other can, and gets the key from the
+/// others first.
 final class Write {
   private final Group group;
   private final Hints hints;
@@ -19,6 +25,10 @@ final class Write {
   private final long nowMs;
   private final Consumer<Outcome> then;
   private final Deque<Actor> untried;
+
+  /// With their tickets.
+  private final SequencedMap<Actor, Long> catchingUp = new LinkedHashMap<>();
+
   private final List<Actor> stored = new ArrayList<>();
   private int awaited;
   private boolean answered;
@@ -46,10 +56,20 @@ final class Write {
   }
 
   private void reserve() {
+    if (!catchingUp.isEmpty()) {
+      untried.removeIf(group.peers()::seemsDown);
+    }
     // Those that have failed just now would hardly take a copy. Giving up here spares the client
     // an indeterminate write.
-    if (!group.set().isQuorum(untried, w)) {
+    var left = new ArrayList<>(untried);
+    left.addAll(catchingUp.keySet());
+    if (!group.set().isQuorum(left, w)) {
       refuse(Refusal.unavailable("fewer than W = " + w + " replicas can be reached"));
+      return;
+    }
+    if (untried.isEmpty()) {
+      var first = catchingUp.pollFirstEntry();
+      catchUp(first.getKey(), first.getValue(), new ArrayDeque<>(catchingUp.keySet()));
       return;
     }
     var replica = untried.remove();
@@ -57,10 +77,38 @@ final class Write {
         replica,
         new Request.Reserve(),
         reply -> {
-          if (reply instanceof Reply.Ticket(long ticket)) {
-            issue(replica, ticket);
+          switch (reply) {
+            case Reply.Ticket ticket when ticket.catchingUp() -> {
+              catchingUp.put(replica, ticket.number());
+              reserve();
+            }
+            case Reply.Ticket ticket -> issue(replica, ticket.number());
+            default -> reserve();
+          }
+        });
+  }
+
+  /// Gives the issuer what the others have of the key, and then asks for the dot.
+  private void catchUp(Actor issuer, long ticket, Deque<Actor> others) {
+    if (others.isEmpty()) {
+      issue(issuer, ticket);
+      return;
+    }
+    copy(others.remove(), issuer, () -> catchUp(issuer, ticket, others), this::reserve);
+  }
+
+  private void copy(Actor from, Actor to, Runnable then, Runnable ifNotTaken) {
+    group.ask(
+        from,
+        new Request.Get(key),
+        reply -> {
+          if (reply instanceof Reply.State(var siblings)) {
+            group.ask(
+                to,
+                new Request.Merge(key, siblings),
+                merged -> (merged instanceof Reply.Merged ? then : ifNotTaken).run());
           } else {
-            reserve();
+            then.run();
           }
         });
   }
@@ -84,19 +132,26 @@ final class Write {
 
   private void replicate(Actor issuer, Siblings siblings) {
     stored.add(issuer);
-    var copy = new Request.Merge(key, siblings);
+    var merge = new Request.Merge(key, siblings);
+    // The context of a remove may have the `seen` of another replica, which is ahead of the
+    // issuer's
+    // for as long as a third is away. Only with that in the key's vector is the tombstone spent.
+    boolean isBehind = !siblings.vector().covers(change.context());
     for (var replica : group.set().members()) {
       if (!replica.equals(issuer)) {
         awaited++;
         group.ask(
             replica,
-            copy,
+            merge,
             reply -> {
               awaited--;
               if (reply instanceof Reply.Merged) {
                 stored.add(replica);
+                if (isBehind) {
+                  copy(replica, issuer, () -> {}, () -> {});
+                }
               } else {
-                hints.keep(replica, group.set().epoch(), copy, nowMs);
+                hints.keep(replica, group.set().epoch(), merge, nowMs);
               }
               decide(siblings);
             });

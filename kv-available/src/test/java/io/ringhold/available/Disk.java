@@ -33,6 +33,15 @@ final class Disk implements Store {
     sync();
   }
 
+  /// As a snapshot of the volume would keep it.
+  Disk copy() {
+    var copy = new Disk();
+    copy.rows.putAll(rows);
+    copy.counter = counter;
+    copy.seen = seen;
+    return copy;
+  }
+
   Map<Blob, List<Sibling>> contents() {
     var contents = new TreeMap<Blob, List<Sibling>>();
     rows.forEach((key, row) -> contents.put(key, row.siblings().all()));

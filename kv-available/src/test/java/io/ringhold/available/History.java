@@ -5,9 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.ArrayList;
 import java.util.List;
 
-/// One simulated history: clients and faults, then healing, then old requests once more.
+/// One simulated history: clients and faults, then healing, perhaps disks that are set back, then
+/// old requests once more.
 final class History {
   private static final int OPERATIONS = 24;
+  private static final int OPERATIONS_AFTER_SET_BACK = 8;
   private static final int STORM_MS = 400;
   private static final int FAULT_MS_MAX = 200;
   private static final int HEALING_MS_MAX = 60_000;
@@ -43,10 +45,14 @@ final class History {
     for (int faults = world.between(0, 6); faults > 0; faults--) {
       world.after(world.between(0, STORM_MS), this::fault);
     }
+    cluster.nodes.forEach(node -> world.after(world.between(0, STORM_MS), node::takeSnapshot));
     world.run(STORM_MS);
     cluster.calmDown();
     world.run(FAULT_MS_MAX);
     heal();
+    if (world.chance(30)) {
+      setBack(usual);
+    }
     for (var clients : keys) {
       if (holders().getFirst().disk().get(clients.key) == null) {
         cluster.tally.count(Tally.Event.KEY_COLLECTED);
@@ -98,6 +104,29 @@ final class History {
     node.loseDisk();
     world.after(1, node::start);
     world.after(noticedAfterMs, () -> cluster.replace(store));
+  }
+
+  /// All disks but one may be set back, and clients come at once. The network is calm: a replica
+  /// cannot learn of the writes that it has forgotten from those that it cannot reach.
+  private void setBack(Quorums quorums) {
+    world.run(2L * Node.DEADLINE_MS_MAX);
+    heal();
+    var spared = world.any(holders());
+    for (var node : holders()) {
+      if (!node.equals(spared) && world.chance(70)) {
+        cluster.tally.count(Tally.Event.DISK_SET_BACK);
+        cluster.lostDisks++;
+        node.setBack();
+      } else if (world.chance(50)) {
+        node.kill();
+        node.start();
+      }
+    }
+    for (int i = 0; i < OPERATIONS_AFTER_SET_BACK; i++) {
+      world.after(world.between(0, 2 * Node.TICK_MS), () -> world.any(keys).act(quorums));
+    }
+    world.run(FAULT_MS_MAX);
+    heal();
   }
 
   private void heal() {

@@ -25,6 +25,7 @@ final class Node implements Peers {
   private String store;
   private ReplicaSet set;
   private Disk disk = new Disk();
+  private Disk snapshot = new Disk();
   private Coordinator coordinator;
   private @Nullable Replica replica;
   private boolean up;
@@ -92,6 +93,18 @@ final class Node implements Peers {
     kill();
     store = "disk" + index + "-" + life;
     disk = new Disk();
+    snapshot = new Disk();
+  }
+
+  void takeSnapshot() {
+    snapshot = disk.copy();
+  }
+
+  /// Starts again on the last snapshot of its replica, or on the empty one that it began with.
+  void setBack() {
+    kill();
+    disk = snapshot.copy();
+    start();
   }
 
   void pause(long durationMs) {
@@ -122,6 +135,11 @@ final class Node implements Peers {
     Collections.rotate(order, world.between(0, 4));
     order.sort(Comparator.comparing(actor -> !actor.store().equals(store)));
     return order;
+  }
+
+  @Override
+  public boolean seemsDown(Actor replica) {
+    return cluster.nodeWith(replica.store()).filter(Node::isUp).isEmpty();
   }
 
   @Override
@@ -181,7 +199,7 @@ final class Node implements Peers {
       if (cluster.flaw == Flaw.TOMBSTONE_DROPPED_EARLY) {
         disk.contents().forEach(this::dropIfDeleted);
       }
-      afterSync(() -> back.accept(reply));
+      afterSync(() -> back.accept(flawed(reply)));
     }
   }
 
@@ -192,6 +210,12 @@ final class Node implements Peers {
             && siblings.all().size() > 1
         ? new Request.Merge(key, siblings.without(siblings.all().getFirst()::equals))
         : call.request;
+  }
+
+  private Reply flawed(Reply reply) {
+    return cluster.flaw == Flaw.DISK_TRUSTED_AT_START && reply instanceof Reply.Ticket ticket
+        ? new Reply.Ticket(ticket.number(), false)
+        : reply;
   }
 
   private void afterSync(Runnable send) {
@@ -247,6 +271,7 @@ final class Node implements Peers {
       // Replies that wait for the old disk are never sent.
       awaitingSync.replaceAll(_ -> () -> {});
       disk = new Disk();
+      snapshot = new Disk();
       open();
     } else if (replica != null) {
       replica.adopt(newer);

@@ -9,7 +9,11 @@ import static io.ringhold.available.Trio.put;
 import static io.ringhold.available.Trio.siblings;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PolicyTest {
   private static final Blob X = blob("x");
@@ -73,6 +77,48 @@ class PolicyTest {
     var seen = trio.issue(A, new Change.Add(blob("y")));
     trio.issue(B, new Change.Remove(X, seen.vector()));
     assertThat(siblings(trio.read(3)).values()).containsExactly(blob("y"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2000})
+  void removesDoNotFillASetWhileAReplicaIsDown(int elements) {
+    var trio = new Trio(Policy.ADD_WINS_SET);
+    // B has seen more of C than A ever will, so the contexts cover writes that A does not know.
+    trio.issue(C, blob("other"), new Change.Add(X), 0);
+    for (int step = 0; step < 2; step++) {
+      trio.replica(B).heal();
+      trio.deliverAll();
+    }
+    trio.down.add(C);
+    for (int i = 0; i < 1100; i++) {
+      var element = blob("x" + i % elements);
+      assertThat(trio.write(new Change.Add(element), 2)).isInstanceOf(Outcome.Done.class);
+      trio.write(new Change.Remove(element, siblings(trio.read(2)).vector()), 2);
+    }
+    assertThat(trio.at(A).all()).hasSizeLessThan(3);
+    trio.down.clear();
+    trio.heal();
+    assertThat(trio.at(C).all()).isEmpty();
+  }
+
+  @Test
+  void anElementCanBeRemovedFromAFullSetAndAddedAgain() {
+    var trio = new Trio(Policy.ADD_WINS_SET);
+    IntStream.range(0, 1000).forEach(i -> trio.issue(A, new Change.Add(blob("x" + i))));
+    trio.issue(A, new Change.Remove(blob("x0"), trio.at(A).vector()));
+    assertThat(trio.write(new Change.Add(X), 1)).isInstanceOf(Outcome.Done.class);
+    assertThat(trio.write(new Change.Add(blob("y")), 1)).isInstanceOf(Outcome.NotApplied.class);
+  }
+
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "COUNTER")
+  void repeatedDeletesDoNotFillAKey(Policy policy) {
+    var trio = new Trio(policy);
+    trio.down.add(C);
+    var write = policy == Policy.ADD_WINS_SET ? new Change.Add(X) : put("x");
+    var delete = new Change.Delete(siblings(trio.write(write, 2)).vector());
+    IntStream.range(0, 1001).forEach(_ -> trio.write(delete, 2));
+    assertThat(trio.write(write, 2)).isInstanceOf(Outcome.Done.class);
   }
 
   @Test

@@ -66,6 +66,11 @@ class SimulationTest {
     assertCaught(Flaw.REPLY_BEFORE_SYNC, Oracle.Finding.LOST);
   }
 
+  @Test
+  void aDiskThatIsTrustedAfterItWasSetBackIsCaught() {
+    assertCaught(Flaw.DISK_TRUSTED_AT_START, Oracle.Finding.LOST);
+  }
+
   private static void assertCaught(Flaw flaw, Oracle.Finding expected) {
     assertThat(LongStream.range(0, 2000).anyMatch(seed -> finds(seed, flaw, expected))).isTrue();
   }

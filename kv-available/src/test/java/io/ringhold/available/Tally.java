@@ -18,6 +18,7 @@ final class Tally {
     LATE_REQUEST,
     KILL,
     DISK_LOST,
+    DISK_SET_BACK,
     CHANGE_FINISHED
   }
 

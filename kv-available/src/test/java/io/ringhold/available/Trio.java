@@ -31,6 +31,11 @@ final class Trio implements Peers {
   final Hints hints = new Hints(200, 1000);
   final Coordinator coordinator;
   private final Map<Actor, Replica> replicas = new TreeMap<>();
+  private final Policy policy;
+  private final int treeDepth;
+
+  /// The coordinator's time.
+  long nowMs;
 
   Trio(Policy policy) {
     this(policy, 1);
@@ -38,11 +43,20 @@ final class Trio implements Peers {
 
   Trio(Policy policy, int treeDepth) {
     coordinator = new Coordinator(policy, set, this, hints);
-    for (var actor : set.members()) {
-      var disk = new Disk();
-      disks.put(actor, disk);
-      replicas.put(actor, new Replica(actor, policy, set, this, disk, treeDepth, 0));
-    }
+    this.policy = policy;
+    this.treeDepth = treeDepth;
+    set.members().forEach(actor -> start(actor, new Disk()));
+    heal();
+    delivered.clear();
+  }
+
+  void start(Actor actor, Disk disk) {
+    disks.put(actor, disk);
+    replicas.put(actor, new Replica(actor, policy, set, this, disk, treeDepth, 0));
+  }
+
+  Disk snapshot(Actor actor) {
+    return Objects.requireNonNull(disks.get(actor)).copy();
   }
 
   static Blob blob(String text) {
@@ -76,7 +90,11 @@ final class Trio implements Peers {
   }
 
   Outcome write(Change change, int w) {
-    return outcome(then -> coordinator.write(KEY, change, new Quorums(3, 1, w), 0, then));
+    return write(KEY, change, w);
+  }
+
+  Outcome write(Blob key, Change change, int w) {
+    return outcome(then -> coordinator.write(key, change, new Quorums(3, 1, w), nowMs, then));
   }
 
   Outcome read(int r) {
@@ -115,6 +133,11 @@ final class Trio implements Peers {
   @Override
   public List<Actor> nearestFirst(List<Actor> all) {
     return all;
+  }
+
+  @Override
+  public boolean seemsDown(Actor replica) {
+    return false;
   }
 
   private Outcome outcome(Consumer<Consumer<Outcome>> request) {

@@ -311,6 +311,11 @@ final class Loop implements Executor, AutoCloseable {
     }
 
     @Override
+    public boolean seemsDown(Actor replica) {
+      return gossip.state(replica.store()) == Gossip.State.DOWN;
+    }
+
+    @Override
     public List<Actor> nearestFirst(List<Actor> replicas) {
       List<Actor> order = new ArrayList<>(replicas);
       Collections.rotate(order, shard.shard());

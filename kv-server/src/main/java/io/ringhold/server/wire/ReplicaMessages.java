@@ -136,7 +136,8 @@ public final class ReplicaMessages {
   public static ReplicaReply reply(Reply reply) {
     var wire = ReplicaReply.newBuilder();
     switch (reply) {
-      case Reply.Ticket(long number) -> wire.setTicket(number);
+      case Reply.Ticket(long number, boolean catchingUp) ->
+          wire.setTicket(number).setCatchingUp(catchingUp);
       case Reply.State(var siblings) -> wire.setState(bytes(siblings));
       case Reply.Merged _ -> wire.setMerged(true);
       case Reply.Digest(long hash, var vector) ->
@@ -161,7 +162,7 @@ public final class ReplicaMessages {
 
   public static Reply reply(ReplicaReply wire) {
     return switch (wire.getKindCase()) {
-      case TICKET -> new Reply.Ticket(wire.getTicket());
+      case TICKET -> new Reply.Ticket(wire.getTicket(), wire.getCatchingUp());
       case STATE -> new Reply.State(siblings(wire.getState()));
       case MERGED -> new Reply.Merged();
       case DIGEST ->
