@@ -122,8 +122,17 @@ public final class KvAdmin {
   /// @param with the node that takes its place; empty for the new disk that waits under the same
   ///   name
   public long replaceNode(String node, String with, long epoch) {
-    var request =
-        ReplaceNodeRequest.newBuilder().setNode(node).setReplacement(with).setEpoch(epoch);
+    return replace(ReplaceNodeRequest.newBuilder(), node, with, epoch);
+  }
+
+  /// As [#replaceNode], even if the disk held the last complete replica of an AVAILABLE shard. The
+  /// data of that shard is lost.
+  public long replaceNodeByForce(String node, String with, long epoch) {
+    return replace(ReplaceNodeRequest.newBuilder().setForce(true), node, with, epoch);
+  }
+
+  private long replace(ReplaceNodeRequest.Builder request, String node, String with, long epoch) {
+    request.setNode(node).setReplacement(with).setEpoch(epoch);
     return meta.change(AdminGrpc.getReplaceNodeMethod(), request.build()).getEpoch();
   }
 

@@ -25,13 +25,20 @@ final class NodeReplaceCommand extends ChangeCommand<Long> {
       description = "The node that takes its place (default: the same node, with its new disk).")
   private String with = "";
 
+  @Option(
+      names = "--force",
+      description = "Also give up the last complete replica of an AVAILABLE shard, and its data.")
+  private boolean force;
+
   NodeReplaceCommand(Console console) {
     super(console);
   }
 
   @Override
   protected Long make(KvAdmin admin, long epoch) {
-    return admin.replaceNode(node, with, epoch);
+    return force
+        ? admin.replaceNodeByForce(node, with, epoch)
+        : admin.replaceNode(node, with, epoch);
   }
 
   @Override

@@ -1,9 +1,13 @@
 package io.ringhold.operator.observe;
 
+import io.ringhold.api.admin.v1.Available;
+import io.ringhold.api.admin.v1.AvailableShardHealth;
 import io.ringhold.api.admin.v1.ClusterRequest;
 import io.ringhold.api.admin.v1.ClusterResponse;
 import io.ringhold.api.admin.v1.HealthRequest;
 import io.ringhold.api.admin.v1.HealthResponse;
+import io.ringhold.api.admin.v1.Keyspace;
+import io.ringhold.api.admin.v1.Member;
 import io.ringhold.api.admin.v1.Move;
 import io.ringhold.api.admin.v1.NodeHealth;
 import io.ringhold.api.admin.v1.RebalanceRequest;
@@ -14,6 +18,8 @@ import io.ringhold.operator.admin.AdminClient;
 import io.ringhold.operator.admin.AdminRefusal;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.IntStream;
 
 /// Makes a view of the cluster of what its admin service answers.
 final class ClusterReader {
@@ -74,6 +80,11 @@ final class ClusterReader {
         level(health.getLevel()),
         cluster.getMembersList().stream().map(member -> member(member, health)).toList(),
         health.getShardsList().stream().map(ClusterReader::shard).toList(),
+        cluster.getKeyspacesList().stream()
+            .flatMap(keyspace ->
+                IntStream.range(0, keyspace.getAvailable().getShardsCount())
+                    .mapToObj(number -> available(keyspace, number, health)))
+            .toList(),
         open(cluster),
         imbalance,
         cluster.getMovesPaused(),
@@ -82,8 +93,7 @@ final class ClusterReader {
         List.copyOf(health.getAdviceList()));
   }
 
-  private static KvView.Member member(
-      io.ringhold.api.admin.v1.Member member, HealthResponse health) {
+  private static KvView.Member member(Member member, HealthResponse health) {
     NodeHealth seen =
         health.getNodesList().stream()
             .filter(node -> node.getStoreId().equals(member.getStoreId()))
@@ -121,6 +131,33 @@ final class ClusterReader {
             .map(ReplicaHealth::getNode)
             .toList(),
         shard.getWhy());
+  }
+
+  private static KvView.AvailableShard available(
+      Keyspace keyspace, int number, HealthResponse health) {
+    Available.Shard placed = keyspace.getAvailable().getShards(number);
+    Optional<AvailableShardHealth> told =
+        health.getAvailableList().stream()
+            .filter(one -> one.getKeyspace().equals(keyspace.getName()) && one.getShard() == number)
+            .findFirst();
+    return new KvView.AvailableShard(
+        keyspace.getName(),
+        number,
+        keyspace.getAvailable().getQuorums().getN(),
+        placed.getNodesList(),
+        told.<List<String>>map(AvailableShardHealth::getCompleteList)
+            .orElseGet(() -> surelyComplete(placed, health)),
+        placed.getChanging() || told.filter(AvailableShardHealth::getCatchingUp).isPresent(),
+        told.isPresent());
+  }
+
+  /// Older servers do not say which replicas of a changing shard are the complete ones.
+  private static List<String> surelyComplete(Available.Shard placed, HealthResponse health) {
+    return health.getNodesList().stream()
+        .filter(node -> node.getAnswers() && node.getState() != Member.State.WAITING)
+        .map(NodeHealth::getNode)
+        .filter(node -> !placed.getChanging() && placed.getNodesList().contains(node))
+        .toList();
   }
 
   private static KvView.Level level(HealthResponse.Level level) {

@@ -20,6 +20,7 @@ public sealed interface KvView {
       Level level,
       List<Member> members,
       List<Shard> health,
+      List<AvailableShard> available,
       int moves,
       int imbalance,
       boolean movesPaused,
@@ -30,6 +31,7 @@ public sealed interface KvView {
     public Known {
       members = List.copyOf(members);
       health = List.copyOf(health);
+      available = List.copyOf(available);
       advice = List.copyOf(advice);
     }
 
@@ -127,6 +129,32 @@ public sealed interface KvView {
     public boolean survives(String lost) {
       long left = answering.stream().filter(name -> !name.equals(lost)).count();
       return left > voters.size() / 2;
+    }
+  }
+
+  /// A shard of an AVAILABLE keyspace.
+  ///
+  /// @param n how many replicas it should have
+  /// @param nodes that hold a replica, complete or not
+  /// @param complete those of them that answer and are known to have a complete one
+  /// @param filling whether a replica still fetches data from the others
+  /// @param leavesMaintenance whether the servers move an only replica off a member in maintenance
+  record AvailableShard(
+      String keyspace,
+      int number,
+      int n,
+      List<String> nodes,
+      List<String> complete,
+      boolean filling,
+      boolean leavesMaintenance) {
+    public AvailableShard {
+      nodes = List.copyOf(nodes);
+      complete = List.copyOf(complete);
+    }
+
+    /// For people.
+    public String label() {
+      return "shard %d of keyspace %s".formatted(number, keyspace);
     }
   }
 }

@@ -6,6 +6,7 @@ import io.ringhold.operator.observe.KvView;
 import io.ringhold.operator.observe.Observed;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /// A member whose disk is gone gets a new one. First its volume and pod go, then the new pod asks
@@ -53,6 +54,11 @@ final class Replacement {
           "another disk asks for the place of %s, whose own disk %s still answers; nothing is done. Find out which pod is which"
               .formatted(old.name(), old.storeId()));
     }
+    Optional<String> danger = LastReplicas.danger(kv, old.name());
+    if (danger.isPresent()) {
+      return blocked(
+          old.name(), "%s has a new disk, which waits: %s".formatted(old.name(), danger.get()));
+    }
     return Plan.act(
         new Action.ReplaceMember(old.name(), "", kv.epoch()),
         Operation.Type.Replace,
@@ -74,8 +80,11 @@ final class Replacement {
               "AwaitVolumeGone",
               "waits until the old volume is gone"));
     }
-    return whyKept(seen, pod.get()).isPresent()
-        ? Optional.empty()
+    if (whyKept(seen, pod.get()).isPresent()) {
+      return Optional.empty();
+    }
+    return LastReplicas.danger(Planner.known(seen), name).isPresent()
+        ? LastReplicas.empty(Planner.known(seen), name)
         : Optional.of(
             Plan.act(
                 new Action.FreeVolume(name, pod.get().uid()),
@@ -106,6 +115,7 @@ final class Replacement {
         .flatMap(volume -> seen.kube().pod(volume.ordinal()).stream())
         .flatMap(pod ->
             whyKept(seen, pod)
+                .or(() -> LastReplicas.danger(Planner.known(seen), pod.name()))
                 .map(why ->
                     Plan.await(
                         Operation.Type.Replace,
@@ -148,15 +158,22 @@ final class Replacement {
   }
 
   private static Plan throwAway(Observed seen, String name, Kube.Volume volume, String why) {
-    Optional<String> danger = Loss.danger(seen, name).or(() -> whyNotNow(seen, name, volume));
-    return danger.isPresent()
-        ? blocked(name, "%s waits to be replaced (%s): %s".formatted(name, why, danger.get()))
-        : Plan.act(
-            new Action.DeleteVolume(volume.name(), volume.uid()),
-            Operation.Type.Replace,
-            name,
-            "DeleteVolume",
-            "deletes the volume of %s: %s".formatted(name, why));
+    KvView.Known kv = Planner.known(seen);
+    Function<String, Plan> waits =
+        danger -> blocked(name, "%s waits to be replaced (%s): %s".formatted(name, why, danger));
+    return Loss.danger(seen, name)
+        .or(() -> whyNotNow(seen, name, volume))
+        .map(danger -> LastReplicas.giveWay(seen, name, danger).orElse(waits.apply(danger)))
+        .or(() ->
+            LastReplicas.danger(kv, name)
+                .map(danger -> LastReplicas.empty(kv, name).orElse(waits.apply(danger))))
+        .orElseGet(() ->
+            Plan.act(
+                new Action.DeleteVolume(volume.name(), volume.uid()),
+                Operation.Type.Replace,
+                name,
+                "DeleteVolume",
+                "deletes the volume of %s: %s".formatted(name, why)));
   }
 
   /// A disk that is well waits for its turn: nobody else may be away, or be about to lose a disk.
@@ -172,7 +189,7 @@ final class Replacement {
         .or(() -> seen.kube().pod(volume.ordinal()).flatMap(pod -> unready(seen, pod)));
   }
 
-  private static Plan blocked(String name, String message) {
+  static Plan blocked(String name, String message) {
     return new Plan(
         new Action.Nothing(),
         new Operation(Operation.Type.Blocked, name, "QuorumAtRisk", message),

@@ -108,7 +108,7 @@ final class Rollout {
           .filter(shard -> shard.level() != Level.WHOLE)
           .findFirst()
           .map(shard -> "shard %s: %s".formatted(shard.label(), shard.why()))
-          .or(() -> Optional.of("not every member is well"));
+          .or(() -> Optional.of(kv.adviceOr("not every member is well")));
     }
     return kv.moves() > 0
         ? Optional.of("shards move, %d to go".formatted(kv.moves()))

@@ -134,8 +134,18 @@ final class ScaleIn {
           "drains %s: replicas left: %d, moves to go: %d"
               .formatted(name, member.replicas(), kv.moves()));
     }
+    boolean lost = Loss.isLost(seen, ordinal);
+    long available = LastReplicas.shardsOn(kv, name).count();
+    if (available > 0 && !lost) {
+      return await(
+          name, "Draining", "drains %s: AVAILABLE replicas left: %d".formatted(name, available));
+    }
+    Optional<String> danger = LastReplicas.danger(kv, name);
+    if (danger.isPresent()) {
+      return Replacement.blocked(name, "%s is lost, and stays: %s".formatted(name, danger.get()));
+    }
     return Plan.act(
-        Loss.isLost(seen, ordinal)
+        lost
             ? new Action.ReplaceMember(name, others(kv, name).getFirst(), kv.epoch())
             : new Action.RemoveMember(name, kv.epoch()),
         Operation.Type.ScaleIn,

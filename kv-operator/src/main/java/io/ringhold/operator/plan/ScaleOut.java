@@ -17,7 +17,9 @@ final class ScaleOut {
     int wanted = seen.spec().replicas;
     if (now < wanted) {
       return Optional.of(
-          kv.level() == Level.WHOLE || kv.level() == Level.AT_RISK
+          // An AVAILABLE shard without a replica in service is no reason to wait.
+          kv.health().stream()
+                  .allMatch(shard -> shard.level() == Level.WHOLE || shard.level() == Level.AT_RISK)
               ? Plan.act(
                   new Action.Apply(Upkeep.sized(seen, wanted)),
                   Operation.Type.ScaleOut,

@@ -47,6 +47,13 @@ final class Conditions {
                 .filter(shard -> shard.level() == Level.UNAVAILABLE)
                 .map(KvView.Shard::number)
                 .toList();
+        if (lost.isEmpty() && known.level() == Level.UNAVAILABLE) {
+          yield condition(
+              "Available",
+              "False",
+              "ReplicasLost",
+              known.adviceOr("an AVAILABLE shard has no complete replica in service"));
+        }
         yield lost.isEmpty()
             ? condition("Available", "True", "AllShardsServe", "every shard takes writes")
             : condition(

@@ -183,6 +183,12 @@ final class TestCluster implements AutoCloseable {
 
   /// All records, from inside.
   void load() throws IOException {
+    loadWith("");
+    requireWhole();
+  }
+
+  /// @param options of `kv load`
+  void loadWith(String options) throws IOException {
     String pod = pods().getFirst().getMetadata().getName();
     assertThat(
             client
@@ -193,8 +199,7 @@ final class TestCluster implements AutoCloseable {
                 .file("/tmp/records")
                 .upload(records()))
         .isTrue();
-    in(pod, "kv load /tmp/records && rm /tmp/records");
-    requireWhole();
+    in(pod, "kv load /tmp/records %s && rm /tmp/records".formatted(options));
   }
 
   private static boolean hasOwnRecords() {
@@ -216,7 +221,7 @@ final class TestCluster implements AutoCloseable {
     return file;
   }
 
-  private static int expectedRecords() {
+  static int expectedRecords() {
     return hasOwnRecords() ? OWN_RECORDS : GIVEN_RECORDS;
   }
 

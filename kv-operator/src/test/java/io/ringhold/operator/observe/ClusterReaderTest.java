@@ -101,6 +101,31 @@ final class ClusterReaderTest {
   }
 
   @Test
+  void aReplicaOfAChangingShardIsCompleteOnlyIfTheServersSaySo() {
+    var cluster = CLUSTER.toBuilder();
+    var carts = cluster.addKeyspacesBuilder().setName("carts").getAvailableBuilder();
+    carts.addShardsBuilder().addNodes("orders-0").addNodes("silent");
+    carts.addShardsBuilder().addNodes("orders-0").addNodes("silent").setChanging(true);
+    answers.cluster = cluster.build();
+    var health = HEALTH.toBuilder();
+    health.addNodesBuilder().setNode("orders-0").setAnswers(true);
+    health.addNodesBuilder().setNode("silent").setState(Member.State.ACTIVE);
+    health.addNodesBuilder().setNode("silent").setState(Member.State.WAITING).setAnswers(true);
+    answers.health = health.build();
+    assertThat(((KvView.Known) read()).available())
+        .map(KvView.AvailableShard::complete)
+        .containsExactly(List.of("orders-0"), List.of());
+
+    health.addAvailableBuilder().setKeyspace("carts").setShard(0).setCatchingUp(true);
+    health.addAvailableBuilder().setKeyspace("carts").setShard(1).addComplete("orders-0");
+    answers.health = health.build();
+    assertThat(((KvView.Known) read()).available())
+        .allMatch(KvView.AvailableShard::filling)
+        .map(KvView.AvailableShard::complete)
+        .containsExactly(List.of(), List.of("orders-0"));
+  }
+
+  @Test
   void anErrorIsUnknown() {
     answers.cluster = null;
     assertThat(read()).isEqualTo(new KvView.Unknown("orders-0: no majority"));

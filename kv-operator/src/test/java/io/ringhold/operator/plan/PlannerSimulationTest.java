@@ -6,6 +6,7 @@ import io.ringhold.operator.observe.Observed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
@@ -78,6 +79,8 @@ final class PlannerSimulationTest {
 
     Run(long seed) {
       random = new Random(seed);
+      world.carts.n = 2 + random.nextInt(2);
+      world.carts.roundsToFill = 1 + random.nextInt(12);
       story.add("seed " + seed);
     }
 
@@ -145,9 +148,11 @@ final class PlannerSimulationTest {
     }
 
     private void askForReplacement() {
-      String name = "orders-" + random.nextInt(3);
       world.cluster.getSpec().replaceDisks =
-          random.nextBoolean() ? List.of(world.member(name).storeId()) : List.of();
+          IntStream.range(0, 3)
+              .filter(_ -> random.nextBoolean())
+              .mapToObj(ordinal -> world.member("orders-" + ordinal).storeId())
+              .toList();
       story.add("replace " + world.cluster.getSpec().replaceDisks);
     }
 

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Kubernetes and a cluster, as far as the operator can see and change them, in memory: a stateful
@@ -97,6 +98,7 @@ final class World {
   /// Of each shard the disks that hold it.
   final List<List<String>> placement = new ArrayList<>();
 
+  final Carts carts = new Carts(this);
   final List<String> violations = new ArrayList<>();
   String brokenVersion = "";
   boolean blind;
@@ -207,6 +209,7 @@ final class World {
     }
     epoch++;
     change.run();
+    carts.follow();
     return true;
   }
 
@@ -249,15 +252,17 @@ final class World {
             .anyMatch(stores -> stores.contains(store) && !hasMajorityWithout(stores, store))) {
       violations.add("with the disk %s a shard lost its majority for good".formatted(store));
     }
+    if (store != null) {
+      carts.lose(store);
+    }
   }
 
   private boolean hasMajorityWithout(List<String> stores, String lost) {
-    return stores.stream()
-            .filter(s ->
-                !s.equals(lost)
-                    && disks.values().stream().anyMatch(d -> s.equals(d.storeId) && exists(d)))
-            .count()
-        > stores.size() / 2;
+    return stores.stream().filter(s -> !s.equals(lost) && exists(s)).count() > stores.size() / 2;
+  }
+
+  boolean exists(String store) {
+    return disks.values().stream().anyMatch(d -> store.equals(d.storeId) && exists(d));
   }
 
   private boolean exists(Disk disk) {
@@ -305,7 +310,7 @@ final class World {
 
   private void remove(String name) {
     Store member = member(name);
-    if (placement.stream().anyMatch(stores -> stores.contains(member.storeId()))) {
+    if (load(member.storeId()) > 0 || carts.isOn(member.storeId())) {
       violations.add(name + " was removed while it held replicas");
     }
     turn(name, State.REMOVED);
@@ -313,6 +318,7 @@ final class World {
 
   private void replace(String name, String with) {
     Store old = member(name);
+    carts.lose(old.storeId());
     if (!with.isEmpty()) {
       if (load(old.storeId()) > 0 || runs(old.storeId())) {
         violations.add("%s was removed, which is needed".formatted(name));
@@ -458,6 +464,7 @@ final class World {
         }
         placement.add(stores);
       }
+      carts.create();
     }
     // One of a name that is free now is let in.
     if (quorum(metaVoters())) {
@@ -467,6 +474,7 @@ final class World {
               ? new Store(m.name(), m.storeId(), State.ACTIVE)
               : m);
       moveOne();
+      carts.fill();
     }
   }
 
@@ -589,7 +597,9 @@ final class World {
     }
     health.add(shard(-1, metaVoters()));
     Level worst =
-        health.stream().map(KvView.Shard::level).max(Comparator.naturalOrder()).orElseThrow();
+        Stream.concat(health.stream().map(KvView.Shard::level), Stream.of(carts.level()))
+            .max(Comparator.naturalOrder())
+            .orElseThrow();
     boolean allAnswer = members.stream().filter(this::belongs).allMatch(m -> runs(m.storeId()));
     return new KvView.Known(
         "cluster-1",
@@ -611,6 +621,7 @@ final class World {
                     0))
             .toList(),
         health,
+        carts.seen(),
         open(),
         imbalance(),
         false,
@@ -643,7 +654,7 @@ final class World {
     return new KvView.Shard(number, level, names, answering, level.toString());
   }
 
-  private String nameOf(String store) {
+  String nameOf(String store) {
     return members.stream()
         .filter(m -> m.storeId().equals(store))
         .map(Store::name)

@@ -51,6 +51,11 @@ public final class AvailableNode implements AutoCloseable {
     loop.start();
   }
 
+  /// False while it reads the replicas that were on the disk.
+  public boolean hasStarted() {
+    return loop.hasStarted();
+  }
+
   /// What a client asks of one shard.
   public record Call(ShardId id, Available available, Quorums quorums, Deadline deadline) {}
 

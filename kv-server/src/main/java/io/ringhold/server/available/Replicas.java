@@ -218,7 +218,12 @@ final class Replicas {
     List<Report.Held> copies = new ArrayList<>();
     open.forEach((id, one) ->
         copies.add(
-            new Report.Held(one.keyspace, id.shard(), one.replica.digest(), one.comparedAtNanos)));
+            new Report.Held(
+                one.keyspace,
+                id.shard(),
+                one.replica.digest(),
+                one.replica.isCatchingUp(),
+                one.comparedAtNanos)));
     return copies;
   }
 }

@@ -20,7 +20,8 @@ public record Report(
   static final Report NONE = new Report(Map.of(), List.of(), 0, 0, 0, 0);
 
   /// @param digest equal on replicas that hold the same writes
-  public record Held(String keyspace, int shard, long digest, long comparedAtNanos) {
+  public record Held(
+      String keyspace, int shard, long digest, boolean catchingUp, long comparedAtNanos) {
     /// Since it last completed a comparison with all other replicas, or was opened.
     public Duration staleness() {
       return Duration.ofNanos(System.nanoTime() - comparedAtNanos);

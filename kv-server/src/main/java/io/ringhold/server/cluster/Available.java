@@ -1,10 +1,12 @@
 package io.ringhold.server.cluster;
 
+import io.ringhold.available.Actor;
 import io.ringhold.available.Policy;
 import io.ringhold.available.Quorums;
 import io.ringhold.available.ReplicaSet;
 import io.ringhold.ring.Sharding;
 import java.util.List;
+import java.util.function.Predicate;
 
 /// What the cluster's document says about an AVAILABLE keyspace.
 ///
@@ -24,6 +26,15 @@ public record Available(Policy policy, Quorums quorums, String secret, List<Repl
 
   boolean isOn(String storeId) {
     return shards.stream().anyMatch(set -> set.actorOn(storeId).isPresent());
+  }
+
+  /// Whether the disk has a complete replica of a shard, and no other that answers has one.
+  boolean dependsOn(String storeId, Predicate<String> answers) {
+    return shards.stream()
+        .map(set -> set.from().stream().map(Actor::store).toList())
+        .filter(complete -> complete.contains(storeId))
+        .anyMatch(complete ->
+            complete.stream().noneMatch(other -> !other.equals(storeId) && answers.test(other)));
   }
 
   /// Without the secret.

@@ -65,18 +65,22 @@ public final class AvailablePlans {
   }
 
   /// A node that has just joined gets nothing before a rebalance gives it STRONG shards, unless it
-  /// is needed to reach N.
+  /// is needed to reach N. A node in maintenance hands on the shards that have no other replica.
   private static List<List<String>> plan(ClusterState state, Available available) {
-    List<Member> inUse =
+    int n = available.quorums().n();
+    List<Member> takers =
         state.active().stream()
+            .filter(member -> n > 1 || member.state() != Member.State.MAINTENANCE)
+            .toList();
+    List<Member> inUse =
+        takers.stream()
             .filter(member ->
                 available.isOn(member.storeId())
                     || !Plans.projectedShardsOf(state, member.storeId()).isEmpty())
             .toList();
-    int n = available.quorums().n();
     return place(
         available.shards().stream().map(AvailablePlans::stores).toList(),
-        inUse.size() >= n ? inUse : state.active(),
+        inUse.size() >= n ? inUse : takers,
         n);
   }
 

@@ -234,6 +234,25 @@ public final class Verbs {
   /// @param with name of the node that takes over; empty for the disk that waits under the same
   ///   name
   public Decision replace(String node, String with, Facts facts) {
+    Decision decision = replaceByForce(node, with, facts);
+    if (decision instanceof Decision.Refused) {
+      return decision;
+    }
+    String lost = state.node(node).orElseThrow().storeId();
+    List<String> last =
+        AvailablePlans.where(state, keyspace -> keyspace.dependsOn(lost, facts::answers));
+    return last.isEmpty()
+        ? decision
+        : refused(
+            "LAST_REPLICA",
+            "node %s holds shards of keyspaces %s for which no other node answers with a complete replica; nothing was changed. Bring a node back, or give up their data: kv node replace %s --force",
+            node,
+            last,
+            node);
+  }
+
+  /// Also gives up the last complete replica of an AVAILABLE shard.
+  public Decision replaceByForce(String node, String with, Facts facts) {
     return ofMember(
         node,
         lost -> {

@@ -51,6 +51,10 @@ public class ServingReadiness implements HealthCheck {
     if (node.reconciler().isInMaintenance()) {
       return response.down().withData("reason", "in maintenance").build();
     }
+    // Else the disruption budget would let the next pod go while this one counts for no R or W.
+    if (!node.available().hasStarted()) {
+      return response.down().withData("reason", "opens its AVAILABLE replicas").build();
+    }
     RaftNode raft = node.raft();
     List<Replica> served = raft.replicas().stream().filter(one -> one.problem() == null).toList();
     List<Replica> voting = placed(served, node.view().state(), node.self().storeId());

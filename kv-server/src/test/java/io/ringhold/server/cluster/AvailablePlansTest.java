@@ -2,10 +2,12 @@ package io.ringhold.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringhold.available.Actor;
 import io.ringhold.available.Policy;
 import io.ringhold.available.Quorums;
 import io.ringhold.available.ReplicaSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -131,6 +133,83 @@ class AvailablePlansTest {
     write(AvailablePlans.reported(state, store("a"), state.epoch(), List.of()));
 
     assertThat(state).isEqualTo(before);
+  }
+
+  @Test
+  void theLastCompleteReplicaIsReplacedOnlyByForce() {
+    write(create(2, 1, 1));
+    List<String> holders =
+        carts().shards().getFirst().to().stream().map(one -> state.nameOf(one.store())).toList();
+    write(replace(holders.getFirst()));
+
+    String last = holders.getLast();
+    assertThat(replace(last))
+        .isInstanceOfSatisfying(
+            Decision.Refused.class, it -> assertThat(it.message()).contains("carts", "--force"));
+    assertThat(Verbs.on(state, 0).replaceByForce(last, "", allAnswerBut(last)))
+        .isInstanceOf(Decision.Accepted.class);
+    settle();
+    settle();
+    assertThat(replace(last)).isInstanceOf(Decision.Accepted.class);
+  }
+
+  /// With a new disk of the same node.
+  private Decision replace(String node) {
+    var disk = new Member(node, "new-" + node, "g", "r", "", "1", 99, Member.State.WAITING);
+    write(Joining.introduce(state, disk));
+    return Verbs.on(state, 0).replace(node, "", allAnswerBut(node));
+  }
+
+  private Verbs.Facts allAnswerBut(String node) {
+    List<String> answering =
+        state.belonging().filter(one -> !one.name().equals(node)).map(Member::storeId).toList();
+    return new Verbs.Facts(answering, Map.of(), Map.of(), List.of());
+  }
+
+  @Test
+  void onlyReplicasLeaveANodeInMaintenance() {
+    write(create(1, 1, 1));
+    become("a", Member.State.MAINTENANCE);
+    assertThat(carts().isOn(store("a"))).isTrue();
+    settle();
+    assertThat(carts().isOn(store("a"))).isFalse();
+    assertAtRest(1);
+  }
+
+  @Test
+  void aNodeInMaintenanceKeepsReplicasThatHaveOthers() {
+    write(create(2, 1, 1));
+    Available before = carts();
+    become("a", Member.State.MAINTENANCE);
+    assertThat(carts()).isEqualTo(before);
+  }
+
+  @Test
+  void aShardWithoutACompleteReplicaIsUnavailable() {
+    write(create(2, 1, 1));
+    assertThat(health().level()).isEqualTo(Health.Level.WHOLE);
+    List<String> holders = carts().shards().getFirst().to().stream().map(Actor::store).toList();
+    assertThat(health(holders.getFirst()).level()).isEqualTo(Health.Level.AT_RISK);
+
+    become(state.nameOf(holders.getFirst()), Member.State.REMOVED);
+
+    assertThat(health(holders.getLast()).level()).isEqualTo(Health.Level.UNAVAILABLE);
+    assertThat(health(holders.getLast()).advice().getFirst())
+        .contains("carts", state.nameOf(holders.getLast()), "--force");
+    assertThat(health().shards().getFirst().complete()).containsExactly(holders.getLast());
+  }
+
+  private AvailableHealth health(String... silent) {
+    List<AvailableHealth.Open> open =
+        state
+            .belonging()
+            .map(Member::storeId)
+            .filter(one -> !List.of(silent).contains(one))
+            .flatMap(store ->
+                IntStream.range(0, carts().shards().size())
+                    .mapToObj(shard -> new AvailableHealth.Open(store, "carts", shard, false)))
+            .toList();
+    return AvailableHealth.of(state, open);
   }
 
   @Test

@@ -85,7 +85,10 @@ final class ClusterVerbs {
     return change(
         node,
         request.getEpoch(),
-        verbs -> verbs.replace(request.getNode(), request.getReplacement(), survey.facts()));
+        verbs ->
+            request.getForce()
+                ? verbs.replaceByForce(request.getNode(), request.getReplacement(), survey.facts())
+                : verbs.replace(request.getNode(), request.getReplacement(), survey.facts()));
   }
 
   static RebalanceResponse rebalance(ServingNode node, RebalanceRequest request)

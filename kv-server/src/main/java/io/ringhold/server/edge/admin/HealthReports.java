@@ -5,24 +5,22 @@ import io.ringhold.api.admin.v1.NodeHealth;
 import io.ringhold.api.admin.v1.ReplicaStatus;
 import io.ringhold.api.admin.v1.ShardHealth;
 import io.ringhold.api.admin.v1.StatusResponse;
-import io.ringhold.server.cluster.Available;
+import io.ringhold.server.cluster.AvailableHealth;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Health;
-import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.cluster.Member;
 import io.ringhold.server.cluster.Sizes;
 import io.ringhold.server.edge.calls.MetaLeader;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.raft.ShardGroup;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.stream.IntStream;
 
 /// The cluster's health: a survey of all nodes, judged.
 final class HealthReports {
@@ -36,18 +34,15 @@ final class HealthReports {
     survey.byStore().forEach((store, status) -> reports.put(store, replicas(store, status)));
     Health health = Health.of(survey.state(), reports);
     Sizes sizes = sizes(survey);
-    List<String> risks = availableAtRisk(survey);
-    Health.Level level =
-        health.level() == Health.Level.WHOLE && !risks.isEmpty()
-            ? Health.Level.AT_RISK
-            : health.level();
+    AvailableHealth available = AvailableHealth.of(survey.state(), openReplicas(survey));
+    Health.Level level = Collections.max(List.of(health.level(), available.level()));
     HealthResponse.Builder answer =
         HealthResponse.newBuilder()
             .setLevel(level(level))
             .setEpoch(survey.state().epoch())
             .setMapConfirmed(confirmed)
             .addAllAdvice(health.advice())
-            .addAllAdvice(risks)
+            .addAllAdvice(available.advice())
             .addAllAdvice(sizes.advice(survey.state()))
             .addAllAdvice(clocks(survey.byStore().values()));
     for (Member member : survey.state().members()) {
@@ -56,43 +51,28 @@ final class HealthReports {
       }
     }
     health.shards().forEach(shard -> answer.addShards(shard(survey.state(), shard, sizes)));
+    for (AvailableHealth.Shard shard : available.shards()) {
+      answer
+          .addAvailableBuilder()
+          .setKeyspace(shard.keyspace())
+          .setShard(shard.shard())
+          .addAllComplete(shard.complete().stream().map(survey.state()::nameOf).toList())
+          .setCatchingUp(shard.catchingUp());
+    }
     return answer.build();
   }
 
-  /// One line for each AVAILABLE keyspace with a shard that has fewer than N complete, open
-  /// replicas.
-  private static List<String> availableAtRisk(Survey survey) {
-    List<String> risks = new ArrayList<>();
-    for (Keyspace keyspace : survey.state().keyspaces()) {
-      if (keyspace.available() instanceof Available(_, var quorums, _, var sets)) {
-        int n = Math.min(quorums.n(), survey.state().active().size());
-        List<Integer> lacking =
-            IntStream.range(0, sets.size())
-                .filter(shard ->
-                    sets.get(shard).from().stream()
-                            .filter(actor -> isOpen(survey, actor.store(), keyspace, shard))
-                            .count()
-                        < n)
-                .boxed()
-                .toList();
-        if (!lacking.isEmpty()) {
-          risks.add(
-              "shards %s of keyspace %s have fewer than %d complete replicas; they heal while all their nodes run: kv info"
-                  .formatted(lacking, keyspace.name(), n));
-        }
-      }
-    }
-    return risks;
-  }
-
-  private static boolean isOpen(Survey survey, String storeId, Keyspace keyspace, int shard) {
-    return survey
-        .byStore()
-        .getOrDefault(storeId, StatusResponse.getDefaultInstance())
-        .getAvailableList()
-        .stream()
-        .anyMatch(replica ->
-            replica.getKeyspace().equals(keyspace.name()) && replica.getShard() == shard);
+  private static List<AvailableHealth.Open> openReplicas(Survey survey) {
+    return survey.byStore().values().stream()
+        .flatMap(status ->
+            status.getAvailableList().stream()
+                .map(one ->
+                    new AvailableHealth.Open(
+                        status.getStoreId(),
+                        one.getKeyspace(),
+                        one.getShard(),
+                        one.getCatchingUp())))
+        .toList();
   }
 
   /// As the leaders of the shards say.

@@ -4,6 +4,7 @@ import io.ringhold.api.admin.v1.PeerProgress;
 import io.ringhold.api.admin.v1.ReplicaStatus;
 import io.ringhold.api.admin.v1.StatusResponse;
 import io.ringhold.server.available.Report;
+import io.ringhold.server.disk.DiskGuard;
 import io.ringhold.server.membership.Founding;
 import io.ringhold.server.node.Build;
 import io.ringhold.server.node.NodeHolder;
@@ -64,9 +65,12 @@ final class Statuses {
         .gossip()
         .forEach(
             (store, state) -> status.putGossip(node.view().state().nameOf(store), state.name()));
+    // A full disk fetches nothing, and the operator must not wait for it before it replaces it.
+    boolean fetches = node.disk().level() != DiskGuard.Level.CRITICAL;
     for (Report.Held replica : report.replicas()) {
       status
           .addAvailableBuilder()
+          .setCatchingUp(replica.catchingUp() && fetches)
           .setKeyspace(replica.keyspace())
           .setShard(replica.shard())
           .setDigest(replica.digest())

@@ -1,0 +1,92 @@
+package io.ringhold.server.cluster;
+
+import io.ringhold.available.Actor;
+import io.ringhold.available.ReplicaSet;
+import io.ringhold.server.cluster.Health.Level;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/// Judges the shards of AVAILABLE keyspaces by the replicas that the nodes have open.
+///
+/// @param advice most urgent first
+public record AvailableHealth(List<Shard> shards, List<String> advice) {
+  /// A replica of a node that answers.
+  public record Open(String storeId, String keyspace, int shard, boolean catchingUp) {}
+
+  /// @param complete store ids of the open replicas that are not still being filled
+  /// @param catchingUp whether a replica has not compared itself with all others since it opened
+  public record Shard(
+      String keyspace, int shard, Level level, List<String> complete, boolean catchingUp) {}
+
+  public static AvailableHealth of(ClusterState state, List<Open> open) {
+    List<Shard> all = new ArrayList<>();
+    List<String> advice = new ArrayList<>();
+    for (Keyspace keyspace : state.keyspaces()) {
+      if (keyspace.available() instanceof Available(_, var quorums, _, var sets)) {
+        int n = Math.min(quorums.n(), state.active().size());
+        List<Shard> shards =
+            IntStream.range(0, sets.size())
+                .mapToObj(shard -> judge(keyspace.name(), shard, sets.get(shard), n, open))
+                .toList();
+        all.addAll(shards);
+        List<Integer> gone = numbers(shards, Level.UNAVAILABLE);
+        if (!gone.isEmpty()) {
+          advice.addFirst(
+              "shards %s of keyspace %s have no complete replica in service; %s"
+                  .formatted(
+                      gone, keyspace.name(), remedy(state, gone.stream().map(sets::get).toList())));
+        }
+        List<Integer> lacking = numbers(shards, Level.AT_RISK);
+        if (!lacking.isEmpty()) {
+          advice.add(
+              "shards %s of keyspace %s have fewer than %d complete replicas; they heal while all their nodes run: kv info"
+                  .formatted(lacking, keyspace.name(), n));
+        }
+      }
+    }
+    return new AvailableHealth(all, advice);
+  }
+
+  public Level level() {
+    return shards.stream().map(Shard::level).max(Comparator.naturalOrder()).orElse(Level.WHOLE);
+  }
+
+  private static Shard judge(String keyspace, int shard, ReplicaSet set, int n, List<Open> all) {
+    List<Open> open =
+        all.stream()
+            .filter(one -> one.keyspace().equals(keyspace) && one.shard() == shard)
+            .toList();
+    List<String> complete =
+        set.from().stream()
+            .map(Actor::store)
+            .filter(store -> open.stream().anyMatch(one -> one.storeId().equals(store)))
+            .toList();
+    Level level = complete.size() < n ? Level.AT_RISK : Level.WHOLE;
+    return new Shard(
+        keyspace,
+        shard,
+        complete.isEmpty() ? Level.UNAVAILABLE : level,
+        complete,
+        open.stream().anyMatch(Open::catchingUp));
+  }
+
+  private static List<Integer> numbers(List<Shard> shards, Level level) {
+    return shards.stream().filter(shard -> shard.level() == level).map(Shard::shard).toList();
+  }
+
+  private static String remedy(ClusterState state, List<ReplicaSet> sets) {
+    String nodes =
+        sets.stream()
+            .flatMap(set -> set.from().stream())
+            .map(actor -> state.nameOf(actor.store()))
+            .distinct()
+            .sorted()
+            .collect(Collectors.joining(", "));
+    return nodes.isEmpty()
+        ? "their last one was given up, so they lack what it held: restore a backup"
+        : "bring back %s, or give up their data: kv node replace NODE --force".formatted(nodes);
+  }
+}
