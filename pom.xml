@@ -43,6 +43,8 @@
     <test.timeout>5m</test.timeout>
     <!-- Of all tests of a module: for code that does not heed an interrupt. -->
     <test.module.seconds>2400</test.module.seconds>
+    <!-- Where the AWS SDK of a test, or of a process that it starts, sends what has no endpoint of its own. Nobody can listen on port 0. -->
+    <test.cloud>http://127.0.0.1:0</test.cloud>
 
     <!-- Which *IT run: see docs/testing.md. -->
     <it.tags />
@@ -235,6 +237,16 @@
           <argLine>@{argLine} --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED --add-opens=java.base/java.lang=ALL-UNNAMED -XX:+EnableDynamicAgentLoading</argLine>
           <trimStackTrace>false</trimStackTrace>
           <forkedProcessTimeoutInSeconds>${test.module.seconds}</forkedProcessTimeoutInSeconds>
+          <environmentVariables>
+            <AWS_EC2_METADATA_DISABLED>true</AWS_EC2_METADATA_DISABLED>
+            <AWS_ACCESS_KEY_ID>test</AWS_ACCESS_KEY_ID>
+            <AWS_SECRET_ACCESS_KEY>test</AWS_SECRET_ACCESS_KEY>
+            <AWS_ENDPOINT_URL>${test.cloud}</AWS_ENDPOINT_URL>
+            <AWS_ENDPOINT_URL_S3>${test.cloud}</AWS_ENDPOINT_URL_S3>
+            <AWS_ENDPOINT_URL_STS>${test.cloud}</AWS_ENDPOINT_URL_STS>
+            <AWS_ENDPOINT_URL_SSO>${test.cloud}</AWS_ENDPOINT_URL_SSO>
+            <AWS_ENDPOINT_URL_SSO_OIDC>${test.cloud}</AWS_ENDPOINT_URL_SSO_OIDC>
+          </environmentVariables>
           <systemPropertyVariables>
             <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
             <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
@@ -250,6 +262,16 @@
           <argLine>@{argLine} --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED --add-opens=java.base/java.lang=ALL-UNNAMED -XX:+EnableDynamicAgentLoading</argLine>
           <trimStackTrace>false</trimStackTrace>
           <forkedProcessTimeoutInSeconds>${test.module.seconds}</forkedProcessTimeoutInSeconds>
+          <environmentVariables>
+            <AWS_EC2_METADATA_DISABLED>true</AWS_EC2_METADATA_DISABLED>
+            <AWS_ACCESS_KEY_ID>test</AWS_ACCESS_KEY_ID>
+            <AWS_SECRET_ACCESS_KEY>test</AWS_SECRET_ACCESS_KEY>
+            <AWS_ENDPOINT_URL>${test.cloud}</AWS_ENDPOINT_URL>
+            <AWS_ENDPOINT_URL_S3>${test.cloud}</AWS_ENDPOINT_URL_S3>
+            <AWS_ENDPOINT_URL_STS>${test.cloud}</AWS_ENDPOINT_URL_STS>
+            <AWS_ENDPOINT_URL_SSO>${test.cloud}</AWS_ENDPOINT_URL_SSO>
+            <AWS_ENDPOINT_URL_SSO_OIDC>${test.cloud}</AWS_ENDPOINT_URL_SSO_OIDC>
+          </environmentVariables>
           <systemPropertyVariables>
             <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
             <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>

@@ -19,6 +19,10 @@ from playwright.sync_api import expect, sync_playwright
 ROOT = Path(__file__).parents[4]
 REWRITE = bool(os.environ.get("REWRITE"))
 SOAK = os.environ.get("RINGHOLD_SOAK") == "true"
+
+# No process that a test starts reaches a cloud or its metadata address. Nobody can listen on port 0.
+os.environ.update(AWS_EC2_METADATA_DISABLED="true", AWS_ACCESS_KEY_ID="test", AWS_SECRET_ACCESS_KEY="test")
+os.environ.update({f"AWS_ENDPOINT_URL{service}": "http://127.0.0.1:0" for service in ("", "_S3", "_STS", "_SSO", "_SSO_OIDC")})
 TIMEOUT_SECONDS = 120
 expect.set_options(timeout=TIMEOUT_SECONDS * 1000)
 

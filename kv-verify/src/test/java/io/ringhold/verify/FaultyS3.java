@@ -56,6 +56,8 @@ final class FaultyS3 implements AutoCloseable {
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .start();
+    // As in pom.xml, for a run without Maven.
+    System.setProperty("aws.disableEc2Metadata", "true");
     System.setProperty("aws.accessKeyId", "test");
     System.setProperty("aws.secretAccessKey", "test");
     await().atMost(Faults.TIMEOUT).ignoreExceptions().untilAsserted(() -> connect().close());

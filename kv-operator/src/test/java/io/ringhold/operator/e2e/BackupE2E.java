@@ -111,7 +111,8 @@ final class BackupE2E {
             .endMetadata()
             .addToStringData("RINGHOLD_BACKUP_KEY", "k".repeat(32));
     List.of("AWS_ENDPOINT_URL", "AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY")
-        .forEach(name -> secret.addToStringData(name, System.getenv(name)));
+        .forEach(name ->
+            secret.addToStringData(name, requireNonNull(System.getenv("E2E_" + name), name)));
     client.resource(secret.build()).inNamespace(cluster.namespace).create();
     return cluster;
   }
