@@ -86,3 +86,18 @@ def test_a_mistake_is_undone_from_a_backup(cluster, tmp_path):
     assert "has no write of 'user/1'" in cluster.attempt(f"kv backup verify {repository} --to user/1@1").stderr
     cluster.run(f"kv backup delete {repository} {backup}")
     assert "found no backup" in cluster.attempt(f"kv backup verify {repository}").stderr
+
+
+def test_an_unfinished_restore_keeps_its_backup_and_marks_later_ones(cluster, tmp_path):
+    (tmp_path / "key").write_text("k" * 32)
+    repository = f"{tmp_path}/backups --key-file {tmp_path}/key"
+    backup = json.loads(cluster.run(f"kv backup create {repository} --json"))["backup"]
+    marker = f"restoring-{backup}-00000000"
+    cluster.run(f"kv keyspace create {marker}")
+    created = cluster.attempt(f"kv backup create {repository} --keep 1")
+    cluster.run(f"kv keyspace drop {marker}")
+    assert created.returncode == 0 and f"backup {backup} is kept" in created.stderr
+    verified = cluster.attempt(f"kv backup verify {repository}")
+    assert verified.returncode == 3 and marker in verified.stderr
+    assert "nothing was deleted" in cluster.attempt(f"kv backup delete {repository} {backup}").stderr
+    cluster.run(f"kv backup delete {repository} {backup} --force")

@@ -26,7 +26,6 @@ import io.ringhold.client.ScanRange;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
@@ -58,11 +57,7 @@ public final class Backup {
   private final Repository repository;
   private final Pace pace;
   private final Consumer<String> progress;
-  private final Manifest.Builder manifest =
-      Manifest.newBuilder()
-          .setId(
-              ID.format(Instant.now())
-                  + HexFormat.of().toHexDigits((short) ThreadLocalRandom.current().nextInt()));
+  private final Manifest.Builder manifest = Manifest.newBuilder();
 
   /// A checkpoint that a node keeps for as long as the call is open.
   private record Held(
@@ -73,6 +68,9 @@ public final class Backup {
     this.repository = repository;
     this.pace = pace;
     this.progress = progress;
+    manifest.setId(
+        ID.format(repository.clock.instant())
+            + HexFormat.of().toHexDigits((short) ThreadLocalRandom.current().nextInt()));
   }
 
   /// The backup has every write that was answered before this call. For an AVAILABLE keyspace that
@@ -102,7 +100,7 @@ public final class Backup {
   private Repository.Summary run() throws IOException, InterruptedException {
     ClusterResponse first = nodes.cluster();
     repository.claimFor(first.getClusterId());
-    markAsRunning(System.currentTimeMillis());
+    markAsRunning(repository.clock.millis());
     // Before the checkpoints, so that nothing in the backup is newer than its moment.
     for (Keyspace keyspace : first.getKeyspacesList()) {
       if (keyspace.hasAvailable()) {
@@ -124,6 +122,8 @@ public final class Backup {
     }
     manifest.addAllKeyspaces(nodes.cluster().getKeyspacesList());
     requireNoneDropped(cluster.getKeyspacesList());
+    // The scans may have read the keys of a restore that has finished since.
+    requireNoneDropped(first.getKeyspacesList().stream().filter(RestoreMarker::is).toList());
     manifest.setAccess(
         nodes.<AccessResponse>ask(admin -> admin.access(AccessRequest.getDefaultInstance())));
     markAsRunning(manifest.getTakenAtMs());
@@ -141,6 +141,7 @@ public final class Backup {
         throw Nodes.failure(shard.address(), e);
       }
     }
+    repository.claimFor(first.getClusterId());
     return commit(manifest.build());
   }
 
@@ -231,8 +232,11 @@ public final class Backup {
     throw failure;
   }
 
-  /// Stores the changes that bring all shards to the same moment.
+  /// Stores the changes that bring all shards to the same moment. It goes on up to the present: a
+  /// [LogShipper] that began before the marker had the checkpoints has nothing older.
   private void align(HistoryReader history) throws IOException, InterruptedException {
+    long presentMs =
+        HistoryReader.newestAtMs(new HistoryReader(nodes, RECORD.toMillis()).read(0).build());
     while (true) {
       Segment segment = history.read(0).build();
       String name = Repository.PARTS + manifest.getId() + ".changes-" + manifest.getSegmentsCount();
@@ -240,7 +244,8 @@ public final class Backup {
       manifest.addSegments(name);
       history.continueAfter(segment);
       long behindMs = manifest.getTakenAtMs() - HistoryReader.completeAtMs(segment);
-      if (behindMs < 0) {
+      if (behindMs < 0
+          && (!HistoryReader.hasMore(segment) || HistoryReader.completeAtMs(segment) > presentMs)) {
         return;
       }
       if (!HistoryReader.hasMore(segment)) {
@@ -304,7 +309,7 @@ public final class Backup {
   }
 
   private Repository.Summary commit(Manifest whole) throws IOException {
-    if (Retention.mayGiveUp(whole)) {
+    if (Retention.mayGiveUp(whole, repository.clock.millis())) {
       throw new IOException("it took about two days, so its objects may be deleted as unfinished");
     }
     if (!repository.objects().containsAll(Repository.objectsOf(whole))) {

@@ -23,12 +23,16 @@ public interface Bucket extends AutoCloseable {
 
   void put(String name, byte[] content) throws IOException;
 
+  /// Does nothing if the object exists. Of two calls at the same time only one writes, unless the
+  /// store has no means for that.
+  void putIfAbsent(String name, byte[] content) throws IOException;
+
   Optional<byte[]> get(String name) throws IOException;
 
   /// The full names of the objects in a folder such as `tables/`, sorted.
   List<String> list(String folder) throws IOException;
 
-  /// Does nothing if there is no such object.
+  /// Does nothing if there is no such object. Several threads call it at once.
   void delete(String name) throws IOException;
 
   @Override

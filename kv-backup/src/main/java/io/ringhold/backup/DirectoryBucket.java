@@ -6,6 +6,7 @@ import io.ringhold.storage.io.DiskFileSystem;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -19,6 +20,31 @@ import java.util.stream.Stream;
 record DirectoryBucket(Path root) implements Bucket {
   @Override
   public void put(String name, byte[] content) throws IOException {
+    write(name, content, (from, to) -> Files.move(from, to, StandardCopyOption.ATOMIC_MOVE));
+  }
+
+  @Override
+  public void putIfAbsent(String name, byte[] content) throws IOException {
+    write(name, content, DirectoryBucket::moveIfAbsent);
+  }
+
+  /// A link is the only step that fails atomically if the name is taken.
+  private static void moveIfAbsent(Path from, Path to) throws IOException {
+    try {
+      Files.createLink(to, from);
+    } catch (FileSystemException | UnsupportedOperationException _) {
+      if (!Files.exists(to)) { // this file system has no links
+        Files.move(from, to);
+      }
+    }
+    Files.deleteIfExists(from);
+  }
+
+  private interface Move {
+    void run(Path from, Path to) throws IOException;
+  }
+
+  private void write(String name, byte[] content, Move move) throws IOException {
     Path file = root.resolve(name);
     Path folder = requireNonNull(file.getParent());
     var disk = new DiskFileSystem();
@@ -29,7 +55,7 @@ record DirectoryBucket(Path root) implements Bucket {
         out.write(rest);
       }
       out.force(true);
-      Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
+      move.run(unfinished, file);
       disk.syncDirectory(folder);
     } catch (IOException e) {
       Files.deleteIfExists(unfinished);

@@ -2,50 +2,53 @@ package io.ringhold.backup;
 
 import io.ringhold.api.admin.v1.ClusterResponse;
 import io.ringhold.api.admin.v1.HistoryPage;
+import io.ringhold.api.backup.v1.Manifest;
 import io.ringhold.api.backup.v1.Segment;
 import io.ringhold.client.KvClientOptions;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Copies the changes of a cluster to its repository, so that any moment after a backup can be
 /// restored.
 public final class LogShipper implements AutoCloseable {
+  private static final String GAP =
+      "the log has a gap, because the cluster no longer has the changes that come next. ";
+
   private final Nodes nodes;
   private final Repository repository;
   private final Consumer<String> warnings;
   private final String clusterId;
   private final String writer = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
-  private HistoryReader reader;
+
+  /// Null until the log has a segment that the next one can continue.
+  private @Nullable HistoryReader reader;
+
   private SegmentName last = new SegmentName(0, 0, 0, writer);
 
   /// @param until the repository has all changes up to this time
   /// @param more the next call has changes to ship at once
   public record Shipped(Instant until, long changes, boolean more) {}
 
-  /// Continues where the log ends. Without a log it begins at the last backup, or else now.
+  /// Continues where the log ends. Without a log it begins at the last backup, finished or not, or
+  /// else now.
   public LogShipper(KvClientOptions cluster, Repository repository, Consumer<String> warnings)
       throws IOException, InterruptedException {
     this.repository = repository;
     this.warnings = warnings;
     nodes = new Nodes(cluster);
-    reader = new HistoryReader(nodes, 0);
     clusterId = nodes.cluster().getClusterId();
     repository.claimFor(clusterId);
     List<SegmentName> log = repository.log();
     if (!log.isEmpty()) {
       last = log.getLast();
-      reader.continueAfter(Segment.parseFrom(repository.read(last.toString())));
-    } else {
-      repository.manifests(Repository.BACKUPS).stream()
-          .reduce((_, later) -> later)
-          .ifPresent(backup ->
-              backup
-                  .getCheckpointsList()
-                  .forEach(shard -> reader.continueAfter(shard.getArc(), shard.getVersion())));
+      continueAfter(Segment.parseFrom(repository.read(last.toString())));
     }
   }
 
@@ -59,7 +62,7 @@ public final class LogShipper implements AutoCloseable {
     }
     Segment segment =
         read.addAllKeyspaces(cluster.getKeyspacesList())
-            .setKeyspacesAtMs(System.currentTimeMillis())
+            .setKeyspacesAtMs(repository.clock.millis())
             .build();
     var name =
         new SegmentName(
@@ -67,8 +70,9 @@ public final class LogShipper implements AutoCloseable {
             last.number() + 1,
             HistoryReader.completeAtMs(segment),
             writer);
+    repository.claimFor(clusterId);
     repository.write(name.toString(), segment.toByteArray());
-    reader.continueAfter(segment);
+    continueAfter(segment);
     last = name;
     return new Shipped(
         Instant.ofEpochMilli(name.completeAtMs() - 1),
@@ -76,15 +80,63 @@ public final class LogShipper implements AutoCloseable {
         HistoryReader.hasMore(segment));
   }
 
+  private void continueAfter(Segment segment) {
+    reader = new HistoryReader(nodes, 0);
+    reader.continueAfter(segment);
+  }
+
   private Segment.Builder read() throws IOException, InterruptedException {
-    try {
-      return reader.read(last.completeAtMs());
-    } catch (Nodes.HistoryGone _) {
-      warnings.accept(
-          "the log has a gap, because the cluster no longer has the changes that come next. It continues from now. Later moments can be restored only after a new backup: run kv backup create");
-      reader = new HistoryReader(nodes, 0);
-      return reader.read(0);
+    if (reader != null && readOn(reader) instanceof Segment.Builder next) {
+      return next;
     }
+    boolean hasGap = reader != null;
+    // Before the look at the backups: one that has no checkpoints by then stores all changes up to
+    // this position itself.
+    Segment.Builder now = new HistoryReader(nodes, 0).read(0);
+    for (Manifest backup : backupsAfterTheLog()) {
+      var fromBackup = new HistoryReader(nodes, 0);
+      backup
+          .getCheckpointsList()
+          .forEach(shard -> fromBackup.continueAfter(shard.getArc(), shard.getVersion()));
+      if (readOn(fromBackup) instanceof Segment.Builder next) {
+        if (hasGap) {
+          warnings.accept(
+              GAP
+                  + "It continues from backup %s. The moments in the gap cannot be restored"
+                      .formatted(backup.getId()));
+        }
+        return next;
+      }
+      hasGap = true;
+    }
+    if (hasGap) {
+      warnings.accept(
+          GAP
+              + "It continues from now. Later moments can be restored only after a new backup: run kv backup create");
+    }
+    return now;
+  }
+
+  /// Null if the cluster no longer has the changes.
+  private Segment.@Nullable Builder readOn(HistoryReader from)
+      throws IOException, InterruptedException {
+    try {
+      return from.read(last.completeAtMs());
+    } catch (Nodes.HistoryGone _) {
+      return null;
+    }
+  }
+
+  /// The last complete backup and the running ones, oldest first.
+  private List<Manifest> backupsAfterTheLog() throws IOException {
+    // In this order, a backup that finishes meanwhile is not missed.
+    List<Manifest> running = repository.manifests(Repository.RUNNING);
+    List<Manifest> complete = repository.manifests(Repository.BACKUPS);
+    return Stream.concat(running.stream(), complete.reversed().stream().limit(1))
+        .filter(backup ->
+            backup.getCheckpointsCount() > 0 && backup.getTakenAtMs() >= last.completeAtMs())
+        .sorted(Comparator.comparingLong(Manifest::getTakenAtMs))
+        .toList();
   }
 
   @Override

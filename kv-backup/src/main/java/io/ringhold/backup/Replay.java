@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// Rebuilds one moment of a cluster in a scratch directory. When [#of] returns, every object was
 /// authentic, the log had no gap, and each shard had the digest of the replica that it came from.
 public final class Replay implements AutoCloseable {
-  private final Repository repository;
+  final Repository repository;
   private final Scratch scratch;
   private final Consumer<String> progress;
   final Manifest backup;
@@ -115,6 +115,12 @@ public final class Replay implements AutoCloseable {
   /// Whether one of those existed when the backup was taken.
   public boolean isIncomplete() {
     return !Collections.disjoint(leftOut(), Repository.Summary.of(backup).leftOut());
+  }
+
+  /// The keyspaces `restoring-...` that existed at the moment. With one, some keys were missing or
+  /// were about to be replaced. Its name has the id of the backup that was being restored.
+  public List<String> unfinishedRestores() {
+    return names(RestoreMarker::is);
   }
 
   private List<String> names(Predicate<Keyspace> which) {
@@ -264,7 +270,7 @@ public final class Replay implements AutoCloseable {
       try (Cursor cursor = shard.scan(range(keyspace, prefix), atMs)) {
         while (cursor.next()) {
           Bytes key = cursor.key();
-          long leftMs = cursor.expiresAtMs() - System.currentTimeMillis();
+          long leftMs = cursor.expiresAtMs() - repository.clock.millis();
           if (leftMs > 0 && shard.restores(key)) {
             puts.add(
                 new Operation.Put(

@@ -8,7 +8,9 @@ import io.ringhold.api.backup.v1.AvailableScan;
 import io.ringhold.api.backup.v1.Manifest;
 import java.io.IOException;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -22,6 +24,7 @@ import java.util.regex.Pattern;
 public final class Repository implements AutoCloseable {
   static final String BACKUPS = "backups/";
   static final String RUNNING = "running/";
+  static final String RESTORING = "restoring/";
   static final String TABLES = "tables/";
   static final String PARTS = "parts/";
   static final String LOG = "log/";
@@ -32,17 +35,20 @@ public final class Repository implements AutoCloseable {
       Pattern.compile("\\w+/([-0-9a-f]{36}|\\d{8}-\\d{6}-\\p{XDigit}{4}(\\.[-.\\w]+)?)");
 
   final Bucket bucket;
+  final InstantSource clock;
   private final Encryption encryption;
 
   /// @param uploadedBytes without the tables that the repository already had
   /// @param leftOut the AVAILABLE keyspaces that could not be read
+  /// @param unfinishedRestores see [Replay#unfinishedRestores]
   public record Summary(
       String id,
       Instant takenAt,
       int shards,
       long bytes,
       long uploadedBytes,
-      List<String> leftOut) {
+      List<String> leftOut,
+      List<String> unfinishedRestores) {
     static Summary of(Manifest manifest) {
       long bytes =
           manifest.getCheckpointsList().stream()
@@ -59,14 +65,20 @@ public final class Repository implements AutoCloseable {
           manifest.getKeyspacesList().stream()
               .filter(keyspace -> lacks(manifest, keyspace))
               .map(Keyspace::getName)
-              .toList());
+              .toList(),
+          RestoreMarker.among(manifest.getKeyspacesList()));
     }
   }
 
   /// @param key at least 32 random characters
   /// @throws BackupException when the repository was made with another key
   public Repository(Bucket bucket, String key) throws IOException {
+    this(bucket, key, InstantSource.system());
+  }
+
+  Repository(Bucket bucket, String key, InstantSource clock) throws IOException {
     this.bucket = bucket;
+    this.clock = clock;
     encryption = new Encryption(key);
     if (bucket
         .get(CLUSTER)
@@ -78,16 +90,29 @@ public final class Repository implements AutoCloseable {
   }
 
   /// The versions of two clusters have nothing to do with each other, so their logs must not mix.
+  /// Writers repeat this: a store without conditional writes lets a claim overwrite another.
   void claimFor(String clusterId) throws IOException {
-    if (find(CLUSTER).isEmpty()) {
-      if (!objects().isEmpty()) {
-        throw new BackupException(
-            "%s is neither empty nor a repository; choose another directory or prefix"
-                .formatted(bucket));
+    byte[] id = clusterId.getBytes(UTF_8);
+    Optional<byte[]> claim = bucket.get(CLUSTER);
+    if (claim.isEmpty()) {
+      if (objects().isEmpty() && log().isEmpty()) {
+        bucket.putIfAbsent(CLUSTER, encryption.encrypt(CLUSTER, id));
       }
-      write(CLUSTER, clusterId.getBytes(UTF_8));
+      claim = bucket.get(CLUSTER); // another process may have been faster
     }
-    if (!new String(read(CLUSTER), UTF_8).equals(clusterId)) {
+    if (claim.isEmpty()) {
+      throw new BackupException(
+          "%s is neither empty nor a repository; choose another directory or prefix"
+              .formatted(bucket));
+    }
+    byte[] owner =
+        encryption
+            .decrypt(CLUSTER, claim.get())
+            .orElseThrow(() ->
+                new IOException(
+                    "another process has claimed %s with another key, or its object '%s' is damaged"
+                        .formatted(bucket, CLUSTER)));
+    if (!Arrays.equals(owner, id)) {
       throw new BackupException(
           "%s belongs to another cluster, and nothing was written to it. Choose a new directory or prefix. A new cluster needs its own, even if it was restored from this one"
               .formatted(bucket));

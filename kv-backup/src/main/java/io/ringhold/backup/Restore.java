@@ -16,28 +16,27 @@ import io.ringhold.client.Scan;
 import io.ringhold.client.ScanRange;
 import java.io.IOException;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Writes a [Replay] to a cluster of any size, as a client does. The keys get new versions.
-///
-/// An empty keyspace `restoring-...` exists while it runs. It shows that the restore is unfinished,
-/// and lets the same restore run again over its own keys.
+/// Writes a [Replay] to a cluster of any size, as a client does. The keys get new versions. A
+/// [RestoreMarker] exists until it has finished.
 public final class Restore {
-  private static final String MARKER = "restoring-";
-
   private final Replay replay;
   private final Selection selection;
   private final KvClient client;
   private final Catalog catalog;
   private final Consumer<String> progress;
+  private final Consumer<String> warnings;
+  private final RestoreMarker marker;
+
+  /// An interrupted restore may be finished with or without --replace.
+  private final RestoreMarker otherMarker;
 
   /// Replicas never refuse to merge, so a key of an AVAILABLE keyspace can be above its limits.
   private final Set<String> tooLarge = new ConcurrentSkipListSet<>();
@@ -60,33 +59,48 @@ public final class Restore {
       Selection selection,
       KvClient client,
       Catalog catalog,
-      Consumer<String> progress) {
+      Consumer<String> progress,
+      Consumer<String> warnings) {
     this.replay = replay;
     this.selection = selection;
     this.client = client;
     this.catalog = catalog;
     this.progress = progress;
+    this.warnings = warnings;
+    marker = RestoreMarker.of(replay, selection);
+    otherMarker =
+        RestoreMarker.of(
+            replay,
+            new Selection(
+                selection.keyspace(), selection.into(), selection.prefix(), !selection.replaces()));
   }
 
   /// Returns how many keys it has written. Each sibling counts as a key.
   public static long run(
-      Replay replay, Selection selection, KvClient client, Consumer<String> progress)
+      Replay replay,
+      Selection selection,
+      KvClient client,
+      Consumer<String> progress,
+      Consumer<String> warnings)
       throws IOException, InterruptedException {
     try (var nodes = new Nodes(client.options())) {
-      return new Restore(replay, selection, client, new Catalog(nodes), progress).run();
+      return new Restore(replay, selection, client, new Catalog(nodes), progress, warnings).run();
     }
   }
 
   private long run() throws IOException, InterruptedException {
     List<Keyspace> keyspaces = selected();
-    String marker = marker(selection.replaces());
-    prepare(keyspaces, marker);
-    var _ = catalog.create(Keyspace.newBuilder().setName(marker).build());
+    prepare(keyspaces);
+    String clusterId = catalog.nodes().cluster().getClusterId();
+    boolean isProtected = protectBackup(clusterId);
+    var _ = catalog.create(Keyspace.newBuilder().setName(marker.keyspace()).build());
     try {
       long written = write(keyspaces);
-      // An interrupted restore may be finished with or without --replace.
-      catalog.drop(marker(!selection.replaces()));
-      catalog.drop(marker);
+      catalog.drop(otherMarker.keyspace());
+      catalog.drop(marker.keyspace());
+      if (isProtected) {
+        releaseBackup(clusterId);
+      }
       requireNoneTooLarge();
       return written;
     } catch (KvException | IOException e) {
@@ -100,11 +114,44 @@ public final class Restore {
     }
   }
 
+  /// Returns false if the repository cannot be written: the right to read is enough to restore.
+  private boolean protectBackup(String clusterId) throws IOException, InterruptedException {
+    try {
+      marker.write(replay.repository, clusterId);
+    } catch (IOException e) {
+      warnings.accept(
+          "backup %s is not protected from deletion. Keep it until this restore has finished. The cause: %s"
+              .formatted(replay.backupId(), e.getMessage()));
+      return false;
+    }
+    Retention.awaitEnd(replay.repository, progress);
+    if (!replay
+        .repository
+        .bucket
+        .list(Repository.BACKUPS)
+        .contains(Repository.BACKUPS + replay.backupId())) {
+      throw new BackupException(
+          "backup %s has just been deleted, so nothing was changed. Choose another one; see: kv backup list"
+              .formatted(replay.backupId()));
+    }
+    return true;
+  }
+
+  private void releaseBackup(String clusterId) {
+    try {
+      otherMarker.delete(replay.repository, clusterId);
+      marker.delete(replay.repository, clusterId);
+    } catch (IOException e) {
+      warnings.accept(
+          "the restore has finished, but backup %s stays protected from deletion for a week. The cause: %s"
+              .formatted(replay.backupId(), e.getMessage()));
+    }
+  }
+
   /// Refuses a restore that would harm the keys of the cluster.
-  private void prepare(List<Keyspace> keyspaces, String marker)
-      throws IOException, InterruptedException {
+  private void prepare(List<Keyspace> keyspaces) throws IOException, InterruptedException {
     Map<String, Keyspace> existing = catalog.keyspaces();
-    if (selection.isWhole() && !selection.replaces() && !existing.containsKey(marker)) {
+    if (selection.isWhole() && !selection.replaces() && !existing.containsKey(marker.keyspace())) {
       // A cluster that is in use would get dropped keyspaces and users back.
       for (String name : existing.keySet()) {
         requireEmpty(name, "Restore into a new cluster, or choose one keyspace with --keyspace");
@@ -116,8 +163,12 @@ public final class Restore {
       }
       requireSameKind(keyspace, target);
       if (selection.replaces()) {
+        if (!existing.containsKey(marker.keyspace())
+            && !existing.containsKey(otherMarker.keyspace())) {
+          requireNoUnloggedWrites(target);
+        }
         requireRoom(keyspace, target);
-      } else if (!(existing.get(marker) instanceof Keyspace unlimited)) {
+      } else if (!(existing.get(marker.keyspace()) instanceof Keyspace unlimited)) {
         requireEmpty(
             target.getName(),
             "Restore elsewhere with --keyspace OLD --into NEW, or add --replace to delete the existing keys first");
@@ -174,18 +225,11 @@ public final class Restore {
         : "STRONG";
   }
 
-  private String marker(boolean replaces) {
-    int hash =
-        Objects.hash(
-            replay.atMs, selection.keyspace(), selection.into(), selection.prefix(), replaces);
-    return MARKER + replay.backupId() + "-" + HexFormat.of().toHexDigits(hash);
-  }
-
   /// With the ids that they have in the backup, and the names that they get.
   private List<Keyspace> selected() {
     if (selection.keyspace() == null) {
       return replay.keyspaces.values().stream()
-          .filter(keyspace -> !keyspace.getName().matches(MARKER + "\\d{8}-.*"))
+          .filter(keyspace -> !RestoreMarker.is(keyspace))
           .filter(keyspace -> !Repository.lacks(replay.backup, keyspace))
           .toList();
     }
@@ -214,6 +258,17 @@ public final class Restore {
         throw new BackupException(
             "keyspace %s already has keys, so nothing was changed. %s".formatted(keyspace, advice));
       }
+    }
+  }
+
+  /// An AVAILABLE keyspace goes back to the backup, whatever the moment. What was written between
+  /// the two exists only in the cluster.
+  private void requireNoUnloggedWrites(Keyspace target) {
+    if (target.hasAvailable() && replay.at().isAfter(replay.backupAt())) {
+      requireEmpty(
+          target.getName(),
+          "It is AVAILABLE and has no log, so --replace would take it back to %s instead of %s, and destroy the writes in between. Restore the STRONG keyspaces one by one with --keyspace. To go back to the backup anyway, use --backup %s without --to"
+              .formatted(replay.backupAt(), replay.at(), replay.backupId()));
     }
   }
 

@@ -1,20 +1,29 @@
 package io.ringhold.backup;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ringhold.api.backup.v1.Manifest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// Deletes backups, and then the objects that nobody needs any more.
 ///
-/// A new backup must not reuse a table that is about to be deleted. So both sides first write a
-/// marker, and then look for that of the other side.
+/// A new backup must not reuse a table that is about to be deleted, and a restore must not begin
+/// from such a backup. So both sides first write a marker, and then look for that of the other
+/// side.
 public final class Retention {
   private static final String PRUNING = "pruning/";
   private static final Pattern MARKER = Pattern.compile(PRUNING + "(\\d{1,15})-.*");
@@ -25,52 +34,105 @@ public final class Retention {
   /// How long the tables of an unfinished backup are kept for the next attempt.
   private static final Duration UNFINISHED_MAX = Duration.ofDays(2);
 
+  /// Not all stores can delete many objects with one request. At 50 ms for each, these delete the
+  /// log of a day, 17,000 objects, in half a minute.
+  private static final int DELETES_AT_ONCE = 32;
+
   private Retention() {}
 
-  /// Deletes all backups but the newest ones, and returns the ids of those that it has deleted. A
-  /// backup that lacks a keyspace does not count among the newest.
-  public static List<String> keep(Repository repository, int newest) throws IOException {
+  /// Deletes all backups but the newest ones and those that an unfinished restore needs. Returns
+  /// the ids of those that it has deleted. A backup that lacks a keyspace does not count among the
+  /// newest.
+  public static List<String> keep(Repository repository, int newest, Consumer<String> warnings)
+      throws IOException, InterruptedException {
+    return prune(repository, () -> old(repository, newest, warnings), warnings);
+  }
+
+  private static List<String> old(Repository repository, int newest, Consumer<String> warnings)
+      throws IOException {
+    Set<String> restoring = RestoreMarker.neededBackups(repository);
     List<String> old = new ArrayList<>();
     int complete = 0;
     for (Repository.Summary backup : repository.list().reversed()) {
-      if (complete == newest) {
+      if (complete < newest) {
+        complete += backup.leftOut().isEmpty() ? 1 : 0;
+      } else if (restoring.contains(backup.id())) {
+        warnings.accept(kept(backup.id()));
+      } else {
         old.add(backup.id());
-      } else if (backup.leftOut().isEmpty()) {
-        complete++;
       }
     }
-    delete(repository, old);
     return old;
   }
 
-  public static void delete(Repository repository, List<String> ids) throws IOException {
-    List<String> manifests = new ArrayList<>();
-    for (String id : ids) {
-      manifests.add(repository.existing(id));
-    }
-    for (String manifest : manifests) {
-      repository.bucket.delete(manifest);
-    }
+  private static String kept(String id) {
+    return "backup %s is kept, because a restore from it is unfinished. Finish the restore, or give it up with: kv backup delete REPOSITORY %s --force"
+        .formatted(id, id);
+  }
 
-    long beganAtMs = System.currentTimeMillis();
-    String marker = PRUNING + beganAtMs + "-" + UUID.randomUUID();
-    repository.write(marker, new byte[0]);
-    try {
-      for (String name : unneeded(repository, beganAtMs)) {
-        if (System.currentTimeMillis() - beganAtMs > DELETING_MAX.toMillis()) {
-          break;
-        } // the next run continues
-        repository.bucket.delete(name);
+  /// @throws BackupException if an unfinished restore needs one of these backups
+  public static void requireUnused(Repository repository, List<String> ids) throws IOException {
+    Set<String> restoring = RestoreMarker.neededBackups(repository);
+    for (String id : ids) {
+      if (restoring.contains(id)) {
+        throw new BackupException("nothing was deleted: " + kept(id));
       }
-    } finally {
-      repository.bucket.delete(marker);
     }
   }
 
+  public static void delete(Repository repository, List<String> ids, Consumer<String> warnings)
+      throws IOException, InterruptedException {
+    for (String id : ids) {
+      var _ = repository.existing(id); // before anything is written to a mistyped location
+    }
+    var _ = prune(repository, () -> ids, warnings);
+  }
+
+  private interface Choice {
+    List<String> ids() throws IOException;
+  }
+
+  private static List<String> prune(Repository repository, Choice choice, Consumer<String> warnings)
+      throws IOException, InterruptedException {
+    long beganAtMs = repository.clock.millis();
+    String marker = PRUNING + beganAtMs + "-" + UUID.randomUUID();
+    List<String> ids;
+    Unneeded unneeded;
+    try {
+      repository.write(marker, new byte[0]);
+      try {
+        ids = choice.ids();
+        for (String id : ids) {
+          repository.bucket.delete(Repository.BACKUPS + id);
+        }
+        unneeded = unneeded(repository, beganAtMs);
+        int left = deleteUntil(beganAtMs + DELETING_MAX.toMillis(), unneeded.objects(), repository);
+        if (left > 0) {
+          warnings.accept(
+              "%d objects that no backup needs are left in %s, because deleting took more than 10 minutes. The next run continues. If their number grows, delete old backups more often"
+                  .formatted(left, repository.bucket));
+        }
+      } finally {
+        repository.bucket.delete(marker);
+      }
+      // No backup reuses the log, so this needs no marker, and can take as long as it takes.
+      var _ = deleteUntil(Long.MAX_VALUE, unneeded.log(), repository);
+    } catch (IOException e) {
+      throw new IOException(
+          "not all that is old was deleted. The backups that kv backup list shows are whole, and the next run continues. The cause: "
+              + e.getMessage(),
+          e);
+    }
+    return ids;
+  }
+
+  private record Unneeded(Set<String> objects, List<String> log) {}
+
   /// A backup writes its marker, its objects and its manifest, and then deletes the marker. This
   /// order of reads misses none of its objects.
-  private static Set<String> unneeded(Repository repository, long nowMs) throws IOException {
+  private static Unneeded unneeded(Repository repository, long nowMs) throws IOException {
     Set<String> unneeded = repository.objects();
+    unneeded.addAll(RestoreMarker.expiredObjects(repository));
     List<Manifest> needed = new ArrayList<>();
     for (Manifest unfinished : repository.manifests(Repository.RUNNING)) {
       if (nowMs - unfinished.getTakenAtMs() < UNFINISHED_MAX.toMillis()) {
@@ -85,30 +147,52 @@ public final class Retention {
       unneeded.removeIf(name -> name.startsWith(Repository.PARTS + backup.getId()));
     }
     long oldestAtMs = needed.stream().mapToLong(Manifest::getTakenAtMs).min().orElse(0);
-    repository.log().stream()
-        .filter(segment -> segment.newestAtMs() < oldestAtMs)
-        .forEach(segment -> unneeded.add(segment.toString()));
-    return unneeded;
+    return new Unneeded(
+        unneeded,
+        repository.log().stream()
+            .filter(segment -> segment.newestAtMs() < oldestAtMs)
+            .map(SegmentName::toString)
+            .toList());
+  }
+
+  /// Returns how many objects are left.
+  private static int deleteUntil(long endMs, Collection<String> names, Repository repository)
+      throws IOException, InterruptedException {
+    var left = new ConcurrentLinkedQueue<>(names);
+    Callable<Boolean> deleter =
+        () -> {
+          while (repository.clock.millis() <= endMs && left.poll() instanceof String name) {
+            repository.bucket.delete(name);
+          }
+          return true;
+        };
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (var done : threads.invokeAll(Collections.nCopies(DELETES_AT_ONCE, deleter))) {
+        var _ = done.get();
+      }
+    } catch (ExecutionException e) {
+      throw new IOException(requireNonNull(e.getCause()).getMessage(), e);
+    }
+    return left.size();
   }
 
   /// Whether the marker of a running backup is about to expire.
-  static boolean mayGiveUp(Manifest unfinished) {
-    return System.currentTimeMillis() - unfinished.getTakenAtMs()
-        > UNFINISHED_MAX.minus(DELETING_MAX).toMillis();
+  static boolean mayGiveUp(Manifest unfinished, long nowMs) {
+    return nowMs - unfinished.getTakenAtMs() > UNFINISHED_MAX.minus(DELETING_MAX).toMillis();
   }
 
   static void awaitEnd(Repository repository, Consumer<String> progress)
       throws IOException, InterruptedException {
-    while (repository.bucket.list(PRUNING).stream().anyMatch(Retention::counts)) {
+    while (repository.bucket.list(PRUNING).stream()
+        .anyMatch(marker -> counts(marker, repository.clock.millis()))) {
       progress.accept("waiting while old backups are deleted, at most 20 minutes");
       Thread.sleep(Duration.ofSeconds(1));
     }
   }
 
-  private static boolean counts(String marker) {
+  private static boolean counts(String marker, long nowMs) {
     Matcher time = MARKER.matcher(marker);
     return time.matches()
-        && Math.abs(System.currentTimeMillis() - Long.parseLong(time.group(1)))
-            < 2 * DELETING_MAX.toMillis();
+        && Math.abs(nowMs - Long.parseLong(time.group(1))) < 2 * DELETING_MAX.toMillis();
   }
 }

@@ -1,5 +1,9 @@
 package io.ringhold.backup;
 
+import static java.net.HttpURLConnection.HTTP_CONFLICT;
+import static java.net.HttpURLConnection.HTTP_NOT_IMPLEMENTED;
+import static java.net.HttpURLConnection.HTTP_PRECON_FAILED;
+
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -9,6 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.SdkException;
@@ -17,6 +24,9 @@ import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.PutObjectResponse;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.utils.Md5Utils;
 
 /// Objects in S3, or in a store that speaks its protocol. The SDK finds and renews the credentials,
 /// and retries.
@@ -24,6 +34,14 @@ final class S3Bucket implements Bucket {
   private static final Duration SILENCE_MAX = Duration.ofSeconds(15);
   private static final Duration ATTEMPT_MAX = Duration.ofMinutes(2);
   private static final int ATTEMPTS = 5;
+
+  /// In the SDK's message, each source of credentials stands in front of its failure.
+  private static final Pattern SOURCE = Pattern.compile("(?: : \\[|, )\\w+Provider\\(.*?\\): ");
+
+  /// How the sources fail that nobody has set up.
+  private static final Pattern UNUSED =
+      Pattern.compile(
+          "from system settings|AWS_WEB_IDENTITY_TOKEN_FILE or|neither AWS_CONTAINER|for profile 'default'");
 
   private final S3Client s3;
   private final String bucket;
@@ -53,21 +71,56 @@ final class S3Bucket implements Bucket {
       }
       client.endpointOverride(URI.create(endpoint)).forcePathStyle(true);
     }
-    s3 = client.build();
+    try {
+      s3 = client.build();
+    } catch (IllegalArgumentException | IllegalStateException | SdkException e) {
+      throw new BackupException(
+          "cannot use %s. Correct the AWS variables or configuration files: %s"
+              .formatted(location, e.getMessage()));
+    }
   }
 
   @Override
   public void put(String name, byte[] content) throws IOException {
-    call(
-        "write",
-        name,
-        () ->
-            s3.putObject(
-                put -> put.bucket(bucket).key(prefix + name),
-                RequestBody.fromContentProvider(
-                    () -> new ByteArrayInputStream(content),
-                    content.length,
-                    "application/octet-stream")));
+    call("write", name, () -> upload(name, content, null));
+  }
+
+  @Override
+  public void putIfAbsent(String name, byte[] content) throws IOException {
+    call("write", name, () -> uploadIfAbsent(name, content));
+  }
+
+  private boolean uploadIfAbsent(String name, byte[] content) {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        upload(name, content, "*");
+        return true;
+      } catch (S3Exception e) {
+        if (e.statusCode() == HTTP_PRECON_FAILED) {
+          return false;
+        }
+        if (e.statusCode() == HTTP_NOT_IMPLEMENTED) {
+          upload(name, content, null);
+          return true;
+        }
+        // After a conflict, it is not known yet whether the other upload succeeds.
+        if (e.statusCode() != HTTP_CONFLICT || attempt == ATTEMPTS) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /// A bucket with Object Lock refuses an upload without a checksum. All stores know this one.
+  private PutObjectResponse upload(String name, byte[] content, @Nullable String ifNoneMatch) {
+    return s3.putObject(
+        put ->
+            put.bucket(bucket)
+                .key(prefix + name)
+                .contentMD5(Md5Utils.md5AsBase64(content))
+                .ifNoneMatch(ifNoneMatch),
+        RequestBody.fromContentProvider(
+            () -> new ByteArrayInputStream(content), content.length, "application/octet-stream"));
   }
 
   @Override
@@ -111,18 +164,24 @@ final class S3Bucket implements Bucket {
     try {
       return call.get();
     } catch (SdkException | UncheckedIOException e) {
-      String why = String.valueOf(e.getMessage());
       throw new IOException(
-          "cannot %s %s%s: %s"
-              .formatted(
-                  verb,
-                  this,
-                  name,
-                  why.startsWith("Unable to load credentials")
-                      ? "found no credentials; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"
-                      : why),
-          e);
+          "cannot %s %s%s: %s".formatted(verb, this, name, why(String.valueOf(e.getMessage()))), e);
     }
+  }
+
+  private static String why(String message) {
+    int failures = message.indexOf(" : [");
+    if (!message.startsWith("Unable to load credentials") || failures < 0) {
+      return message;
+    }
+    return SOURCE
+        .splitAsStream(message.substring(failures).replaceFirst("]$", ""))
+        .filter(failure -> !failure.isEmpty() && !UNUSED.matcher(failure).find())
+        .collect(
+            Collectors.joining(
+                "; ",
+                "found no credentials. Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or repair the source that you use: ",
+                ""));
   }
 
   @Override

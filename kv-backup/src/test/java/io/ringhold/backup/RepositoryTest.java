@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ringhold.api.backup.v1.Manifest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -52,34 +51,60 @@ class RepositoryTest {
   }
 
   @Test
-  void retentionKeepsWhatCompleteAndRunningBackupsNeed() throws IOException {
-    backup(Repository.BACKUPS, 10, "old", "shared", "reused");
-    backup(Repository.BACKUPS, 20, "shared");
-    backup(Repository.RUNNING, 5, "abandoned");
-    backup(Repository.RUNNING, System.currentTimeMillis(), "reused");
-    for (long newest : List.of(19L, 20L)) {
-      repository.write(new SegmentName(newest, newest, 1, "w").toString(), new byte[0]);
-    }
-
-    bucket.put("tables/foreign.csv", new byte[0]);
-    bucket.put("backups/.DS_Store", new byte[0]);
-    assertThat(Retention.keep(repository, 1)).containsExactly(id(10));
-    assertThat(bucket.list("tables/"))
-        .containsExactlyInAnyOrder(
-            "tables/" + id("shared"), "tables/" + id("reused"), "tables/foreign.csv");
-    assertThat(repository.log()).map(SegmentName::newestAtMs).containsExactly(20L);
+  void aShortKeyIsRefusedAndALineEndIsNoPartOfTheKey() throws IOException {
+    assertThatThrownBy(() -> new Repository(bucket, " ".repeat(32) + "k"))
+        .hasMessageContaining("at least 32");
+    new Repository(bucket, KEY + "\n").claimFor("one");
   }
 
-  private void backup(String folder, long atMs, String... tables) throws IOException {
-    var manifest = Manifest.newBuilder().setId(id(atMs)).setTakenAtMs(atMs);
-    for (String table : tables) {
-      manifest.addCheckpointsBuilder().addFilesBuilder().setTable(id(table));
-      repository.write(Repository.TABLES + id(table), new byte[0]);
-    }
-    repository.write(folder + id(atMs), manifest.build().toByteArray());
+  @Test
+  void theSameContentIsEncryptedDifferentlyEachTime() {
+    var encryption = new Encryption(KEY);
+    assertThat(encryption.encrypt("a", new byte[1]))
+        .isNotEqualTo(encryption.encrypt("a", new byte[1]));
   }
 
-  private static String id(Object name) {
-    return UUID.nameUUIDFromBytes(name.toString().getBytes(UTF_8)).toString();
+  @Test
+  void ofTwoClustersThatClaimTogetherOnlyOneWins() throws IOException {
+    var shared = new MemoryBucket();
+    var fast = new Repository(shared, KEY);
+    var slow = new Repository(shared, KEY);
+    shared.once("PUT cluster", () -> fast.claimFor("fast"));
+    assertThatThrownBy(() -> slow.claimFor("slow")).hasMessageContaining("another cluster");
+    fast.claimFor("fast");
+  }
+
+  @Test
+  void twoProcessesOfOneClusterCanClaimTogether() throws IOException {
+    var shared = new MemoryBucket();
+    var fast = new Repository(shared, KEY);
+    var slow = new Repository(shared, KEY);
+    shared.once(
+        "LIST tables/",
+        () -> {
+          fast.claimFor("one");
+          fast.write(Repository.TABLES + new UUID(0, 0), new byte[0]);
+        });
+    slow.claimFor("one");
+  }
+
+  @Test
+  void aLogOrTablesWithoutAClaimAreNotTakenOver() throws IOException {
+    bucket.delete("cluster");
+    for (String name :
+        List.of(new SegmentName(1, 1, 1, "w").toString(), Repository.TABLES + new UUID(0, 0))) {
+      repository.write(name, new byte[0]);
+      assertThatThrownBy(() -> repository.claimFor("two")).hasMessageContaining("neither empty");
+      bucket.delete(name);
+    }
+  }
+
+  @Test
+  void aDirectoryKeepsTheFirstOfTwoObjects(@TempDir Path directory) throws IOException {
+    var files = new DirectoryBucket(directory);
+    files.putIfAbsent("a", new byte[1]);
+    files.putIfAbsent("a", new byte[2]);
+    assertThat(files.get("a").orElseThrow()).hasSize(1);
+    assertThat(files.list("")).containsExactly("a");
   }
 }

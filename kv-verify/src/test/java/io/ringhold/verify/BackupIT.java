@@ -42,6 +42,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 
 /// One writer makes numbered changes, one after the other. So the state of any moment is known from
@@ -106,7 +107,7 @@ class BackupIT extends WithUsers {
       Repository repository, Replay.Moment moment, Restore.Selection selection, KvClient client)
       throws Exception {
     try (var replay = Replay.of(repository, moment, clusters.directory(), _ -> {})) {
-      Restore.run(replay, selection, client, _ -> {});
+      Restore.run(replay, selection, client, _ -> {}, Assertions::fail);
     }
   }
 
@@ -156,7 +157,7 @@ class BackupIT extends WithUsers {
           .isNotNull();
 
       anInterruptedRestoreGoesOnAndOverwritesNothing(repository, client);
-      assertThat(Retention.keep(repository, 1)).hasSize(1);
+      assertThat(Retention.keep(repository, 1, Assertions::fail)).hasSize(1);
       Replay.of(repository, Replay.Moment.LATEST, clusters.directory(), _ -> {}).close();
       bucket.delete(bucket.list("log/").reversed().get(1));
       assertThatThrownBy(
@@ -220,7 +221,7 @@ class BackupIT extends WithUsers {
 
     assertThat(Backup.create(client.options(), other, UNLIMITED, _ -> {}).leftOut())
         .containsExactly("fragile");
-    assertThat(Retention.keep(other, 1)).doesNotContain(complete);
+    assertThat(Retention.keep(other, 1, Assertions::fail)).doesNotContain(complete);
     try (var replay = Replay.of(other, Replay.Moment.LATEST, clusters.directory(), _ -> {})) {
       assertThat(replay.isIncomplete()).isTrue();
     }
@@ -237,8 +238,10 @@ class BackupIT extends WithUsers {
     for (String mistake : List.of("a", "ada", "ann")) {
       client.available("carts").put(bytes(mistake), bytes("mistake"), "");
     }
-    restore(
-        repository, Replay.Moment.LATEST, new Restore.Selection("carts", null, "a", true), client);
+    var undo = new Restore.Selection("carts", null, "a", true);
+    assertThatThrownBy(() -> restore(repository, Replay.Moment.LATEST, undo, client))
+        .hasMessageContaining("destroy the writes in between");
+    restore(repository, new Replay.Moment(repository.list().getLast().id(), null), undo, client);
     assertThat(client.available("carts").get(key).values()).hasSize(2);
     try (Scan left = client.scan("carts", ScanRange.all())) {
       assertThat(left).toIterable().map(Entry::key).containsExactly(key, bytes("full"));
@@ -306,7 +309,8 @@ class BackupIT extends WithUsers {
                   client,
                   _ -> {
                     throw new IllegalStateException("killed");
-                  }))
+                  },
+                  Assertions::fail))
           .hasMessage("killed");
     }
   }

@@ -5,6 +5,9 @@ import io.ringhold.backup.Repository;
 import io.ringhold.cli.console.Console;
 import io.ringhold.cli.console.ExitCode;
 import io.ringhold.cli.console.Json;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Consumer;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -33,14 +36,31 @@ public final class BackupCommand {
         .with("shards", backup.shards())
         .with("bytes", backup.bytes())
         .with("uploaded_bytes", backup.uploadedBytes())
-        .with("left_out", Json.texts(backup.leftOut()));
+        .with("left_out", Json.texts(backup.leftOut()))
+        .with("unfinished_restores", Json.texts(backup.unfinishedRestores()));
   }
 
   static Json.Struct json(Replay replay) {
     return Json.object()
         .with("backup", replay.backupId())
         .with("at", replay.at().toString())
-        .with("left_out", Json.texts(replay.leftOut()));
+        .with("left_out", Json.texts(replay.leftOut()))
+        .with("unfinished_restores", Json.texts(replay.unfinishedRestores()));
+  }
+
+  static Consumer<String> warnings(Console console) {
+    return warning -> console.say("kv: " + warning);
+  }
+
+  /// Returns the exit code.
+  static int warnOfUnfinishedRestores(Console console, Instant at, List<String> markers) {
+    if (markers.isEmpty()) {
+      return ExitCode.OK;
+    }
+    console.say(
+        "kv: at %s a restore into the cluster was unfinished, so the data of that moment may lack keys. The backup that has them is named in: %s. If that restore was given up, drop this keyspace"
+            .formatted(at, String.join(", ", markers)));
+    return ExitCode.UNAVAILABLE;
   }
 
   /// Returns the exit code.

@@ -66,6 +66,10 @@ final class BackupCreateCommand implements Callable<Integer> {
                       backup.takenAt(),
                       Units.bytes(backup.bytes()),
                       Units.bytes(backup.uploadedBytes())));
+      // The backup has all that the cluster has, so this is no failure.
+      var _ =
+          BackupCommand.warnOfUnfinishedRestores(
+              console, backup.takenAt(), backup.unfinishedRestores());
       if (!backup.leftOut().isEmpty()) {
         console.say(
             "kv: the backup is incomplete. Only these keyspaces (mode AVAILABLE) are missing: %s. They could not be read, or were created after the backup began. No old backup was deleted. Check kv health, and back up again"
@@ -73,7 +77,10 @@ final class BackupCreateCommand implements Callable<Integer> {
         return ExitCode.UNAVAILABLE;
       }
       if (keep != null) {
-        BackupDeleteCommand.print(console, connection.json(), Retention.keep(repository, keep));
+        BackupDeleteCommand.print(
+            console,
+            connection.json(),
+            Retention.keep(repository, keep, BackupCommand.warnings(console)));
       }
     }
     return ExitCode.OK;

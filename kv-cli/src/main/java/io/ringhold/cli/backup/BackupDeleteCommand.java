@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "delete", header = "Deletes backups, and all that no other backup needs.")
@@ -23,6 +24,9 @@ final class BackupDeleteCommand implements Callable<Integer> {
       description = "From kv backup list.")
   private List<String> ids = List.of();
 
+  @Option(names = "--force", description = "Even if an unfinished restore needs the backup.")
+  private boolean force;
+
   @Mixin private final RepositoryOption location = new RepositoryOption();
   @Mixin private final JsonOption output = new JsonOption();
 
@@ -31,9 +35,12 @@ final class BackupDeleteCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() throws IOException {
+  public Integer call() throws IOException, InterruptedException {
     try (var repository = location.open(console)) {
-      Retention.delete(repository, ids);
+      if (!force) {
+        Retention.requireUnused(repository, ids);
+      }
+      Retention.delete(repository, ids, BackupCommand.warnings(console));
     }
     print(console, output.json(), ids);
     return ExitCode.OK;

@@ -39,8 +39,7 @@ final class BackupFollowCommand implements Callable<Integer> {
     try (var repository = location.open(console);
         var client = connection.open();
         var shipper =
-            new LogShipper(
-                client.options(), repository, warning -> console.say("kv: " + warning))) {
+            new LogShipper(client.options(), repository, BackupCommand.warnings(console))) {
       while (true) {
         Thread.sleep(ship(shipper) ? Duration.ZERO : every);
       }

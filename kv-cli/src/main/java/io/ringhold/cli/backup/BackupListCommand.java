@@ -51,6 +51,12 @@ final class BackupListCommand implements Callable<Integer> {
                 console.line(
                     "Backup %s lacks the AVAILABLE keyspaces %s."
                         .formatted(backup.id(), String.join(", ", backup.leftOut()))));
+        backups.stream()
+            .filter(backup -> !backup.unfinishedRestores().isEmpty())
+            .forEach(backup ->
+                console.line(
+                    "Backup %s was taken during an unfinished restore, and may lack keys."
+                        .formatted(backup.id())));
         console.line(
             logEnd
                 .map(end ->

@@ -4,7 +4,6 @@ import io.ringhold.backup.Replay;
 import io.ringhold.backup.Restore;
 import io.ringhold.cli.command.Connection;
 import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.ExitCode;
 import io.ringhold.cli.console.Failure;
 import io.ringhold.cli.console.Interruption;
 import io.ringhold.cli.console.Units;
@@ -69,16 +68,25 @@ final class BackupRestoreCommand implements Callable<Integer> {
                   console.say(
                       "kv: the restore is unfinished; repeat the command and add --backup %s --to %s"
                           .formatted(replay.backupId(), replay.at())))) {
+        int exitCode =
+            BackupCommand.warnOfUnfinishedRestores(
+                console, replay.at(), replay.unfinishedRestores());
         long keys =
             Restore.run(
-                replay, new Restore.Selection(keyspace, into, prefix, replaces), client, steps);
+                replay,
+                new Restore.Selection(keyspace, into, prefix, replaces),
+                client,
+                steps,
+                BackupCommand.warnings(console));
         warnOfAvailableKeyspaces(replay);
         console.line(
             connection.json()
                 ? BackupCommand.json(replay).with("keys", keys).toString()
                 : "restored the data of %s from backup %s; keys: %s"
                     .formatted(replay.at(), replay.backupId(), Units.count(keys)));
-        return keyspace == null ? BackupCommand.warnOfLeftOut(console, replay) : ExitCode.OK;
+        return keyspace == null
+            ? Math.max(exitCode, BackupCommand.warnOfLeftOut(console, replay))
+            : exitCode;
       }
     }
   }

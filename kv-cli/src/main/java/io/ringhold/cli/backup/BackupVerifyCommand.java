@@ -32,7 +32,9 @@ final class BackupVerifyCommand implements Callable<Integer> {
               ? BackupCommand.json(replay).toString()
               : "OK: the data of %s can be restored from backup %s"
                   .formatted(replay.at(), replay.backupId()));
-      return BackupCommand.warnOfLeftOut(console, replay);
+      return Math.max(
+          BackupCommand.warnOfUnfinishedRestores(console, replay.at(), replay.unfinishedRestores()),
+          BackupCommand.warnOfLeftOut(console, replay));
     }
   }
 }

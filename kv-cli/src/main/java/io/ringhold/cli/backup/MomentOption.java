@@ -47,8 +47,8 @@ final class MomentOption {
       return new Write(write.group(1), Long.parseLong(write.group(2))).timeIn(repository);
     }
     try {
-      return Instant.parse(moment);
-    } catch (DateTimeParseException _) {
+      return Instant.ofEpochMilli(Instant.parse(moment).toEpochMilli());
+    } catch (DateTimeParseException | ArithmeticException _) {
       throw Failure.usage(
           "'%s' is neither a time such as 2026-12-17T07:00:00Z, nor a write such as user/1@42"
               .formatted(moment));

@@ -1,0 +1,90 @@
+package io.ringhold.backup;
+
+import io.ringhold.api.admin.v1.Keyspace;
+import io.ringhold.api.backup.v1.Manifest;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/// Shows that a restore is unfinished.
+///
+/// In the cluster it is an empty keyspace, which lets the same restore run again over its own keys.
+/// In the repository it is an object, because [Retention] may run for another cluster.
+record RestoreMarker(String backup, String hash) {
+  private static final String PREFIX = "restoring-";
+  private static final Pattern KEYSPACE = Pattern.compile(PREFIX + "\\d{8}-.*-\\p{XDigit}{8}");
+
+  /// The object outlives a cluster that is thrown away, and must not keep the log for ever.
+  private static final Duration OBJECT_LIFE = Duration.ofDays(7);
+
+  static RestoreMarker of(Replay replay, Restore.Selection selection) {
+    int hash =
+        Objects.hash(
+            replay.atMs,
+            selection.keyspace(),
+            selection.into(),
+            selection.prefix(),
+            selection.replaces());
+    return new RestoreMarker(replay.backupId(), HexFormat.of().toHexDigits(hash));
+  }
+
+  String keyspace() {
+    return PREFIX + backup + "-" + hash;
+  }
+
+  static boolean is(Keyspace keyspace) {
+    return KEYSPACE.matcher(keyspace.getName()).matches();
+  }
+
+  static List<String> among(Collection<Keyspace> keyspaces) {
+    return keyspaces.stream().filter(RestoreMarker::is).map(Keyspace::getName).toList();
+  }
+
+  void write(Repository repository, String clusterId) throws IOException {
+    var content = Manifest.newBuilder().setId(id(clusterId));
+    repository.write(
+        Repository.RESTORING + content.getId(),
+        content.setTakenAtMs(repository.clock.millis()).build().toByteArray());
+  }
+
+  void delete(Repository repository, String clusterId) throws IOException {
+    repository.bucket.delete(Repository.RESTORING + id(clusterId));
+  }
+
+  private String id(String clusterId) {
+    return backup + "." + hash + "." + clusterId;
+  }
+
+  /// The backups that unfinished restores need. The keyspaces of the newest backup also show a
+  /// restore that could not write to the repository, or whose object has expired.
+  static Set<String> neededBackups(Repository repository) throws IOException {
+    Set<String> needed = new HashSet<>();
+    for (Manifest object : repository.manifests(Repository.RESTORING)) {
+      if (!hasExpired(object, repository)) {
+        needed.add(object.getId().substring(0, object.getId().indexOf('.')));
+      }
+    }
+    repository.list().reversed().stream()
+        .limit(1)
+        .flatMap(newest -> newest.unfinishedRestores().stream())
+        .forEach(name -> needed.add(name.substring(PREFIX.length(), name.lastIndexOf('-'))));
+    return needed;
+  }
+
+  static List<String> expiredObjects(Repository repository) throws IOException {
+    return repository.manifests(Repository.RESTORING).stream()
+        .filter(object -> hasExpired(object, repository))
+        .map(object -> Repository.RESTORING + object.getId())
+        .toList();
+  }
+
+  private static boolean hasExpired(Manifest object, Repository repository) {
+    return repository.clock.millis() - object.getTakenAtMs() >= OBJECT_LIFE.toMillis();
+  }
+}

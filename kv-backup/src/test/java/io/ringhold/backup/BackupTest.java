@@ -1,0 +1,79 @@
+package io.ringhold.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class BackupTest extends WithFakeCluster {
+  @BeforeEach
+  void fill() {
+    put("a", "1");
+  }
+
+  @Test
+  void aFailedBackupIsNotListedAndItsTablesAreReused() throws Exception {
+    bucket.refuse("PUT backups/");
+    assertThatThrownBy(this::backUp).hasMessageContaining("not finished");
+    assertThat(backups()).isEmpty();
+    bucket.refuse("PUT tables/");
+    assertThat(restored(of(backUp()))).containsOnlyKeys("a");
+  }
+
+  @Test
+  void retentionDuringABackupSparesTheTablesThatItReuses() throws Exception {
+    String old = backUp();
+    bucket.once("PUT backups/", () -> Retention.delete(repository, List.of(old), warnings::add));
+    assertThat(restored(of(backUp()))).containsOnlyKeys("a");
+    assertThat(backups()).hasSize(1);
+  }
+
+  @Test
+  void aBackupWaitsForARunningRetentionUntilItsMarkerExpires() throws Exception {
+    repository.claimFor(cluster.id);
+    repository.write("pruning/" + nowMs.get() + "-killed", new byte[0]);
+    List<String> steps = new ArrayList<>();
+    Backup.create(
+        cluster.options(),
+        repository,
+        new Pace.Fixed(0),
+        step -> {
+          steps.add(step);
+          nowMs.addAndGet(Duration.ofMinutes(20).toMillis());
+        });
+    assertThat(steps.getFirst()).startsWith("waiting while old backups are deleted");
+  }
+
+  @Test
+  void aBackupThatOutlivesItsMarkerBeginsAgain() throws Exception {
+    bucket.once("PUT tables/", () -> nowMs.addAndGet(Duration.ofDays(2).toMillis()));
+    assertThat(backUp()).startsWith("20260103");
+  }
+
+  @Test
+  void aBackupWhoseClaimWasOverwrittenIsNotListed() throws Exception {
+    bucket.once("PUT tables/", () -> repository.write("cluster", new byte[1]));
+    assertThatThrownBy(this::backUp).hasMessageContaining("belongs to another cluster");
+    assertThat(backups()).isEmpty();
+  }
+
+  @Test
+  void aScanOfHalfRestoredKeysIsRepeatedIfTheRestoreEndsMeanwhile() throws Exception {
+    String marker = "restoring-20260101-000000-0000-00000000";
+    cluster.create(FakeCluster.named(marker));
+    cluster.create(FakeCluster.available("carts"));
+    cluster.write("carts", "ada", "1");
+    bucket.once(
+        "PUT parts/",
+        () -> {
+          cluster.write("carts", "bob", "1");
+          cluster.drop(marker);
+        });
+    restore(of(backUp()), new Restore.Selection("carts", "copy", "", false), cluster);
+    assertThat(cluster.content("copy")).containsOnlyKeys("ada", "bob");
+  }
+}

@@ -1,0 +1,358 @@
+package io.ringhold.backup;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Server;
+import io.grpc.Status;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.StreamObserver;
+import io.ringhold.api.admin.v1.AccessRequest;
+import io.ringhold.api.admin.v1.AccessResponse;
+import io.ringhold.api.admin.v1.AdminGrpc;
+import io.ringhold.api.admin.v1.Available;
+import io.ringhold.api.admin.v1.ChangeResponse;
+import io.ringhold.api.admin.v1.ClusterRequest;
+import io.ringhold.api.admin.v1.ClusterResponse;
+import io.ringhold.api.admin.v1.CreateKeyspaceRequest;
+import io.ringhold.api.admin.v1.DropKeyspaceRequest;
+import io.ringhold.api.admin.v1.HistoryPage;
+import io.ringhold.api.admin.v1.Keyspace;
+import io.ringhold.api.admin.v1.KeyspaceResponse;
+import io.ringhold.api.admin.v1.LimitKeyspaceRequest;
+import io.ringhold.api.admin.v1.Member;
+import io.ringhold.api.admin.v1.OpenBackupRequest;
+import io.ringhold.api.admin.v1.OpenBackupResponse;
+import io.ringhold.api.admin.v1.ReadBackupFileRequest;
+import io.ringhold.api.admin.v1.ReadBackupFileResponse;
+import io.ringhold.api.admin.v1.ReadHistoryRequest;
+import io.ringhold.api.admin.v1.SetKeyspaceQuotaRequest;
+import io.ringhold.api.admin.v1.ShardArc;
+import io.ringhold.api.admin.v1.ShardCheckpoint;
+import io.ringhold.api.v1.BatchOperation;
+import io.ringhold.api.v1.BatchRequest;
+import io.ringhold.api.v1.BatchResponse;
+import io.ringhold.api.v1.Change;
+import io.ringhold.api.v1.ClusterMapRequest;
+import io.ringhold.api.v1.ClusterMapResponse;
+import io.ringhold.api.v1.GetSiblingsRequest;
+import io.ringhold.api.v1.KvGrpc;
+import io.ringhold.api.v1.ScanPage;
+import io.ringhold.api.v1.ScanRequest;
+import io.ringhold.api.v1.Siblings;
+import io.ringhold.api.v1.UpdateRequest;
+import io.ringhold.client.KvClientOptions;
+import io.ringhold.storage.Bytes;
+import io.ringhold.storage.Checkpoint;
+import io.ringhold.storage.Cursor;
+import io.ringhold.storage.Direction;
+import io.ringhold.storage.KeyRange;
+import io.ringhold.storage.Shard;
+import io.ringhold.storage.Snapshot;
+import io.ringhold.storage.StateDigest;
+import io.ringhold.storage.Versioned;
+import io.ringhold.storage.WriteBatch;
+import io.ringhold.storage.io.DiskFileSystem;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/// One node with one shard and a real engine, on a loopback port. Each write, and each read of the
+/// history, takes a millisecond of the test's clock. A key of an AVAILABLE keyspace has one value.
+final class FakeCluster implements AutoCloseable {
+  volatile String id = UUID.randomUUID().toString();
+
+  private final AtomicLong nowMs;
+  private final Scratch disk;
+  private final Shard shard;
+  private final Server server;
+  private final Map<String, Keyspace> keyspaces = new TreeMap<>();
+  private final Map<String, Map<String, String>> contents = new HashMap<>();
+  private final List<Change> history = new ArrayList<>();
+  private long forgottenVersion;
+  private int lastKeyspaceId;
+
+  FakeCluster(Path directory, AtomicLong nowMs) throws IOException {
+    this.nowMs = nowMs;
+    disk = new Scratch(directory);
+    shard = disk.engine.openShard("shard");
+    create(named("default"));
+    server =
+        NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+            .addService(new Admin())
+            .addService(new Kv())
+            .build()
+            .start();
+  }
+
+  static Keyspace.Builder named(String name) {
+    return Keyspace.newBuilder().setName(name).setKeyBytesMax(100).setValueBytesMax(100);
+  }
+
+  static Keyspace.Builder available(String name) {
+    return named(name).setAvailable(Available.getDefaultInstance());
+  }
+
+  KvClientOptions options() {
+    return KvClientOptions.to(address());
+  }
+
+  private String address() {
+    return "127.0.0.1:" + server.getPort();
+  }
+
+  synchronized void create(Keyspace.Builder keyspace) {
+    keyspaces.put(keyspace.getName(), keyspace.setId(++lastKeyspaceId).build());
+    contents.put(keyspace.getName(), new TreeMap<>());
+  }
+
+  synchronized void drop(String keyspace) {
+    keyspaces.remove(keyspace);
+  }
+
+  synchronized List<String> keyspaces() {
+    return List.copyOf(keyspaces.keySet());
+  }
+
+  synchronized Map<String, String> content(String keyspace) {
+    return new TreeMap<>(requireNonNull(contents.get(keyspace)));
+  }
+
+  synchronized long version() {
+    return shard.lastSequence();
+  }
+
+  synchronized void forgetHistory() {
+    forgottenVersion = version();
+  }
+
+  /// @param value null deletes the key
+  void write(String keyspace, String key, @Nullable String value) {
+    write(keyspace, key, value, Change.newBuilder());
+  }
+
+  /// @param change may have an expiry time or a lease
+  synchronized void write(
+      String keyspace, String key, @Nullable String value, Change.Builder change) {
+    change.setWrittenAtMs(nowMs.incrementAndGet());
+    requireNonNull(contents.get(keyspace)).compute(key, (_, _) -> value);
+    Keyspace target = requireNonNull(keyspaces.get(keyspace));
+    if (target.hasAvailable()) {
+      return;
+    }
+    Bytes stored =
+        Bytes.wrap(ByteBuffer.allocate(Integer.BYTES).putInt(target.getId()).array())
+            .concat(Bytes.utf8(key));
+    var batch = new WriteBatch();
+    if (value == null) {
+      batch.delete(stored);
+    } else {
+      change.setValue(ByteString.copyFromUtf8(value));
+      long expiresAtMs = change.getExpiresAtMs() == 0 ? Versioned.NEVER : change.getExpiresAtMs();
+      batch.put(stored, Bytes.utf8(value), expiresAtMs);
+    }
+    history.add(
+        change.setKey(ByteString.copyFrom(stored.array())).setVersion(shard.write(batch)).build());
+  }
+
+  private synchronized ClusterResponse describe() {
+    var cluster = ClusterResponse.newBuilder().setClusterId(id).addAllKeyspaces(keyspaces.values());
+    cluster
+        .addMembersBuilder()
+        .setNode("a")
+        .setGrpcAddress(address())
+        .setState(Member.State.ACTIVE);
+    cluster.addShardsBuilder().addNodes("a");
+    return cluster.build();
+  }
+
+  private synchronized @Nullable HistoryPage page(ReadHistoryRequest request) {
+    long after = request.hasAfterVersion() ? request.getAfterVersion() : version();
+    if (after < forgottenVersion) {
+      return null;
+    }
+    // One change on each page.
+    List<Change> next = history.stream().filter(one -> one.getVersion() > after).limit(2).toList();
+    boolean more = next.size() == 2;
+    return HistoryPage.newBuilder()
+        .setArc(request.getArc())
+        .setAfterVersion(after)
+        .setVersion(more ? after + 1 : version())
+        .addAllChanges(more ? next.subList(0, 1) : next)
+        .setCompleteAtMs(more ? next.getLast().getWrittenAtMs() : nowMs.incrementAndGet())
+        .setMore(more)
+        .build();
+  }
+
+  private synchronized List<OpenBackupResponse> checkpoint(ShardArc arc) {
+    var described =
+        ShardCheckpoint.newBuilder()
+            .setId(UUID.randomUUID().toString())
+            .setArc(arc)
+            .setVersion(version())
+            .setDigestVersion(version())
+            .setDigestAtMs(nowMs.get());
+    Path directory = disk.directory.resolve(described.getId());
+    shard.flush(Bytes.EMPTY);
+    shard.checkpoint(directory);
+    for (var file : Checkpoint.read(new DiskFileSystem(), directory).files()) {
+      described
+          .addFilesBuilder()
+          .setName(file.name())
+          .setTable(Objects.toString(file.table(), ""))
+          .setBytes(file.bytes());
+    }
+    var digest = new StateDigest();
+    try (Snapshot snapshot = shard.snapshot();
+        Cursor cursor =
+            snapshot.scan(new KeyRange(Bytes.EMPTY, null), Direction.FORWARD, nowMs.get())) {
+      while (cursor.next()) {
+        digest.add(cursor);
+      }
+    }
+    return List.of(
+        OpenBackupResponse.newBuilder().setCheckpoint(described).build(),
+        OpenBackupResponse.newBuilder()
+            .setDigest(ByteString.copyFrom(digest.result().array()))
+            .build());
+  }
+
+  private static <T> void answer(StreamObserver<T> caller, T answer) {
+    caller.onNext(answer);
+    caller.onCompleted();
+  }
+
+  private final class Admin extends AdminGrpc.AdminImplBase {
+    @Override
+    public void cluster(ClusterRequest request, StreamObserver<ClusterResponse> caller) {
+      answer(caller, describe());
+    }
+
+    @Override
+    public void access(AccessRequest request, StreamObserver<AccessResponse> caller) {
+      answer(caller, AccessResponse.getDefaultInstance());
+    }
+
+    @Override
+    public void readHistory(ReadHistoryRequest request, StreamObserver<HistoryPage> caller) {
+      if (page(request) instanceof HistoryPage page) {
+        answer(caller, page);
+      } else {
+        caller.onError(Status.OUT_OF_RANGE.asException());
+      }
+    }
+
+    @Override
+    public void openBackup(OpenBackupRequest request, StreamObserver<OpenBackupResponse> caller) {
+      checkpoint(request.getArc()).forEach(caller::onNext);
+      caller.onCompleted();
+    }
+
+    @Override
+    public void readBackupFile(
+        ReadBackupFileRequest request, StreamObserver<ReadBackupFileResponse> caller) {
+      try {
+        Path file = disk.directory.resolve(request.getCheckpoint(), request.getFile());
+        ByteString piece = ByteString.copyFrom(Files.readAllBytes(file));
+        answer(caller, ReadBackupFileResponse.newBuilder().setPiece(piece).build());
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+
+    @Override
+    public void createKeyspace(
+        CreateKeyspaceRequest request, StreamObserver<KeyspaceResponse> caller) {
+      create(request.hasAvailable() ? available(request.getName()) : named(request.getName()));
+      answer(caller, KeyspaceResponse.getDefaultInstance());
+    }
+
+    @Override
+    public void dropKeyspace(DropKeyspaceRequest request, StreamObserver<ChangeResponse> caller) {
+      drop(request.getName());
+      answer(caller, ChangeResponse.getDefaultInstance());
+    }
+
+    @Override
+    public void limitKeyspace(
+        LimitKeyspaceRequest request, StreamObserver<KeyspaceResponse> caller) {
+      answer(caller, KeyspaceResponse.getDefaultInstance());
+    }
+
+    @Override
+    public void setKeyspaceQuota(
+        SetKeyspaceQuotaRequest request, StreamObserver<KeyspaceResponse> caller) {
+      answer(caller, KeyspaceResponse.getDefaultInstance());
+    }
+  }
+
+  private final class Kv extends KvGrpc.KvImplBase {
+    @Override
+    public void clusterMap(ClusterMapRequest request, StreamObserver<ClusterMapResponse> caller) {
+      var map = ClusterMapResponse.newBuilder().setCluster("fake").setEpoch(1);
+      map.addNodesBuilder().setName("a").setAddress(address());
+      map.addShardsBuilder().addReplicas("a").setLeader("a");
+      answer(caller, map.build());
+    }
+
+    @Override
+    public void scan(ScanRequest request, StreamObserver<ScanPage> caller) {
+      var page = ScanPage.newBuilder();
+      content(request.getKeyspace())
+          .forEach((key, value) -> {
+            if (key.startsWith(request.getStart().toStringUtf8())) { // only prefixes are scanned
+              page.addEntriesBuilder()
+                  .setKey(ByteString.copyFromUtf8(key))
+                  .setValue(ByteString.copyFromUtf8(value));
+            }
+          });
+      answer(caller, page.build());
+    }
+
+    @Override
+    public void batch(BatchRequest request, StreamObserver<BatchResponse> caller) {
+      for (BatchOperation operation : request.getOperationsList()) {
+        BatchOperation.Put put = operation.getPut();
+        if (operation.hasPut()) {
+          write(request.getKeyspace(), put.getKey().toStringUtf8(), put.getValue().toStringUtf8());
+        } else {
+          write(request.getKeyspace(), operation.getDelete().getKey().toStringUtf8(), null);
+        }
+      }
+      answer(caller, BatchResponse.getDefaultInstance());
+    }
+
+    @Override
+    public void getSiblings(GetSiblingsRequest request, StreamObserver<Siblings> caller) {
+      answer(caller, Siblings.getDefaultInstance());
+    }
+
+    @Override
+    public void update(UpdateRequest request, StreamObserver<Siblings> caller) {
+      write(
+          request.getKeyspace(),
+          request.getKey().toStringUtf8(),
+          request.hasPut() ? request.getPut().toStringUtf8() : null);
+      answer(caller, Siblings.getDefaultInstance());
+    }
+  }
+
+  @Override
+  public void close() {
+    server.shutdownNow();
+    disk.close();
+  }
+}

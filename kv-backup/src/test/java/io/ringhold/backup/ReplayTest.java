@@ -1,0 +1,131 @@
+package io.ringhold.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ringhold.api.backup.v1.Manifest;
+import io.ringhold.api.v1.Change;
+import java.nio.file.Files;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ReplayTest extends WithFakeCluster {
+  @Test
+  void eachMomentHasTheWritesUpToItFromTheLastBackupBeforeIt() throws Exception {
+    put("a", "1");
+    String first = backUp();
+    put("b", "2");
+    Instant between = now();
+    cluster.write("default", "a", null);
+    ship();
+    String second = backUp();
+    put("c", "3");
+    ship();
+
+    assertThat(restored(of(first))).containsOnlyKeys("a");
+    assertThat(restored(at(between.minusMillis(1)))).containsOnlyKeys("a");
+    assertThat(restored(at(between))).containsOnlyKeys("a", "b");
+    assertThat(restored(of(second))).containsOnlyKeys("b");
+    assertThat(restored(Replay.Moment.LATEST)).containsOnlyKeys("b", "c");
+    try (var early = replay(at(between));
+        var late = replay(Replay.Moment.LATEST)) {
+      assertThat(List.of(early.backupId(), late.backupId())).containsExactly(first, second);
+    }
+  }
+
+  @Test
+  void aMomentOutsideOfTheRepositoryIsRefused() throws Exception {
+    Instant early = now();
+    assertThatThrownBy(() -> replay(Replay.Moment.LATEST)).hasMessageContaining("found no backup");
+    String backup = backUp();
+    ship();
+    Instant end = repository.logEnd().orElseThrow();
+    replay(at(end)).close();
+    assertThatThrownBy(() -> replay(at(end.plusMillis(1)))).hasMessageEndingWith("--to " + end);
+    assertThatThrownBy(() -> replay(at(early))).hasMessageContaining("from before");
+    assertThatThrownBy(() -> replay(new Replay.Moment(backup, early)))
+        .hasMessageContaining("from before");
+    assertThatThrownBy(() -> replay(of("typo"))).hasMessageContaining("has no backup 'typo'");
+  }
+
+  @Test
+  void aLostSegmentEndsWhatCanBeRestored() throws Exception {
+    backUp();
+    for (String key : List.of("a", "b", "c")) {
+      put(key, "1");
+      ship();
+    }
+    bucket.delete(repository.log().get(1).toString());
+    Instant end = Instant.ofEpochMilli(repository.log().getFirst().completeAtMs() - 1);
+    assertThatThrownBy(() -> replay(Replay.Moment.LATEST)).hasMessageEndingWith("--to " + end);
+  }
+
+  @Test
+  void aShardThatDiffersFromItsDigestIsRefusedAndLeavesNoScratch() throws Exception {
+    String empty = backUp();
+    put("a", "1");
+    String name = Repository.BACKUPS + backUp();
+    var other = Manifest.parseFrom(repository.read(Repository.BACKUPS + empty)).getDigests(0);
+    repository.write(
+        name,
+        Manifest.parseFrom(repository.read(name)).toBuilder()
+            .setDigests(0, other)
+            .build()
+            .toByteArray());
+    assertThatThrownBy(() -> replay(Replay.Moment.LATEST)).hasMessageContaining("differs");
+    try (var scratches = Files.list(directory)) {
+      assertThat(scratches).as("only the disk of the cluster").hasSize(1);
+    }
+  }
+
+  @Test
+  void leasedKeysAndValuesThatHaveExpiredSinceAreLeftOut() throws Exception {
+    backUp();
+    cluster.write("default", "lock", "1", Change.newBuilder().setLeased(true));
+    cluster.write("default", "freed", "1", Change.newBuilder().setLeased(true));
+    put("freed", "2");
+    cluster.write("default", "short", "1", Change.newBuilder().setExpiresAtMs(nowMs.get() + 100));
+    cluster.write("default", "long", "1", Change.newBuilder().setExpiresAtMs(nowMs.get() + 900));
+    ship();
+    nowMs.addAndGet(500);
+    assertThat(restored(Replay.Moment.LATEST)).containsOnlyKeys("freed", "long");
+  }
+
+  @Test
+  void aMomentHasTheKeyspacesOfItsTime() throws Exception {
+    cluster.create(FakeCluster.named("dropped"));
+    backUp();
+    cluster.drop("dropped");
+    cluster.create(FakeCluster.available("unsaved"));
+    ship();
+    cluster.create(FakeCluster.named("early"));
+    cluster.write("early", "a", "1");
+    Instant moment = now();
+    cluster.create(FakeCluster.named("late"));
+    cluster.write("late", "a", "1");
+    ship();
+    try (var replay = replay(at(moment))) {
+      assertThat(replay.keyspaces).containsOnlyKeys("default", "early", "unsaved");
+      assertThat(replay.leftOut()).containsExactly("unsaved");
+      assertThat(replay.isIncomplete()).isFalse();
+    }
+  }
+
+  @Test
+  void aWriteNamesItsMoment() throws Exception {
+    backUp();
+    put("a", "right");
+    long version = cluster.version();
+    put("a", "wrong");
+    nowMs.decrementAndGet();
+    put("a", "in the same millisecond");
+    ship();
+    assertThat(restored(at(new Write("a", version).timeIn(repository))))
+        .containsEntry("a", "right");
+    assertThatThrownBy(() -> new Write("a", version + 1).timeIn(repository))
+        .hasMessageContaining("in the same millisecond");
+    assertThatThrownBy(() -> new Write("b", version).timeIn(repository))
+        .hasMessageContaining("has no write");
+  }
+}

@@ -1,0 +1,177 @@
+package io.ringhold.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ringhold.api.admin.v1.KeyspaceSize;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class RestoreTest extends WithFakeCluster {
+  private static final Restore.Selection REPLACE = new Restore.Selection(null, null, "", true);
+
+  private String backup;
+
+  @BeforeEach
+  void fill() throws Exception {
+    cluster.create(FakeCluster.available("carts"));
+    cluster.write("carts", "ada", "saved");
+    put("a", "saved");
+    put("b", "saved");
+    backup = backUp();
+  }
+
+  private Instant writeAfterTheBackup() throws Exception {
+    cluster.write("carts", "bob", "not in the log");
+    put("a", "right");
+    Instant moment = now();
+    put("a", "wrong");
+    ship();
+    return moment;
+  }
+
+  @Test
+  void replaceDestroysNoAvailableWriteFromBeforeTheMoment() throws Exception {
+    Instant moment = writeAfterTheBackup();
+    for (var later : List.of(at(moment), new Replay.Moment(backup, moment), Replay.Moment.LATEST)) {
+      for (var selection : List.of(REPLACE, new Restore.Selection("carts", null, "b", true))) {
+        assertThatThrownBy(() -> restore(later, selection, cluster))
+            .hasMessageContainingAll("nothing was changed", "--backup " + backup + " without --to");
+      }
+    }
+    assertThat(cluster.content("carts")).containsKey("bob");
+    assertThat(cluster.content("default")).containsEntry("a", "wrong");
+    assertThat(cluster.keyspaces()).containsExactly("carts", "default");
+  }
+
+  @Test
+  void whatTheRefusalAdvisesWorks() throws Exception {
+    Instant moment = writeAfterTheBackup();
+    restore(at(moment), new Restore.Selection("default", null, "", true), cluster);
+    assertThat(cluster.content("default")).containsEntry("a", "right");
+    restore(of(backup), new Restore.Selection("carts", null, "", true), cluster);
+    assertThat(cluster.content("carts")).containsOnlyKeys("ada");
+  }
+
+  @Test
+  void aPrefixWithoutAvailableKeysIsReplaced() throws Exception {
+    cluster.write("carts", "ada", null);
+    restore(at(writeAfterTheBackup()), new Restore.Selection(null, null, "a", true), cluster);
+    assertThat(cluster.content("default")).containsEntry("a", "right");
+    assertThat(cluster.content("carts")).containsOnlyKeys("ada", "bob");
+  }
+
+  @Test
+  void anInterruptedRestoreIsFinishedOverItsOwnAvailableKeys() throws Exception {
+    Instant moment = writeAfterTheBackup();
+    for (var first : List.of(Restore.Selection.ALL, REPLACE)) {
+      try (var other = new FakeCluster(directory, nowMs)) {
+        interrupt(at(moment), first, other);
+        assertThat(other.content("carts")).isNotEmpty();
+        restore(at(moment), REPLACE, other);
+        assertThat(other.content("default")).isEqualTo(Map.of("a", "right", "b", "saved"));
+        assertThat(other.keyspaces()).containsExactly("carts", "default");
+        assertThat(bucket.list("restoring/")).isEmpty();
+      }
+    }
+  }
+
+  @Test
+  void replaceDeletesOnlyBelowItsPrefix() throws Exception {
+    List.of("a", "a2", "b").forEach(key -> put(key, "new"));
+    restore(of(backup), new Restore.Selection("default", null, "a", true), cluster);
+    assertThat(cluster.content("default")).isEqualTo(Map.of("a", "saved", "b", "new"));
+  }
+
+  @Test
+  void aTargetThatDoesNotFitIsLeftAlone() {
+    cluster.create(FakeCluster.named("short").setValueBytesMax(4));
+    cluster.create(FakeCluster.named("few").setQuota(KeyspaceSize.newBuilder().setKeys(1)));
+    long version = cluster.version();
+    Map.of(
+            Restore.Selection.ALL,
+            "already has keys",
+            new Restore.Selection("default", null, "", false),
+            "already has keys",
+            new Restore.Selection("default", "carts", "", true),
+            "is AVAILABLE with the policy SIBLINGS, but",
+            new Restore.Selection("default", "short", "", true),
+            "does not fit",
+            new Restore.Selection("default", "few", "", true),
+            "does not fit",
+            new Restore.Selection("typo", null, "", false),
+            "no keyspace 'typo'")
+        .forEach((selection, why) ->
+            assertThatThrownBy(() -> restore(of(backup), selection, cluster))
+                .hasMessageContaining(why));
+    assertThat(cluster.version()).isEqualTo(version);
+    assertThat(cluster.keyspaces()).containsExactly("carts", "default", "few", "short");
+  }
+
+  @Test
+  void theBackupOfAnUnfinishedRestoreIsKeptUntilItIsFinished() throws Exception {
+    var selection = new Restore.Selection("default", null, "", true);
+    interrupt(of(backup), selection, cluster);
+    nowMs.addAndGet(Duration.ofDays(30).toMillis());
+    String half = backUp();
+    assertThat(Retention.keep(repository, 1, warnings::add)).isEmpty();
+    assertThat(warnings).singleElement().asString().contains(backup + " is kept");
+    assertThatThrownBy(() -> Retention.requireUnused(repository, List.of(half, backup)))
+        .hasMessageContaining("nothing was deleted");
+
+    restore(of(backup), selection, cluster);
+    assertThat(cluster.content("default")).containsOnlyKeys("a", "b");
+    backUp();
+    assertThat(Retention.keep(repository, 1, warnings::add)).containsExactly(half, backup);
+  }
+
+  @Test
+  void aRestoreIntoAnotherClusterKeepsItsBackupForAWeek() throws Exception {
+    try (var other = new FakeCluster(directory, nowMs)) {
+      interrupt(of(backup), Restore.Selection.ALL, other);
+    }
+    backUp();
+    nowMs.addAndGet(Duration.ofDays(6).toMillis());
+    assertThat(Retention.keep(repository, 1, warnings::add)).isEmpty();
+    nowMs.addAndGet(Duration.ofDays(1).toMillis());
+    assertThat(Retention.keep(repository, 1, warnings::add)).containsExactly(backup);
+    assertThat(bucket.list("restoring/")).isEmpty();
+  }
+
+  @Test
+  void aRestoreWhoseBackupWasDeletedDuringTheDownloadChangesNothing() throws Exception {
+    put("c", "new");
+    backUp();
+    bucket.once("LIST log/", () -> Retention.keep(repository, 1, warnings::add));
+    assertThatThrownBy(() -> restore(of(backup), REPLACE, cluster))
+        .hasMessageContaining("has just been deleted");
+    assertThat(cluster.content("default")).containsKey("c");
+  }
+
+  @Test
+  void theRightToReadIsEnoughToRestore() throws Exception {
+    bucket.refuse("PUT");
+    assertThat(restored(of(backup))).containsOnlyKeys("a", "b");
+    assertThat(warnings).singleElement().asString().contains("not protected from deletion");
+  }
+
+  @Test
+  void aHalfRestoredMomentSaysSo() throws Exception {
+    interrupt(of(backup), new Restore.Selection("default", null, "", true), cluster);
+    ship();
+    Instant inTheLog = repository.logEnd().orElseThrow();
+    ship();
+    for (var moment : List.of(at(inTheLog.plusMillis(1)), of(backUp()))) {
+      try (var replay = replay(moment)) {
+        assertThat(replay.unfinishedRestores()).singleElement().asString().contains(backup);
+      }
+    }
+    try (var replay = replay(of(backup))) {
+      assertThat(replay.unfinishedRestores()).isEmpty();
+    }
+  }
+}

@@ -1,0 +1,143 @@
+package io.ringhold.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ringhold.api.backup.v1.Manifest;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class RetentionTest {
+  private final AtomicLong nowMs = new AtomicLong(Duration.ofDays(100).toMillis());
+  private final MemoryBucket bucket = new MemoryBucket();
+  private final List<String> warnings = new ArrayList<>();
+  private Repository repository;
+
+  @BeforeEach
+  void open() throws IOException {
+    repository = new Repository(bucket, "k".repeat(32), () -> Instant.ofEpochMilli(nowMs.get()));
+  }
+
+  private List<String> keep(int newest) throws Exception {
+    return Retention.keep(repository, newest, warnings::add);
+  }
+
+  @Test
+  void whatCompleteAndRunningBackupsNeedIsKept() throws Exception {
+    backup(Repository.BACKUPS, 10, "old", "shared", "reused");
+    backup(Repository.BACKUPS, 20, "shared");
+    backup(Repository.RUNNING, 5, "abandoned");
+    backup(Repository.RUNNING, nowMs.get(), "reused");
+    segments(20);
+
+    bucket.put("tables/foreign.csv", new byte[0]);
+    bucket.put("backups/.DS_Store", new byte[0]);
+    assertThat(keep(1)).containsExactly(id(10));
+    assertThat(bucket.list("tables/"))
+        .containsExactlyInAnyOrder(
+            "tables/" + id("shared"), "tables/" + id("reused"), "tables/foreign.csv");
+    assertThat(bucket.list("running/")).containsExactly("running/" + id(nowMs.get()));
+    assertThat(repository.log()).map(SegmentName::newestAtMs).containsExactly(20L);
+    assertThat(warnings).isEmpty();
+  }
+
+  @Test
+  void aBackupThatLacksAKeyspaceDoesNotCount() throws Exception {
+    backup(Repository.BACKUPS, 10);
+    backup(Repository.BACKUPS, 20);
+    var incomplete = Manifest.newBuilder().setId(id(30)).setTakenAtMs(30);
+    incomplete.addKeyspaces(FakeCluster.available("carts"));
+    repository.write(Repository.BACKUPS + id(30), incomplete.build().toByteArray());
+    assertThat(keep(1)).containsExactly(id(10));
+  }
+
+  @Test
+  void anUnknownIdDeletesNothing() throws Exception {
+    backup(Repository.BACKUPS, 10);
+    assertThatThrownBy(() -> Retention.delete(repository, List.of(id(10), "typo"), warnings::add))
+        .hasMessageContaining("has no backup 'typo'");
+    assertThat(repository.list()).hasSize(1);
+  }
+
+  @Test
+  void theWholeOldLogGoesHoweverLongItTakesAndKeepsNoBackupWaiting() throws Exception {
+    backup(Repository.BACKUPS, 1_000);
+    segments(200);
+    bucket.hook =
+        request -> {
+          if (request.startsWith("DELETE log/")) {
+            nowMs.addAndGet(60_000);
+          }
+        };
+    keep(1);
+    assertThat(repository.log()).isEmpty();
+
+    segments(1);
+    bucket.once("DELETE log/", () -> assertThat(bucket.list("pruning/")).isEmpty());
+    keep(1);
+  }
+
+  @Test
+  void manyDeletesAreUnderWayAtOnce() throws Exception {
+    backup(Repository.BACKUPS, 1_000);
+    segments(32);
+    var together = new CyclicBarrier(32);
+    bucket.hook =
+        request -> {
+          if (request.startsWith("DELETE log/")) {
+            together.await();
+          }
+        };
+    keep(1);
+    assertThat(repository.log()).isEmpty();
+  }
+
+  @Test
+  void noTableIsDeletedAfterTheMarkersTimeAndTheRestIsReported() throws Exception {
+    backup(Repository.BACKUPS, 10, "a", "b", "c");
+    backup(Repository.BACKUPS, 20);
+    bucket.once("LIST tables/", () -> nowMs.addAndGet(Duration.ofMinutes(11).toMillis()));
+    keep(1);
+    assertThat(bucket.list("tables/")).hasSize(3);
+    assertThat(warnings).singleElement().asString().startsWith("3 objects");
+    keep(1);
+    assertThat(bucket.list("tables/")).isEmpty();
+  }
+
+  @Test
+  void aRefusedDeleteIsReportedAndLeavesNoMarker() throws Exception {
+    backup(Repository.BACKUPS, 10, "a");
+    backup(Repository.BACKUPS, 20);
+    bucket.refuse("DELETE tables/");
+    assertThatThrownBy(() -> keep(1)).hasMessageContainingAll("are whole", "refused: DELETE");
+    assertThat(bucket.list("pruning/")).isEmpty();
+  }
+
+  private void segments(int count) throws IOException {
+    for (int newest = 1; newest <= count; newest++) {
+      bucket.put(new SegmentName(newest, newest, 1, "w").toString(), new byte[0]);
+    }
+  }
+
+  private void backup(String folder, long atMs, String... tables) throws IOException {
+    var manifest = Manifest.newBuilder().setId(id(atMs)).setTakenAtMs(atMs);
+    for (String table : tables) {
+      manifest.addCheckpointsBuilder().addFilesBuilder().setTable(id(table));
+      repository.write(Repository.TABLES + id(table), new byte[0]);
+    }
+    repository.write(folder + id(atMs), manifest.build().toByteArray());
+  }
+
+  private static String id(Object name) {
+    return UUID.nameUUIDFromBytes(name.toString().getBytes(UTF_8)).toString();
+  }
+}
