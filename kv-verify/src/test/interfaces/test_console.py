@@ -119,10 +119,11 @@ def test_siblings_are_shown_and_replaced(cluster, page):
     page.get_by_label("Value").fill("milk")
     click(page, "Save")
     shows(page, "Saved.")
-    cluster.run("kv put ada eggs --keyspace carts")
+    eggs = '{"eggs":12000000000000000001,"7":1.10}'
+    cluster.run(f"kv put ada '{eggs}' --keyspace carts")
     click(page, "ada")
     shows(page, "2 concurrent values")
-    assert {page.get_by_label(f"Sibling {n}").input_value() for n in (1, 2)} == {"milk", "eggs"}
+    assert {page.get_by_label(f"Sibling {n}").input_value() for n in (1, 2)} == {"milk", eggs}
     page.get_by_label("Value", exact=True).fill("both")
     click(page, "Save")
     shows(page, "Saved.")
@@ -140,6 +141,65 @@ def test_sql(cluster, page):
     shows(page, "not finished")
     sql(page, "SELECT * FROM a JOIN b")
     expect(page.get_by_role("alert")).to_contain_text("join", ignore_case=True)
+
+
+def test_sql_shows_numbers_as_they_are_stored(cluster, page):
+    numbers = ["0.1000000000000000000001", "1e400", "1.10", "-0", '[1.0,{"b":"],","1":1e-400}]']
+    members = ",".join(f'"{name}":{number}' for name, number in zip("abcde", numbers))
+    page.request.put(cluster.url + "/api/v1/kv/digits", data=f"{{{members}}}".encode())
+    page.goto(cluster.url + "/#sql")
+    sql(page, "SELECT a, b, c, d, e FROM default WHERE key = 'digits'")
+    expect(page.locator("td")).to_have_text(numbers)
+
+
+def held(page, pattern, action):
+    """Does the action, and returns its request, which has no answer until the test says so."""
+    routes = []
+    page.route(pattern, lambda route: routes.append(route), times=1)
+    action()
+    until(lambda: page.evaluate("true") and routes)
+    return routes[0]
+
+
+def test_a_result_is_never_taken_for_that_of_another_statement(cluster, page):
+    page.goto(cluster.url + "/#sql")
+    first = "SELECT 'first' FROM default LIMIT 1"
+    slow = held(page, "**/api/v1/sql", lambda: sql(page, first))
+    sql(page, "SELECT 'second' FROM default LIMIT 1")
+    expect(page.get_by_role("button", name="Run")).to_be_disabled()
+    slow.continue_()
+    expect(page.locator("td")).to_have_text("first")
+    shows(page, f"This belongs to the earlier statement: {first}")
+    click(page, "Run")
+    expect(page.locator("td")).to_have_text("second")
+    expect(page.get_by_text("earlier statement")).to_have_count(0)
+
+
+def test_a_search_shows_nothing_of_an_earlier_one(cluster, page):
+    page.goto(cluster.url + "/#keys")
+    expect(page.get_by_role("listitem")).to_have_count(20)
+    slow = held(page, "**/kv/range?*", lambda: click(page, "Search"))
+    page.get_by_label("Keyspace").fill("absent")
+    click(page, "Search")
+    shows(page, "absent")
+    with page.expect_event("requestfinished", lambda request: request == slow.request):
+        slow.continue_()
+    page.evaluate("fetch('api/v1/health').then(answer => answer.text())")
+    expect(page.get_by_role("alert")).to_contain_text("absent")
+    expect(page.get_by_role("listitem")).to_have_count(0)
+
+
+def test_the_editor_takes_no_input_that_it_would_drop(cluster, page):
+    page.goto(cluster.url + "/#keys")
+    click(page, "New key")
+    page.get_by_label("Key in default").fill("slow")
+    slow = held(page, "**/kv/?*", lambda: click(page, "Save"))
+    expect(page.get_by_role("button", name="Save")).to_be_disabled()
+    for field in ("Key in default", "Value", "Expires in"):
+        expect(page.get_by_label(field)).not_to_be_editable()
+    slow.continue_()
+    shows(page, "Saved.")
+    expect(page.get_by_label("Value")).to_be_editable()
 
 
 def test_traffic(cluster, page):

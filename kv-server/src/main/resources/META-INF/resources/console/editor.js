@@ -1,7 +1,7 @@
 // Shows and changes one value. Each write has a condition, so it never replaces a version that the user has not seen.
 import {call, url, utf8} from "./api.js";
 import {button, form, html, label, problemLine, report, submit} from "./dom.js";
-import {bytes, compact, indented} from "./format.js";
+import {bytes, compact, indented, parts} from "./format.js";
 
 const HEX_BYTES_SHOWN = 4096;
 
@@ -13,11 +13,12 @@ export class Editor {
   #status = html("p", {class: "muted", role: "status"});
   #problem = problemLine();
   #conflict = html("div");
+  #submit = submit("Save");
   #delete = button("Delete", () => this.#remove(), {disabled: true});
   #keyspace;
   #key;
   #onChange;
-  #isBusy = false;
+  #isNamed;
   /** What the user has last seen of the key; null if it does not exist. */
   #stored = null;
   /** What was loaded into the text field. */
@@ -27,22 +28,31 @@ export class Editor {
   constructor(keyspace, key, onChange) {
     [this.#keyspace, this.#key, this.#onChange] = [keyspace, key, onChange];
     this.#name.value = key?.name ?? "";
-    this.#name.readOnly = key !== null;
+    this.#isNamed = key !== null;
     this.element = form(() => this.#save(),
       label(`Key in ${keyspace || "default"}`, this.#name), label("Value", this.#text),
       html("label", {class: "check"}, this.#isJson, "JSON: check it, and store it without indentation"),
       this.#problem, this.#conflict,
-      html("div", {class: "row"}, label("Expires in", this.#ttl), submit("Save"), this.#delete), this.#status);
+      html("div", {class: "row"}, label("Expires in", this.#ttl), this.#submit, this.#delete), this.#status);
     if (key) this.#run(() => this.#load(""));
   }
 
+  /** Takes no input meanwhile: the answer would overwrite it. */
   async #run(action) {
-    if (this.#isBusy) return;
-    this.#isBusy = true;
+    if (this.#submit.disabled) return;
+    const focused = document.activeElement;
+    this.#lock(true);
     await report(this.#problem, action);
-    this.#delete.disabled = !this.#stored;
-    this.#name.readOnly ||= this.#stored !== null;
-    this.#isBusy = false;
+    this.#isNamed ||= this.#stored !== null;
+    this.#lock(false);
+    if (document.activeElement === document.body) focused.focus(); // a disabled button loses it
+  }
+
+  #lock(isBusy) {
+    this.#submit.disabled = this.#isJson.disabled = this.#ttl.readOnly = isBusy;
+    this.#delete.disabled = isBusy || !this.#stored;
+    this.#name.readOnly = isBusy || this.#isNamed;
+    this.#text.readOnly = isBusy || Boolean(this.#loaded?.isBinary);
   }
 
   #url(ttl) {
@@ -57,7 +67,6 @@ export class Editor {
     if (!stored) return;
     this.#loaded = stored;
     this.#text.value = stored.text;
-    this.#text.readOnly = stored.isBinary;
     this.#isJson.checked = stored.isJson;
     this.#ttl.value = stored.expiresAtMs ? `${Math.max(1, Math.ceil((stored.expiresAtMs - Date.now()) / 1000))}s` : "";
   }
@@ -113,7 +122,7 @@ export class Editor {
       this.#conflict.replaceChildren();
       this.#status.textContent = "Save now replaces their version.";
     });
-    this.#name.readOnly = true;
+    this.#isNamed = true;
     this.#conflict.replaceChildren(
       label(`Stored now. ${describe(theirs)}`, html("textarea", {readonly: true, rows: 6}, theirs?.text ?? "")),
       html("div", {class: "row"}, button("Keep my text", accept)));
@@ -127,8 +136,10 @@ async function read(path) {
   if (!response) return null;
   const context = response.headers.get("Ringhold-Context");
   if (response.status === 300) {
-    const shown = ({value, value_base64}) => (typeof value === "object" ? JSON.stringify(value) : value ?? `Base64: ${value_base64}`);
-    return {guard: {"Ringhold-Context": context}, siblings: (await response.json()).values.map(shown), text: "", value: ""};
+    const shown = ({value, value_base64}) =>
+      value?.startsWith('"') ? JSON.parse(value) : value ?? `Base64: ${JSON.parse(value_base64)}`;
+    const siblings = parts(parts(await response.text()).values).map(parts).map(shown);
+    return {guard: {"Ringhold-Context": context}, siblings, text: "", value: ""};
   }
   const tag = response.headers.get("ETag")?.replace("W/", ""); // a proxy that compresses makes it weak
   const value = new Uint8Array(await response.arrayBuffer());

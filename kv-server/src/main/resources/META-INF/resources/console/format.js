@@ -17,6 +17,23 @@ const INDENT_MAX = 20;
 
 export const compact = json => json.replace(TOKEN, token => token.trim());
 
+/** The members of an object or the elements of an array, each as its own text. */
+export function parts(json) {
+  const found = json.trimStart().startsWith("[") ? [] : {};
+  let [depth, from, name] = [0, 0, null];
+  for (const {0: token, index} of json.matchAll(TOKEN)) {
+    if (depth === 1 && [":", ",", "}", "]"].includes(token)) {
+      const text = json.slice(from, index).trim();
+      if (token === ":") name = JSON.parse(text);
+      else if (text) found[name ?? found.length] = text;
+      from = index + 1;
+    }
+    if ((token === "{" || token === "[") && ++depth === 1) from = index + 1;
+    if (token === "}" || token === "]") depth--;
+  }
+  return found;
+}
+
 export function indented(json) {
   let depth = 0;
   const newline = change => "\n" + "  ".repeat(Math.min(INDENT_MAX, (depth += change)));

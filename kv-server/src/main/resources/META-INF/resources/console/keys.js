@@ -33,11 +33,16 @@ export class KeysPage extends HTMLElement {
     this.#show({keyspace: this.#keyspace.value, prefix: this.#prefix.value, cursors: []});
   }
 
-  #show(position) {
+  async #show(position) {
     const {keyspace, prefix, cursors} = (this.#shown = position);
+    const asked = get(url("kv/range", {keyspace, prefix, cursor: cursors.at(-1), limit: PAGE_KEYS, keys_only: "true"}));
+    await Promise.allSettled([asked]);
+    if (this.#shown !== position) return; // neither its keys nor its error belong to the later search
     report(this.#problem, async () => {
-      const page = await get(url("kv/range", {keyspace, prefix, cursor: cursors.at(-1), limit: PAGE_KEYS, keys_only: "true"}));
-      if (this.#shown !== position) return;
+      const page = await asked.catch(error => {
+        this.#list.replaceChildren();
+        throw error;
+      });
       const item = key => html("li", {}, button(key.name, () => this.#open(keyspace, key)));
       const turn = (text, cursors, disabled) => button(text, () => this.#show({keyspace, prefix, cursors}), {disabled});
       const hadFocus = this.#list.contains(document.activeElement);
@@ -50,7 +55,7 @@ export class KeysPage extends HTMLElement {
   }
 
   #open(keyspace, key) {
-    const editor = new Editor(keyspace, key, () => this.#show(this.#shown));
+    const editor = new Editor(keyspace, key, () => this.#show({...this.#shown}));
     this.#detail.replaceChildren(editor.element);
     editor.element.querySelector("input").focus();
   }
