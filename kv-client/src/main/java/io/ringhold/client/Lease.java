@@ -98,6 +98,11 @@ public final class Lease implements AutoCloseable {
     return ended.getCount() > 0;
   }
 
+  /// How long it is held at least, if no renewal succeeds any more; zero once it has ended.
+  public Duration remaining() {
+    return isHeld() ? validUntil.remaining() : Duration.ZERO;
+  }
+
   /// Returns when the lease is closed, or may be lost.
   public void awaitEnd() throws InterruptedException {
     while (isHeld()) {

@@ -6,16 +6,20 @@ import io.ringhold.cli.console.Console;
 import io.ringhold.cli.console.ExitCode;
 import io.ringhold.cli.console.Failure;
 import io.ringhold.cli.console.Interruption;
+import io.ringhold.cli.console.Units;
 import io.ringhold.cli.console.Utf8;
+import io.ringhold.cli.lock.CallerEnvironment;
+import io.ringhold.cli.lock.Keeper;
+import io.ringhold.cli.lock.Keeper.Ending;
+import io.ringhold.cli.lock.Launch;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.Lease;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -28,7 +32,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Example: kv lock jobs -- ./worker",
       "The command gets $RINGHOLD_FENCE, for kv put --fence. kv exits with its exit code.",
-      "If the lock is lost, kv kills the command and exits 4."
+      "If the lock is lost, kv kills the command and exits 4.",
+      "No process that the command starts outlives the lock."
     })
 public final class LockCommand implements Callable<Integer> {
   private final Console console;
@@ -64,10 +69,6 @@ public final class LockCommand implements Callable<Integer> {
   @Mixin private final KeyspaceOption keyspace = new KeyspaceOption();
   @Mixin private final Connection connection;
 
-  /// The command and its children, also those that have lost their parent since it was asked to
-  /// stop.
-  private final Set<ProcessHandle> family = new LinkedHashSet<>(); // parents first
-
   public LockCommand(Console console) {
     this.console = console;
     connection = new Connection(console);
@@ -78,26 +79,51 @@ public final class LockCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() throws InterruptedException {
+  public Integer call() throws IOException, InterruptedException {
+    var released = new Semaphore(0);
     try (var client = connection.open();
-        Lease lease = acquire(client)) {
-      Process process = start(lease);
-      var guard = Thread.startVirtualThread(() -> killAtEnd(lease, process));
+        var keeper = Keeper.start()) {
+      Lease lease = acquire(client);
       // The lease is renewed while the command shuts down.
-      try (var _ = Interruption.then(() -> stopAndRelease(process, lease))) {
-        int exitCode = process.waitFor();
-        if (!lease.isHeld()) {
-          guard.join();
+      try (var _ =
+          Interruption.then(() -> {
+            keeper.terminate();
+            released.acquireUninterruptibly();
+          })) {
+        return run(keeper, lease);
+      }
+    } finally {
+      released.release();
+    }
+  }
+
+  private int run(Keeper keeper, Lease lease) throws IOException, InterruptedException {
+    var launch =
+        new Launch(
+            command.stream().map(Utf8::bytes).toList(),
+            CallerEnvironment.with(
+                "RINGHOLD_FENCE", lease.fence().toString(), console.environment()),
+            ttl);
+    Ending ending = keeper.run(launch, lease::remaining);
+    boolean held = lease.isHeld();
+    if (!(ending instanceof Ending.Abandoned)) {
+      lease.close();
+    }
+    return switch (ending) {
+      case Ending.Exited(var code) when held -> code;
+      case Ending.Exited _, Ending.LockLost _ ->
           throw Failure.of(
               ExitCode.INDETERMINATE,
               "the lock %s was lost, so kv killed the command; its work may be unfinished"
                   .formatted(name));
-        }
-        return exitCode;
-      } finally {
-        stop(process);
-      }
-    }
+      case Ending.NotStarted(var reason) ->
+          throw Failure.usage("cannot run %s: %s".formatted(command.getFirst(), reason));
+      case Ending.Abandoned _ ->
+          throw Failure.of(
+              ExitCode.INDETERMINATE,
+              "the keeper of the command has died, so kv killed the command; its work may be unfinished. Look for processes that it has left: the lock %s is free in %s"
+                  .formatted(name, Units.duration(ttl)));
+    };
   }
 
   private Lease acquire(KvClient client) {
@@ -118,46 +144,5 @@ public final class LockCommand implements Callable<Integer> {
       console.say("kv: waiting for the lock; to see who holds it: kv get " + name);
     }
     return client.acquire(keyspace.name(), name, Utf8.bytes(holder), ttl);
-  }
-
-  private Process start(Lease lease) {
-    var builder = new ProcessBuilder(command).inheritIO();
-    builder.environment().put("RINGHOLD_FENCE", lease.fence().toString());
-    try {
-      return builder.start();
-    } catch (IOException e) {
-      throw Failure.usage(String.valueOf(e.getMessage()));
-    }
-  }
-
-  private synchronized List<ProcessHandle> family(Process process) {
-    family.add(process.toHandle());
-    if (process.isAlive()) {
-      process.descendants().forEach(family::add);
-    }
-    return List.copyOf(family);
-  }
-
-  private void stop(Process process) {
-    List<ProcessHandle> all = family(process);
-    all.forEach(ProcessHandle::destroy);
-    process.onExit().join();
-    all.forEach(ProcessHandle::destroyForcibly);
-  }
-
-  /// The next holder may already run, so there is no time for a clean shutdown.
-  private void killAtEnd(Lease lease, Process process) {
-    try {
-      lease.awaitEnd();
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
-    family(process).forEach(ProcessHandle::destroyForcibly);
-  }
-
-  private void stopAndRelease(Process process, Lease lease) {
-    try (lease) {
-      stop(process);
-    }
   }
 }

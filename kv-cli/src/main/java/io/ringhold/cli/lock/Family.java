@@ -1,0 +1,53 @@
+package io.ringhold.cli.lock;
+
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.Set;
+
+/// The descendants of a process. One that was seen once stays a member when it loses its parent.
+final class Family {
+  private final ProcessHandle root;
+  private final Set<ProcessHandle> members = new LinkedHashSet<>(); // parents first
+  private final Set<ProcessHandle> told = new HashSet<>();
+
+  Family(ProcessHandle root) {
+    this.root = root;
+  }
+
+  /// Reads the table of all processes, which takes some milliseconds.
+  void look() {
+    members.removeIf(member -> !member.isAlive());
+    told.retainAll(members);
+    var found = new LinkedHashSet<>(root.descendants().toList());
+    for (ProcessHandle member : members) {
+      if (found.add(member)) {
+        member.descendants().forEach(found::add);
+      }
+    }
+    members.addAll(found);
+  }
+
+  boolean isGone() {
+    return members.stream().noneMatch(ProcessHandle::isAlive);
+  }
+
+  /// Sends SIGTERM, once to each. What a process starts after that is part of its shutdown, and is
+  /// told only when it has lost its parent.
+  void terminate() {
+    look();
+    var now = new LinkedHashSet<ProcessHandle>();
+    for (ProcessHandle member : members) {
+      if (!told.contains(member)
+          && member.parent().filter(members::contains).map(now::contains).orElse(true)) {
+        now.add(member);
+      }
+    }
+    told.addAll(now);
+    now.forEach(ProcessHandle::destroy);
+  }
+
+  void kill() {
+    look();
+    members.forEach(ProcessHandle::destroyForcibly);
+  }
+}

@@ -1,0 +1,166 @@
+package io.ringhold.cli.lock;
+
+import static java.util.Objects.requireNonNull;
+
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.URI;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.Channel;
+import java.nio.channels.Channels;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/// `kv`'s end of a [KeeperProcess].
+public final class Keeper implements AutoCloseable {
+  private static final Duration PULSE = Duration.ofMillis(50);
+  private static final int PULSES_PER_LOOK = 20;
+
+  /// With room for our names: the path of a socket has at most 104 bytes.
+  private static final int DIRECTORY_CHARACTERS_MAX = 60;
+
+  /// How a command ended. All of its processes are gone, unless it was [Abandoned].
+  public sealed interface Ending {
+    record Exited(int code) implements Ending {}
+
+    record LockLost() implements Ending {}
+
+    record NotStarted(String reason) implements Ending {}
+
+    /// The keeper has died. The processes that `kv` knew of were killed.
+    record Abandoned() implements Ending {}
+  }
+
+  private final Process process;
+  private final SocketChannel channel;
+  private volatile boolean terminating;
+
+  private Keeper(Process process, SocketChannel channel) {
+    this.process = process;
+    this.channel = channel;
+  }
+
+  /// Before the lock is taken, so that nobody waits for the start of a JVM.
+  public static Keeper start() throws IOException {
+    Path socket = Files.createTempDirectory(temporary(), "kv-lock-").resolve("socket");
+    try (var server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+      server.bind(UnixDomainSocketAddress.of(socket));
+      Process process = launch(socket);
+      var _ = process.onExit().thenRun(() -> closeQuietly(server));
+      return new Keeper(process, server.accept());
+    } catch (IOException e) {
+      throw new IOException("the command was not run, because its keeper did not start: " + e, e);
+    } finally {
+      remove(socket);
+    }
+  }
+
+  /// A container with a read-only file system still has `/dev/shm`.
+  private static Path temporary() throws IOException {
+    return Stream.of(System.getProperty("java.io.tmpdir"), "/tmp", "/dev/shm")
+        .filter(name -> name.length() <= DIRECTORY_CHARACTERS_MAX)
+        .map(Path::of)
+        .filter(Files::isWritable)
+        .findFirst()
+        .orElseThrow(() ->
+            new IOException(
+                "the command was not run, because kv lock needs to write to /tmp or /dev/shm"));
+  }
+
+  private static Process launch(Path socket) throws IOException {
+    var classes = KeeperProcess.class.getProtectionDomain().getCodeSource().getLocation();
+    var builder =
+        new ProcessBuilder(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "-Xmx32m",
+            "-XX:+UseSerialGC",
+            "-XX:TieredStopAtLevel=1",
+            "-XX:-UsePerfData",
+            "-Xlog:disable",
+            "--enable-native-access=ALL-UNNAMED",
+            "-cp",
+            Path.of(URI.create(classes.toString())).toString(),
+            KeeperProcess.class.getName(),
+            socket.toString());
+    // They are meant for the command, and could clash with the flags above.
+    List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")
+        .forEach(builder.environment()::remove);
+    return builder.inheritIO().start();
+  }
+
+  /// Both ends try, since either may die first.
+  static void remove(Path socket) {
+    var _ = socket.toFile().delete();
+    var _ = requireNonNull(socket.getParent()).toFile().delete();
+  }
+
+  /// Runs the command, and returns when all of its processes are gone.
+  ///
+  /// @param held for how long the lock is still held
+  public Ending run(Launch launch, Supplier<Duration> held) throws InterruptedException {
+    var family = new Family(process.toHandle());
+    Thread pulse = Thread.ofPlatform().daemon().start(() -> pulse(launch, held, family));
+    try {
+      var in = new DataInputStream(Channels.newInputStream(channel));
+      String failure = in.readUTF();
+      if (!failure.isEmpty()) {
+        return new Ending.NotStarted(failure);
+      }
+      int exitCode = in.readInt();
+      return in.readBoolean() ? new Ending.LockLost() : new Ending.Exited(exitCode);
+    } catch (IOException _) {
+      pulse.join();
+      family.kill();
+      return new Ending.Abandoned();
+    }
+  }
+
+  private void pulse(Launch launch, Supplier<Duration> held, Family family) {
+    var out = new DataOutputStream(new BufferedOutputStream(Channels.newOutputStream(channel)));
+    try {
+      launch.writeTo(out);
+      for (long pulses = 0; ; pulses++) {
+        out.writeLong(held.get().toNanos());
+        if (terminating) {
+          out.writeLong(KeeperProcess.TERMINATE);
+        }
+        out.flush();
+        Thread.sleep(PULSE);
+        if (pulses % PULSES_PER_LOOK == 0) {
+          family.look(); // for the case that the keeper dies
+        }
+      }
+    } catch (IOException | InterruptedException _) {
+      // The keeper has ended, and run() says how.
+    }
+  }
+
+  /// Sends SIGTERM to all processes of the command. They may take any time to end. For any thread.
+  public void terminate() {
+    terminating = true;
+  }
+
+  /// Kills what is left of the command, and waits for that.
+  @Override
+  public void close() {
+    closeQuietly(channel);
+    process.onExit().join();
+  }
+
+  private static void closeQuietly(Channel socket) {
+    try {
+      socket.close();
+    } catch (IOException _) {
+      // It is closed all the same, and nothing was left to be sent.
+    }
+  }
+}
