@@ -57,7 +57,9 @@ record NodePlan(
 
   private static ClusterInfo clusterInfo(ServerConfig config) throws StartRefused {
     var directory = config.clusterInfoDir().or(config::factsDir);
-    return directory.isEmpty() ? ClusterInfo.NONE : ClusterInfo.in(Path.of(directory.get()));
+    return directory.isEmpty()
+        ? ClusterInfo.NONE
+        : ClusterInfo.in(AsTyped.path("ringhold.cluster-info-dir", directory.get()));
   }
 
   NodePlan inZone(String name) throws StartRefused {
@@ -114,7 +116,8 @@ record NodePlan(
   }
 
   Path dataDirectory() throws StartRefused {
-    return Path.of(
+    return AsTyped.path(
+            "ringhold.data-dir",
             config
                 .dataDir()
                 .orElseThrow(() ->

@@ -5,7 +5,6 @@ import io.ringhold.server.tls.Certificates;
 import io.smallrye.config.ConfigSourceContext;
 import io.smallrye.config.ConfigSourceFactory;
 import io.smallrye.config.PropertiesConfigSource;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.eclipse.microprofile.config.spi.ConfigSource;
@@ -23,7 +22,7 @@ public final class WebTls implements ConfigSourceFactory {
     }
     try {
       // Quarkus, which reads them first, would say it with a stack trace.
-      Certificates.requireUsable(Path.of(directory));
+      Certificates.requireUsable(AsTyped.path("ringhold.tls-dir", directory));
     } catch (StartRefused e) {
       System.err.println("ringhold: " + e.why());
       System.err.flush();
@@ -31,8 +30,8 @@ public final class WebTls implements ConfigSourceFactory {
     }
     Map<String, String> settings =
         Map.of(
-            "quarkus.tls.node.key-store.pem.0.cert", directory + "/tls.crt",
-            "quarkus.tls.node.key-store.pem.0.key", directory + "/tls.key",
+            "quarkus.tls.node.key-store.pem.0.cert", AsTyped.escaped(directory) + "/tls.crt",
+            "quarkus.tls.node.key-store.pem.0.key", AsTyped.escaped(directory) + "/tls.key",
             "quarkus.tls.node.protocols", "TLSv1.3",
             "quarkus.management.tls-configuration-name", "node",
             "quarkus.http.tls-configuration-name", "node",

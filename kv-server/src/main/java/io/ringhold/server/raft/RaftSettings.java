@@ -30,9 +30,7 @@ final class RaftSettings {
   private RaftSettings() {}
 
   static RaftProperties of(Path storage, String host, int port, Timing timing) {
-    RaftProperties settings = new RaftProperties();
-    List<File> dirs = List.of(storage.toFile());
-    RaftServerConfigKeys.setStorageDir(settings, dirs);
+    RaftProperties settings = storingIn(storage);
     RaftConfigKeys.Rpc.setType(settings, new Transport());
     GrpcConfigKeys.Server.setHost(settings, host);
     GrpcConfigKeys.Server.setPort(settings, port);
@@ -43,6 +41,19 @@ final class RaftSettings {
     durability(settings);
     snapshots(settings);
     return settings;
+  }
+
+  /// As the text of a property, Ratis would split the path at commas and replace `${x}` in it, and
+  /// it knows no escape for either.
+  private static RaftProperties storingIn(Path storage) {
+    return new RaftProperties() {
+      @Override
+      public List<File> getFiles(String name, List<File> otherwise) {
+        return name.equals(RaftServerConfigKeys.STORAGE_DIR_KEY)
+            ? List.of(storage.toFile())
+            : super.getFiles(name, otherwise);
+      }
+    };
   }
 
   private static void timing(RaftProperties settings, Timing timing) {

@@ -18,11 +18,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RaftSettingsTest {
   @Test
   void theSettingsWeRunWithAreSafe() {
     RaftSettings.requireSafe(settings());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/orders,eu", "/a , b", "/${user.home}", "/${env.HOME}", "/100%s #'\"\\"})
+  void ratisGetsTheDirectoryAsItIs(String name) {
+    RaftProperties settings = RaftSettings.of(Path.of(name), "127.0.0.1", 0, Timing.PRODUCTION);
+    assertThat(RaftServerConfigKeys.storageDir(settings)).containsExactly(Path.of(name).toFile());
   }
 
   @Test
