@@ -48,6 +48,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -107,7 +108,7 @@ public final class Cli {
         .addSubcommand(new LockCommand(console))
         .addSubcommand(BackupCommand.of(console))
         .addSubcommand(new BatchCommand(console))
-        .addSubcommand(new LoadCommand(console))
+        .addSubcommand(new LoadCommand(console, InstantSource.system()))
         .addSubcommand(new ExportCommand(console))
         .addSubcommand(new StatusCommand(console))
         .addSubcommand(new ShardsCommand(console))
@@ -141,6 +142,8 @@ public final class Cli {
     commands
         // A value may begin with @.
         .setExpandAtFiles(false)
+        // The options of the shell come back as defaults, in which picocli would replace ${x}.
+        .setInterpolateVariables(false)
         .setDefaultValueProvider(this::defaultOf)
         .registerConverter(Duration.class, Arguments::duration)
         .registerConverter(Receipt.class, Arguments::receipt)
@@ -201,6 +204,7 @@ public final class Cli {
     ParseResult innermost = innermost(parsed);
     CommandLine command = innermost.commandSpec().commandLine();
     if (innermost.hasMatchedOption("--help")) {
+      command.setInterpolateVariables(true); // for ${DEFAULT-VALUE}
       console.write(Utf8.bytes(command.getUsageMessage()));
       return ExitCode.OK;
     }

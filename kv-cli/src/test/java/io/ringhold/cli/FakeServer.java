@@ -121,13 +121,14 @@ final class FakeServer implements AutoCloseable {
     return Receipt.newBuilder().setShard(1).setTerm(2).setIndex(sequence.get()).build();
   }
 
-  private long put(ByteString key, ByteString value) {
+  private long put(ByteString key, ByteString value, long ttlMs) {
     StatusRuntimeException error = obstacle.apply(key.toByteArray());
     if (error != null) {
       throw error;
     }
     long version = sequence.incrementAndGet();
     var entry = Entry.newBuilder().setKey(key).setValue(value).setVersion(version);
+    entry.setExpiresAtMs(ttlMs == 0 ? 0 : System.currentTimeMillis() + ttlMs);
     entries.put(key.toByteArray(), entry.build());
     return version;
   }
@@ -141,7 +142,8 @@ final class FakeServer implements AutoCloseable {
     @Override
     public void put(PutRequest request, StreamObserver<PutResponse> observer) {
       try {
-        long version = FakeServer.this.put(request.getKey(), request.getValue());
+        long version =
+            FakeServer.this.put(request.getKey(), request.getValue(), request.getTtlMs());
         answer(
             observer, PutResponse.newBuilder().setVersion(version).setReceipt(receipt()).build());
       } catch (StatusRuntimeException e) {
@@ -188,7 +190,10 @@ final class FakeServer implements AutoCloseable {
 
     private long apply(BatchOperation operation) {
       if (operation.hasPut()) {
-        return FakeServer.this.put(operation.getPut().getKey(), operation.getPut().getValue());
+        return FakeServer.this.put(
+            operation.getPut().getKey(),
+            operation.getPut().getValue(),
+            operation.getPut().getTtlMs());
       }
       entries.remove(operation.getDelete().getKey().toByteArray());
       return sequence.incrementAndGet();

@@ -112,7 +112,8 @@ final class Wire {
         wire.getExpiresAtMs() == 0 ? null : Instant.ofEpochMilli(wire.getExpiresAtMs()),
         wire.getSiblingsCount() == 0
             ? List.of()
-            : wire.getSiblingsList().stream().map(ByteString::toByteArray).toList());
+            : wire.getSiblingsList().stream().map(ByteString::toByteArray).toList(),
+        wire.getLeased());
   }
 
   static ClusterMap clusterMap(ClusterMapResponse wire) {

@@ -100,9 +100,20 @@ record Answers(Path directory, Map<String, String> environment) {
   private static List<Json> inOrder(String command, List<Json> lines) {
     return switch (command.substring(0, command.indexOf(' '))) {
       case "watch" -> lines.stream().sorted(Comparator.comparing(Answers::key)).toList();
-      case "export" -> lines.stream().sorted(Comparator.comparing(Json::toString)).toList();
+      case "export" ->
+          lines.stream()
+              .map(Answers::withoutExpiry)
+              .sorted(Comparator.comparing(Json::toString))
+              .toList();
       default -> lines;
     };
+  }
+
+  /// The exports of the releases have no such times. Their scans do.
+  private static Json withoutExpiry(Json line) {
+    var members = new LinkedHashMap<>(((Json.Struct) line).members());
+    members.remove("expires_at_ms");
+    return new Json.Struct(members);
   }
 
   private static List<Json> changes(ByteArrayOutputStream watched) {

@@ -1,10 +1,7 @@
 package io.ringhold.cli.command;
 
-import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
-
 import io.ringhold.cli.console.Console;
 import io.ringhold.cli.console.ExitCode;
-import io.ringhold.cli.console.Failure;
 import io.ringhold.cli.console.Interruption;
 import io.ringhold.cli.console.Json;
 import io.ringhold.cli.console.Meter;
@@ -17,9 +14,6 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.zip.GZIPOutputStream;
@@ -34,7 +28,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "A value that is the canonical text of a JSON object, array, number, true, false or null is",
       "written as JSON. Other text is written as a string. Bytes that are not UTF-8 are written as",
-      "key_base64 and value_base64. Times to live are not written.",
+      "key_base64 and value_base64. A value with a time to live gets expires_at_ms.",
+      "Leases, and the keys that are attached to them, are left out.",
       "",
       "This is not a snapshot: writes that happen during the export may be missing. FILE appears",
       "only when it is complete, but a device or a pipe is written to directly. FILE is",
@@ -44,6 +39,7 @@ public final class ExportCommand implements Callable<Integer> {
   private static final byte[] NEWLINE = {'\n'};
 
   private final Console console;
+  private long leased;
 
   @Parameters(
       paramLabel = "FILE",
@@ -72,10 +68,10 @@ public final class ExportCommand implements Callable<Integer> {
                   ? null
                   : Progress.start(console, "export", written, () -> fraction(written, expected));
           var _ = Interruption.then(() -> interrupted(progress, written))) {
-        if (file.equals("-")) {
+        if (OutputFile.isStdout(file)) {
           export(client, console.out(), written);
         } else {
-          exportToFile(client, Path.of(file), written);
+          OutputFile.write(file, out -> exportToFile(client, out, written));
         }
       }
       summarize(written);
@@ -102,62 +98,27 @@ public final class ExportCommand implements Callable<Integer> {
     if (progress != null) {
       progress.close();
     }
-    try {
-      Files.deleteIfExists(part());
-    } catch (IOException e) {
-      // The file stays. Its name says that it is only a part.
-    }
     console.say("kv: interrupted; " + Units.count(written.done()) + " records were written");
   }
 
-  /// The file that is replaced: not a symbolic link, but what it points to.
-  private Path replaced() throws IOException {
-    Path path = Path.of(file);
-    return Files.exists(path) ? path.toRealPath() : path;
-  }
-
-  private Path part() throws IOException {
-    return Path.of(replaced() + ".part");
-  }
-
-  private void exportToFile(KvClient client, Path target, Meter written) throws IOException {
-    if (Files.isDirectory(target)) {
-      throw Failure.usage("cannot write " + file + ": it is a directory");
+  private void exportToFile(KvClient client, OutputStream to, Meter written) throws IOException {
+    try (var out =
+        new BufferedOutputStream(
+            file.endsWith(".gz") ? new GZIPOutputStream(to, 1 << 16) : to, 1 << 16)) {
+      export(client, out, written);
     }
-    Path directory = target.toAbsolutePath().getParent();
-    if (directory == null || !Files.isDirectory(directory)) {
-      throw Failure.usage("cannot write " + file + ": its directory does not exist");
-    }
-    // A rename would put a file in place of a pipe, or of a device such as /dev/null.
-    if (Files.exists(target, NOFOLLOW_LINKS) && !Files.isRegularFile(target)) {
-      try (OutputStream out = open(target)) {
-        export(client, out, written);
-      }
-      return;
-    }
-    Path part = part();
-    try {
-      try (OutputStream out = open(part)) {
-        export(client, out, written);
-      }
-      Files.move(part, replaced(), StandardCopyOption.REPLACE_EXISTING);
-    } finally {
-      Files.deleteIfExists(part);
-    }
-  }
-
-  private OutputStream open(Path path) throws IOException {
-    OutputStream out = Files.newOutputStream(path);
-    return new BufferedOutputStream(
-        file.endsWith(".gz") ? new GZIPOutputStream(out, 1 << 16) : out, 1 << 16);
   }
 
   private void export(KvClient client, OutputStream out, Meter written) {
     try (var scan = level.scan(client, keyspace.name(), keys.range())) {
       while (scan.hasNext()) {
         var entry = scan.next();
+        if (entry.leased()) {
+          leased++;
+          continue;
+        }
         for (byte[] value : entry.values()) {
-          out.write(Utf8.bytes(RecordForm.of(entry.key(), value).toString()));
+          out.write(Utf8.bytes(RecordForm.of(entry.key(), value, entry.expiresAt()).toString()));
           out.write(NEWLINE);
           written.add(1);
         }
@@ -173,20 +134,24 @@ public final class ExportCommand implements Callable<Integer> {
       String summary =
           Json.object()
               .with("records", written.done())
+              .with("leased_left_out", leased)
               .with("millis", written.elapsed().toMillis())
               .toString();
-      if (file.equals("-")) {
+      if (OutputFile.isStdout(file)) {
         console.say(summary); // stdout has the records
       } else {
         console.line(summary);
       }
     } else {
       console.say(
-          "exported %s records in %s (%s/s)"
+          "exported %s records in %s (%s/s)%s"
               .formatted(
                   Units.count(written.done()),
                   Units.duration(written.elapsed()),
-                  Units.count(written.perSecond())));
+                  Units.count(written.perSecond()),
+                  leased == 0
+                      ? ""
+                      : "; leases and attached keys left out: " + Units.count(leased)));
     }
   }
 }

@@ -12,6 +12,8 @@ import io.ringhold.cli.console.Units;
 import io.ringhold.client.ClusterMap;
 import io.ringhold.client.KvException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -28,6 +30,8 @@ import picocli.CommandLine.Parameters;
       "A string is stored as its UTF-8 bytes. Any other value is stored as canonical JSON text:",
       "members sorted by name, no whitespace, as few escapes as possible, numbers as written.",
       "Use \"key_base64\" and \"value_base64\" for other bytes.",
+      "A value expires at \"expires_at_ms\", or after \"ttl\" seconds or \"ttl_ms\". Records that have",
+      "expired are skipped.",
       "",
       "If two records have the same key, the later one is stored. When a shard loses its leader,",
       "the load waits for the next one. You can load the same file again: it writes the same",
@@ -35,6 +39,8 @@ import picocli.CommandLine.Parameters;
     })
 public final class LoadCommand implements Callable<Integer> {
   private final Console console;
+  private final InstantSource clock;
+  private long expired;
 
   @Parameters(paramLabel = "FILE", description = "The file, or - for stdin.")
   private String file = "";
@@ -50,7 +56,8 @@ public final class LoadCommand implements Callable<Integer> {
   @Mixin private final KeyspaceOption keyspace = new KeyspaceOption();
   @Mixin private final Connection connection;
 
-  public LoadCommand(Console console) {
+  public LoadCommand(Console console, InstantSource clock) {
+    this.clock = clock;
     this.console = console;
     connection = new Connection(console);
   }
@@ -70,7 +77,7 @@ public final class LoadCommand implements Callable<Integer> {
                   ? null
                   : Progress.start(console, "load", stored, () -> fractionStored(in, stored));
           var _ = Interruption.then(() -> interrupted(progress, stored))) {
-        load(in, new Loader(client, keyspace.name(), map, stored), stored);
+        load(in, new Loader(client, keyspace.name(), map, stored, clock), stored);
       }
       summarize(stored);
     }
@@ -106,11 +113,15 @@ public final class LoadCommand implements Callable<Integer> {
   }
 
   /// Returns what ended the reading early, if it was the file itself.
-  private static @Nullable Failure read(InputFile in, Loader loader) throws InterruptedException {
+  private @Nullable Failure read(InputFile in, Loader loader) throws InterruptedException {
     try {
       for (byte[] line = in.readLine(); line != null; line = in.readLine()) {
         try {
-          if (!loader.add(in.line(), RecordForm.parse(JsonLine.parse(line)))) {
+          Instant now = clock.instant();
+          RecordForm.Parsed record = RecordForm.parse(JsonLine.parse(line), now);
+          if (record.hasExpired(now)) {
+            expired++;
+          } else if (!loader.add(in.line(), record)) {
             return null;
           }
         } catch (MalformedException e) {
@@ -142,17 +153,19 @@ public final class LoadCommand implements Callable<Integer> {
       console.line(
           Json.object()
               .with("records", stored.done())
+              .with("expired", expired)
               .with("millis", stored.elapsed().toMillis())
               .with("records_per_second", stored.perSecond())
               .with("longest_pause_millis", stored.longestPause().toMillis()));
     } else {
       console.line(
-          "loaded %s records in %s (%s/s), longest pause %s"
+          "loaded %s records in %s (%s/s), longest pause %s%s"
               .formatted(
                   Units.count(stored.done()),
                   Units.duration(stored.elapsed()),
                   Units.count(stored.perSecond()),
-                  Units.duration(stored.longestPause())));
+                  Units.duration(stored.longestPause()),
+                  expired == 0 ? "" : "; expired and skipped: " + Units.count(expired)));
     }
   }
 }

@@ -7,6 +7,8 @@ import io.ringhold.client.KvException;
 import io.ringhold.client.Operation;
 import io.ringhold.client.Scope;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -42,12 +44,12 @@ final class Loader {
   private static final Duration LINGER = Duration.ofMillis(100);
 
   /// A record and the line of the file that it stands in.
-  record Numbered(long line, Operation.Put put) {
+  record Numbered(long line, RecordForm.Parsed record) {
     private static final Numbered END =
-        new Numbered(-1, (Operation.Put) Operation.put(new byte[0], new byte[0]));
+        new Numbered(-1, new RecordForm.Parsed(new byte[0], new byte[0], null));
 
     int bytes() {
-      return put.key().length + put.value().length;
+      return record.key().length + record.value().length;
     }
 
     int room() {
@@ -64,12 +66,14 @@ final class Loader {
   private final String keyspace;
   private final ClusterMap map;
   private final Meter stored;
+  private final InstantSource clock;
   private final int lanesOfShard;
   private final Semaphore room = new Semaphore(BYTES_MAX);
   private final List<Lane> lanes = new ArrayList<>();
   private volatile @Nullable Trouble trouble;
 
-  Loader(KvClient client, String keyspace, ClusterMap map, Meter stored) {
+  Loader(KvClient client, String keyspace, ClusterMap map, Meter stored, InstantSource clock) {
+    this.clock = clock;
     this.client = client;
     this.keyspace = keyspace;
     this.map = map;
@@ -83,15 +87,15 @@ final class Loader {
 
   /// Waits for a place in the lane. Returns false when there is [#trouble] and no further record
   /// will be taken.
-  boolean add(long line, Operation.Put put) throws InterruptedException {
-    var numbered = new Numbered(line, put);
+  boolean add(long line, RecordForm.Parsed record) throws InterruptedException {
+    var numbered = new Numbered(line, record);
     while (!room.tryAcquire(numbered.room(), 100, TimeUnit.MILLISECONDS)) {
       if (trouble != null) {
         return false;
       }
     }
-    int ofShard = Math.floorMod(Arrays.hashCode(put.key()), lanesOfShard);
-    return lanes.get(map.shardOf(put.key()) * lanesOfShard + ofShard).add(numbered);
+    int ofShard = Math.floorMod(Arrays.hashCode(record.key()), lanesOfShard);
+    return lanes.get(map.shardOf(record.key()) * lanesOfShard + ofShard).add(numbered);
   }
 
   /// Waits until all that was added is stored, or given up.
@@ -182,9 +186,12 @@ final class Loader {
     }
 
     private void store(List<Numbered> batch) {
+      Instant now = clock.instant();
       try {
         client.batch(
-            keyspace, batch.stream().<Operation>map(Numbered::put).toList(), Scope.PER_SHARD);
+            keyspace,
+            batch.stream().<Operation>map(numbered -> numbered.record().put(now)).toList(),
+            Scope.PER_SHARD);
         stored.add(batch.size());
       } catch (KvException e) {
         if (e.kind() != KvException.Kind.REFUSED) {
@@ -205,9 +212,16 @@ final class Loader {
     }
 
     private void storeAvailable(Numbered numbered) {
+      if (numbered.record().expiresAt() != null) {
+        String why = "it has a time to live, and the values of an AVAILABLE keyspace have none";
+        report(
+            numbered.line(),
+            new KvException(KvException.Kind.REFUSED, "WRONG_MODE", why, Map.of(), null));
+        return;
+      }
       for (int attempt = 1; ; attempt++) {
         try {
-          client.available(keyspace).put(numbered.put().key(), numbered.put().value(), "");
+          client.available(keyspace).put(numbered.record().key(), numbered.record().value(), "");
           stored.add(1);
           return;
         } catch (KvException e) {
@@ -224,8 +238,8 @@ final class Loader {
     private void storeSingly(List<Numbered> batch) {
       for (Numbered numbered : batch) {
         try {
-          client.put(
-              keyspace, numbered.put().key(), numbered.put().value(), numbered.put().condition());
+          Operation.Put put = numbered.record().put(clock.instant());
+          client.put(keyspace, put.key(), put.value(), put.condition(), put.ttl());
           stored.add(1);
         } catch (KvException e) {
           if (e.kind() != KvException.Kind.REFUSED) {

@@ -4,7 +4,11 @@ import io.ringhold.cli.console.Json;
 import io.ringhold.cli.console.Utf8;
 import io.ringhold.client.Condition;
 import io.ringhold.client.Operation;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Base64;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A key and its value as one JSON object: the form of the lines that `load` reads and `export`
@@ -20,11 +24,63 @@ import org.jspecify.annotations.Nullable;
 /// *is* canonical JSON text (see [Json]) of an object, array, number, `true`, `false` or `null`;
 /// all other UTF-8 is a string.
 public final class RecordForm {
+  /// Below it, a time is in another unit, and the record would be skipped as expired.
+  private static final long EXPIRY_MS_MIN = 100_000_000_000L;
+
+  /// @param expiresAt null = never
+  @SuppressWarnings("ArrayRecordComponent") // carried, never compared
+  record Parsed(byte[] key, byte[] value, @Nullable Instant expiresAt) {
+    boolean hasExpired(Instant now) {
+      return expiresAt != null && !expiresAt.isAfter(now);
+    }
+
+    /// With the time that is left, and never with zero, which means for ever.
+    Operation.Put put(Instant now) {
+      Duration ttl =
+          expiresAt == null
+              ? Duration.ZERO
+              : Duration.ofMillis(Math.max(1, expiresAt.toEpochMilli() - now.toEpochMilli()));
+      return new Operation.Put(key, value, Condition.NONE, ttl);
+    }
+  }
+
   private RecordForm() {}
 
-  static Operation.Put parse(Json.Struct record) throws MalformedException {
-    JsonLine.refuseOthers(record, "key", "key_base64", "value", "value_base64");
-    return new Operation.Put(key(record), value(record), Condition.NONE);
+  /// @param now when a time to live begins
+  static Parsed parse(Json.Struct record, Instant now) throws MalformedException {
+    JsonLine.refuseOthers(
+        record, "key", "key_base64", "value", "value_base64", "expires_at_ms", "ttl", "ttl_ms");
+    return new Parsed(key(record), value(record), expiry(record, now));
+  }
+
+  private static @Nullable Instant expiry(Json.Struct record, Instant now)
+      throws MalformedException {
+    List<String> given =
+        Stream.of("expires_at_ms", "ttl", "ttl_ms").filter(record.members()::containsKey).toList();
+    if (given.isEmpty()) {
+      return null;
+    }
+    if (given.size() > 1) {
+      throw new MalformedException("it may have only one of " + String.join(" and ", given));
+    }
+    String name = given.getFirst();
+    if (!(record.get(name) instanceof Json.Numeral(var literal))
+        || !literal.matches("[1-9]\\d{0,14}")) {
+      throw new MalformedException(
+          "\"%s\" is not a whole number of 1 to 15 digits above 0; leave it out for a value that never expires"
+              .formatted(name));
+    }
+    long number = Long.parseLong(literal);
+    if (name.equals("expires_at_ms") && number < EXPIRY_MS_MIN) {
+      throw new MalformedException(
+          "\"expires_at_ms\" is %d, which is before 1974; it counts milliseconds since 1970, not seconds"
+              .formatted(number));
+    }
+    return switch (name) {
+      case "ttl" -> now.plusSeconds(number);
+      case "ttl_ms" -> now.plusMillis(number);
+      default -> Instant.ofEpochMilli(number);
+    };
   }
 
   static byte[] key(Json.Struct record) throws MalformedException {
@@ -72,6 +128,11 @@ public final class RecordForm {
   /// The record with its key and value first; the caller may add members.
   public static Json.Struct of(byte[] key, byte[] value) {
     return withValue(of(key), value);
+  }
+
+  static Json.Struct of(byte[] key, byte[] value, @Nullable Instant expiresAt) {
+    Json.Struct record = of(key, value);
+    return expiresAt == null ? record : record.with("expires_at_ms", expiresAt.toEpochMilli());
   }
 
   static Json.Struct withValue(Json.Struct record, byte[] value) {

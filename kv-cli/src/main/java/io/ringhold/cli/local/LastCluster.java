@@ -1,5 +1,6 @@
 package io.ringhold.cli.local;
 
+import io.ringhold.cli.console.StateDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +26,7 @@ public final class LastCluster {
 
   static Optional<Path> directory(Map<String, String> environment) {
     try {
-      return Optional.of(Path.of(Files.readString(file(environment)).strip()));
+      return Optional.of(Path.of(Files.readString(file(environment)).replaceFirst("\n\\z", "")));
     } catch (IOException e) {
       return Optional.empty();
     }
@@ -41,11 +42,6 @@ public final class LastCluster {
   }
 
   private static Path file(Map<String, String> environment) {
-    String state = environment.getOrDefault("XDG_STATE_HOME", "");
-    Path home =
-        state.isEmpty()
-            ? Path.of(environment.getOrDefault("HOME", "."), ".local", "state")
-            : Path.of(state);
-    return home.resolve("ringhold").resolve("last");
+    return StateDirectory.of(environment).resolve("last");
   }
 }

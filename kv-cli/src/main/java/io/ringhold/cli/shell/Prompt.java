@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.ringhold.cli.console.Console;
 import io.ringhold.cli.console.ExitCode;
 import io.ringhold.cli.console.Failure;
+import io.ringhold.cli.console.StateDirectory;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -81,18 +82,11 @@ record Prompt(Session session, Suggestions suggestions, Console console) {
 
   /// Only its owner can read it, because it has values. Empty on a read-only file system.
   private Optional<Path> history() {
-    Path state =
-        Path.of(
-            console
-                .environment()
-                .getOrDefault("XDG_STATE_HOME", System.getProperty("user.home") + "/.local/state"));
+    Path directory = StateDirectory.of(console.environment()).resolve("shell");
     try {
-      return Optional.of(
-          Files.createDirectories(
-                  state.resolve("ringhold/shell"),
-                  PosixFilePermissions.asFileAttribute(
-                      PosixFilePermissions.fromString("rwx------")))
-              .resolve("history"));
+      Files.createDirectories(directory);
+      Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
+      return Optional.of(directory.resolve("history"));
     } catch (IOException _) {
       return Optional.empty();
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ringhold.cli.console.Json;
 import io.ringhold.cli.console.Utf8;
 import io.ringhold.client.Operation;
+import java.time.Instant;
 import java.util.HexFormat;
 import java.util.Random;
 import java.util.random.RandomGenerator;
@@ -15,6 +16,37 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RecordFormTest {
+  private static final Instant NOW = Instant.ofEpochMilli(1_800_000_000_000L);
+
+  @ParameterizedTest
+  @CsvSource({
+    "ttl, 60, 60000",
+    "ttl_ms, 60, 60",
+    "expires_at_ms, 1800000000007, 7",
+    "expires_at_ms, 1800000000000, 1"
+  })
+  void aRecordIsPutWithTheTimeThatIsLeft(String name, long number, long leftMs) throws Exception {
+    assertThat(parse("{\"key\":\"k\",\"value\":1,\"%s\":%d}".formatted(name, number)).ttl())
+        .hasMillis(leftMs);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "'ttl':0",
+        "'ttl':-1",
+        "'ttl':1.5",
+        "'ttl':'60'",
+        "'ttl':null",
+        "'ttl':1,'ttl_ms':1",
+        "'expires_at_ms':1800000000",
+        "'expires_at_ms':1800000000000000"
+      })
+  void refusesATimeThatCouldBeMisread(String time) {
+    assertThatThrownBy(() -> parse("{'key':'k','value':1,%s}".formatted(time).replace('\'', '"')))
+        .isInstanceOf(MalformedException.class);
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -71,7 +103,7 @@ class RecordFormTest {
         "{\"value\":\"v\"}",
         "{\"key\":1,\"value\":\"v\"}",
         "{\"key\":\"\",\"value\":\"v\"}",
-        "{\"key\":\"k\",\"value\":\"v\",\"ttl\":5}",
+        "{\"key\":\"k\",\"value\":\"v\",\"lifetime\":5}",
         "{\"key\":\"k\",\"key_base64\":\"aw==\",\"value\":\"v\"}",
         "{\"key\":\"k\",\"value_base64\":\"*\"}",
         "{\"key\":\"k\",\"value_base64\":7}",
@@ -103,7 +135,7 @@ class RecordFormTest {
   }
 
   private static Operation.Put parse(String line) throws MalformedException {
-    return RecordForm.parse(JsonLine.parse(Utf8.bytes(line)));
+    return RecordForm.parse(JsonLine.parse(Utf8.bytes(line)), NOW).put(NOW);
   }
 
   /// Keys and values of the kinds that are easily confused: JSON, nearly JSON, text of all planes,

@@ -10,6 +10,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
@@ -51,6 +52,7 @@ public final class DataDirectory implements AutoCloseable {
       if (!Files.exists(root.resolve(IDENTITY))) {
         // Also before the lock file is made: nothing may be left in a directory of somebody else.
         requireEmpty(root);
+        closeToOthers(root);
       }
       lockFile = lock(root);
       return new DataDirectory(root, identify(root, cluster, node), lockFile);
@@ -62,6 +64,23 @@ public final class DataDirectory implements AutoCloseable {
     } catch (StartRefused e) {
       close(lockFile);
       throw e;
+    }
+  }
+
+  /// The group keeps its rights: a pod may come back under another user id.
+  private static void closeToOthers(Path root) throws IOException {
+    var permissions = Files.getPosixFilePermissions(root);
+    try {
+      if (permissions.removeAll(PosixFilePermissions.fromString("------rwx"))) {
+        Files.setPosixFilePermissions(root, permissions);
+      }
+    } catch (FileSystemException e) {
+      System.getLogger(DataDirectory.class.getName())
+          .log(
+              System.Logger.Level.WARNING,
+              "all users of this machine may read the data in {0} ({1}); its owner can change that with chmod o-rwx",
+              root,
+              reason(e));
     }
   }
 

@@ -18,7 +18,12 @@ public sealed interface Answer {
   record Refused(Refusal refusal) implements Answer {}
 
   /// @param expiresAtMs [Versioned#NEVER] when it does not
-  record Row(Bytes key, Bytes value, long version, long expiresAtMs) {
+  /// @param leased the key is a lease, or is attached to one
+  record Row(Bytes key, Bytes value, long version, long expiresAtMs, boolean leased) {
+    public Row(Bytes key, Bytes value, long version, long expiresAtMs) {
+      this(key, value, version, expiresAtMs, false);
+    }
+
     public Row(Bytes key, Bytes value, long version) {
       this(key, value, version, Versioned.NEVER);
     }

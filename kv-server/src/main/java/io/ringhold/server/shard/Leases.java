@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.ringhold.ring.Arc;
 import io.ringhold.storage.Bytes;
+import io.ringhold.storage.KeyRange;
 import io.ringhold.storage.WriteBatch;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
@@ -11,8 +12,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -74,6 +77,13 @@ public final class Leases {
 
   List<Bytes> keys() {
     return Stream.concat(byKey.keySet().stream(), owners.keySet().stream()).toList();
+  }
+
+  Set<Bytes> keysIn(KeyRange range) {
+    return keys().stream()
+        .filter(key -> key.compareTo(range.from()) >= 0)
+        .filter(key -> !(range.to() instanceof Bytes to) || key.compareTo(to) < 0)
+        .collect(Collectors.toSet());
   }
 
   boolean haveRoomFor(List<Operation> operations) {

@@ -12,6 +12,7 @@ import io.ringhold.storage.entry.Entry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -75,7 +76,7 @@ public final class ShardMachine {
   }
 
   /// Applies one log entry and answers its commands in their order.
-  public List<Outcome> apply(LogEntry entry, long term, long index) {
+  public synchronized List<Outcome> apply(LogEntry entry, long term, long index) {
     long beforeMs = store.applied().timestampMs();
     Moment moment = Moment.of(entry, beforeMs);
     long nowMs = moment.nowMs();
@@ -267,7 +268,14 @@ public final class ShardMachine {
   private Answer scan(Query.Scan scan) {
     List<Answer.Row> rows = new ArrayList<>();
     long bytes = 0;
-    try (Snapshot snapshot = store.snapshot();
+    Snapshot snapshot;
+    Set<Bytes> leased;
+    // Between two entries: else a lease that has just ended would look like a key that stays.
+    synchronized (this) {
+      leased = leases.keysIn(scan.range());
+      snapshot = store.snapshot();
+    }
+    try (snapshot;
         Cursor cursor =
             snapshot.scan(scan.range(), scan.direction(), snapshot.position().timestampMs())) {
       Receipt receipt = receipt(snapshot.position());
@@ -275,7 +283,12 @@ public final class ShardMachine {
       while (more && rows.size() < scan.rows() && bytes < scan.bytes()) {
         if (StorageKeys.isIn(scan.arc(), cursor.key())) {
           rows.add(
-              new Answer.Row(cursor.key(), cursor.value(), cursor.version(), cursor.expiresAtMs()));
+              new Answer.Row(
+                  cursor.key(),
+                  cursor.value(),
+                  cursor.version(),
+                  cursor.expiresAtMs(),
+                  leased.contains(cursor.key())));
           bytes += cursor.key().length() + cursor.value().length();
         }
         more = cursor.next();

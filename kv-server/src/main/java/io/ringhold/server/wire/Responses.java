@@ -124,6 +124,7 @@ public final class Responses {
         .setValue(wrap(row.value()))
         .setVersion(row.version())
         .setExpiresAtMs(wire(row.expiresAtMs()))
+        .setLeased(row.leased())
         .build();
   }
 

@@ -54,7 +54,8 @@ public final class ShardPages {
           .setKey(Responses.wrap(row.key()))
           .setValue(Responses.wrap(row.value()))
           .setVersion(row.version())
-          .setExpiresAtMs(Responses.wire(row.expiresAtMs()));
+          .setExpiresAtMs(Responses.wire(row.expiresAtMs()))
+          .setLeased(row.leased());
     }
     return response.build();
   }
@@ -71,6 +72,7 @@ public final class ShardPages {
         Bytes.wrap(entry.getKey().toByteArray()),
         Bytes.wrap(entry.getValue().toByteArray()),
         entry.getVersion(),
-        Responses.expiresAtMs(entry));
+        Responses.expiresAtMs(entry),
+        entry.getLeased());
   }
 }

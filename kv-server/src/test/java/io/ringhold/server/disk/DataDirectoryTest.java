@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -26,6 +27,15 @@ class DataDirectoryTest {
     String first = storeId("shop", "node-0");
     assertThat(first).matches("[0-9a-f]{16}");
     assertThat(storeId("shop", "node-0")).isEqualTo(first);
+  }
+
+  @Test
+  void aNewDirectoryIsClosedToOtherUsers() throws Exception {
+    Files.setPosixFilePermissions(
+        Files.createDirectory(root), PosixFilePermissions.fromString("rwxrwxr-x"));
+    storeId("shop", "node-0");
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(root)))
+        .isEqualTo("rwxrwx---");
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.ringhold.server.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ringhold.server.wire.ShardPages;
 import io.ringhold.storage.Bytes;
 import io.ringhold.storage.Cursor;
 import io.ringhold.storage.Direction;
@@ -189,6 +190,20 @@ class HistoryAndLeasesTest {
   private void pass(long byTheClockMs, LogEntry.Clocks clocks) {
     nowMs += byTheClockMs;
     machine.apply(new LogEntry(nowMs, List.of(), true, clocks), 1, store.applied().index() + 1);
+  }
+
+  @Test
+  void aScanTellsLeasesAndTheirKeysFromOthers() {
+    long token = acquire(LEASE);
+    write(attach("{jobs}/a", token), attach("{jobs}/b", token));
+    write(put("{jobs}/b", "stays"));
+
+    var page =
+        (Answer.Page)
+            machine.answer(new Query.Scan(KeyRange.prefix(key("")), Direction.FORWARD, 10, 1_000));
+
+    assertThat(page.rows()).extracting(Answer.Row::leased).containsExactly(true, true, false);
+    assertThat(ShardPages.page(ShardPages.response(page))).isEqualTo(page);
   }
 
   @Test
