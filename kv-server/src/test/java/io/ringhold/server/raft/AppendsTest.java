@@ -12,6 +12,7 @@ import java.util.stream.LongStream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -183,17 +184,47 @@ class AppendsTest {
     assertThat(commits).containsExactly(4L, -1L, 5L);
   }
 
+  /// The entry behind them may be one of a leader that was deposed at once.
+  @Test
+  void aRequestWithoutAPreviousEntryCommitsOnlyItsOwn() {
+    send(request(0, -1).clearPreviousLog().setLeaderCommit(9));
+    send(request(0, 2).clearPreviousLog().setLeaderCommit(9));
+    assertThat(commits).containsExactly(-1L, 2L);
+  }
+
+  @Test
+  void aLateCopyOfARequestDoesNotUndoAChangeOfVoters() {
+    var change = request(5, 6);
+    change.getEntriesBuilder(1).getConfigurationEntryBuilder();
+    send(change);
+    append(5, 5);
+    disk.getFirst()
+        .complete(AppendEntriesReplyProto.newBuilder().setTerm(term).setMatchIndex(6).build());
+    assertThat(written).containsExactly("[5, 6]");
+    assertThat(replies.getLast()).isCompletedWithValueMatching(reply -> reply.getMatchIndex() == 5);
+
+    term++;
+    append(5, 5);
+    assertThat(written).containsExactly("[5, 6]", "[5]");
+  }
+
   private void append(long first, long last) {
-    replies.add(
-        appends.append(
-            AppendEntriesRequestProto.newBuilder()
-                .setLeaderTerm(term)
-                .setLeaderCommit(first - 1)
-                .addAllEntries(
-                    LongStream.rangeClosed(first, last)
-                        .mapToObj(index -> LogEntryProto.newBuilder().setIndex(index).build())
-                        .toList())
-                .build()));
+    send(request(first, last));
+  }
+
+  private void send(AppendEntriesRequestProto.Builder request) {
+    replies.add(appends.append(request.build()));
+  }
+
+  private AppendEntriesRequestProto.Builder request(long first, long last) {
+    return AppendEntriesRequestProto.newBuilder()
+        .setLeaderTerm(term)
+        .setLeaderCommit(first - 1)
+        .setPreviousLog(TermIndexProto.newBuilder().setIndex(first - 1))
+        .addAllEntries(
+            LongStream.rangeClosed(first, last)
+                .mapToObj(index -> LogEntryProto.newBuilder().setIndex(index).build())
+                .toList());
   }
 
   private void ends(int request) {
