@@ -63,6 +63,7 @@ public final class Mover implements AutoCloseable {
   private final InstantSource clock;
   private final Seam seam;
   private final KeyspaceQuotas quotas;
+  private final Laggards laggards;
   private final Map<Long, String> notes = new ConcurrentHashMap<>();
 
   /// Shards whose voters are being changed by an order from here.
@@ -84,6 +85,7 @@ public final class Mover implements AutoCloseable {
     this.peerCalls = peerCalls;
     this.clock = clock;
     this.seam = seam;
+    this.laggards = new Laggards(timing.mendPeriod());
     this.quotas = new KeyspaceQuotas(meta, peerCalls);
     this.threads =
         List.of(
@@ -340,9 +342,7 @@ public final class Mover implements AutoCloseable {
           new NextStep.Observed(unseen, absent, replica(state, move.to(), move.shard()));
       case SWAPPING -> {
         NextStep.Group group = group(state, move);
-        boolean lags = group instanceof NextStep.Group.Led led && led.lags(move.to());
-        yield new NextStep.Observed(
-            group, absent, lags ? replica(state, move.to(), move.shard()) : absent);
+        yield new NextStep.Observed(group, absent, laggards.judge(move, group, System.nanoTime()));
       }
       case CLEANING ->
           new NextStep.Observed(unseen, replica(state, move.from(), move.shard()), absent);
