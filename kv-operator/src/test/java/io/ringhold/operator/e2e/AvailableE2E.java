@@ -23,6 +23,7 @@ final class AvailableE2E {
         var cluster = new TestCluster(client, "ringhold-available")) {
       cluster.create(3, spec -> spec.rebalance.bytesPerSecond = BYTES_PER_SECOND);
       cluster.awaitReady("created");
+      AssignedUser.require(cluster);
       cluster.kv("keyspace create packages --mode available");
       cluster.kv("put ada strong");
       cluster.loadWith("--keyspace packages");

@@ -27,6 +27,9 @@ final class LeaderClock {
   /// does not answer.
   private static final long ALL_ANSWER_MS_MAX = 250;
 
+  /// A lease lasts at most this much longer for each restart of its shard's leader.
+  static final long UNWRITTEN_MS_MAX = 5_000;
+
   private final String self;
   private final PeerClocks clocks;
   private final LongSupplier loggedMs;
@@ -115,12 +118,14 @@ final class LeaderClock {
     return clocks.time(asked.others(), loggedMs.getAsLong());
   }
 
-  /// Whether an entry that is proposed now ends a lease that has this end.
-  boolean isOver(long leaseEndMs) {
-    return leaseEndMs
-        <= (allowed.test(Feature.CLOCKS_IN_ENTRIES)
-            ? loggedMs.getAsLong() + stopwatch.elapsedMs(asked.term())
-            : now().earliestMs());
+  /// Whether a lease that has this end needs an entry now: to end it, or to write down the time
+  /// that has passed, which a restart of the leader would forget.
+  boolean needsEntry(long leaseEndMs) {
+    if (!allowed.test(Feature.CLOCKS_IN_ENTRIES)) {
+      return leaseEndMs <= now().earliestMs();
+    }
+    return stopwatch.elapsedMs(asked.term())
+        >= Math.min(UNWRITTEN_MS_MAX, leaseEndMs - loggedMs.getAsLong());
   }
 
   /// The next entry of the log.

@@ -444,7 +444,7 @@ public final class Replica implements TermConfirmation.Leader, ShardReplica {
   public void endDueLeases() throws InterruptedException {
     long endMs = parts.machine().nextLeaseEndMs();
     Deadline deadline = Deadline.in(Duration.ofMillis(250));
-    if (endMs != Long.MAX_VALUE && awaitTime(deadline) == null && clock.isOver(endMs)) {
+    if (endMs != Long.MAX_VALUE && awaitTime(deadline) == null && clock.needsEntry(endMs)) {
       var _ = write(Command.Write.NOTHING, deadline); // the next round tries again
     }
   }

@@ -180,6 +180,24 @@ class WrongClockTest {
     }
   }
 
+  /// Else each restart of the leader would start the lease of a dead holder again.
+  @Test
+  void anIdleShardWritesDownHowLongItsLeasesHaveRun() throws Exception {
+    try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
+      use(cluster, TestCluster.NAMES, LEVEL);
+      written(cluster, acquire(DAY));
+      long acquiredAtMs = cluster.replica(cluster.awaitLeader()).store().applied().timestampMs();
+      await()
+          .atMost(TestCluster.TIMEOUT)
+          .until(() -> {
+            Replica leader = cluster.replica(cluster.awaitLeader());
+            leader.endDueLeases();
+            return leader.store().applied().timestampMs()
+                > acquiredAtMs + LeaderClock.UNWRITTEN_MS_MAX / 2;
+          });
+    }
+  }
+
   private static void use(TestCluster cluster, List<String> names, int level) {
     names.forEach(name -> cluster.raft(name).use(level));
   }
