@@ -12,20 +12,9 @@ import org.jspecify.annotations.Nullable;
 /// @param version the sequence number, within the key's shard, of the write that made the value
 /// @param expiresAt when the value is not to be seen any more; null = never
 /// @param siblings in an AVAILABLE keyspace, the further values of the key. The version is 0 there
-/// @param leased only in a scan: the key is a lease, or is attached to one
 @SuppressWarnings("ArrayRecordComponent") // compared by content below
 public record Entry(
-    byte[] key,
-    byte[] value,
-    long version,
-    @Nullable Instant expiresAt,
-    List<byte[]> siblings,
-    boolean leased) {
-  public Entry(
-      byte[] key, byte[] value, long version, @Nullable Instant expiresAt, List<byte[]> siblings) {
-    this(key, value, version, expiresAt, siblings, false);
-  }
-
+    byte[] key, byte[] value, long version, @Nullable Instant expiresAt, List<byte[]> siblings) {
   public Entry(byte[] key, byte[] value, long version, @Nullable Instant expiresAt) {
     this(key, value, version, expiresAt, List.of());
   }
@@ -39,7 +28,6 @@ public record Entry(
     return Stream.concat(Stream.of(value), siblings.stream()).toList();
   }
 
-  /// Without [#leased], so that a get and a scan of the same value are equal.
   @Override
   public boolean equals(Object other) {
     return other instanceof Entry entry

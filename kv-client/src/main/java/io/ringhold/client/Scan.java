@@ -1,5 +1,6 @@
 package io.ringhold.client;
 
+import com.google.protobuf.ByteString;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.api.v1.ScanPage;
 import io.ringhold.api.v1.ScanRequest;
@@ -8,6 +9,8 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The entries of a range in key order, fetched while they are taken.
@@ -28,6 +31,7 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
 
   private Iterator<Entry> entries = Collections.emptyIterator();
   private @Nullable Page page;
+  private Set<ByteString> leased = Set.of();
   private Channels.@Nullable Answers<ScanPage> stream;
   private @Nullable String address;
 
@@ -72,6 +76,12 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
       fetch(rest);
     }
     return page;
+  }
+
+  /// Whether the key of an entry is a lease, or is attached to one. Known only for the entries of
+  /// the page that was fetched last, so ask right after [#next()].
+  public boolean isLeased(Entry entry) {
+    return leased.contains(ByteString.copyFrom(entry.key()));
   }
 
   /// Ends the scan; the servers stop reading.
@@ -128,6 +138,11 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
         new Page(
             received.getEntriesList().stream().map(Wire::entry).toList(),
             received.getReceiptsList().stream().map(Wire::receipt).toList());
+    leased =
+        received.getEntriesList().stream()
+            .filter(entry -> entry.getLeased())
+            .map(entry -> entry.getKey())
+            .collect(Collectors.toSet());
     this.rest = behind(rest, received);
   }
 

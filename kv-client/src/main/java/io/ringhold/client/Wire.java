@@ -112,8 +112,7 @@ final class Wire {
         wire.getExpiresAtMs() == 0 ? null : Instant.ofEpochMilli(wire.getExpiresAtMs()),
         wire.getSiblingsCount() == 0
             ? List.of()
-            : wire.getSiblingsList().stream().map(ByteString::toByteArray).toList(),
-        wire.getLeased());
+            : wire.getSiblingsList().stream().map(ByteString::toByteArray).toList());
   }
 
   static ClusterMap clusterMap(ClusterMapResponse wire) {

@@ -113,7 +113,7 @@ public final class ExportCommand implements Callable<Integer> {
     try (var scan = level.scan(client, keyspace.name(), keys.range())) {
       while (scan.hasNext()) {
         var entry = scan.next();
-        if (entry.leased()) {
+        if (scan.isLeased(entry)) {
           leased++;
           continue;
         }
