@@ -106,9 +106,15 @@ class PartitionTest {
           .isInstanceOf(Outcome.Written.class);
       cluster.firewall().isolate(old);
       Outcome outcome = cluster.put(old, "key", "only here", SHORT);
-      String next = cluster.awaitLeader(TestCluster.othersThan(old));
-      assertThat(cluster.put(next, "other", "value", TestCluster.TIMEOUT))
-          .isInstanceOf(Outcome.Written.class);
+      // A weakened leader acknowledges this write too early as well, so we look for it.
+      await()
+          .atMost(TestCluster.TIMEOUT)
+          .until(() -> {
+            String next = cluster.awaitLeader(TestCluster.othersThan(old));
+            var _ = cluster.put(next, "other", "value", TestCluster.TIMEOUT);
+            return "value"
+                .equals(TestCluster.text(cluster.get(next, "other", new ReadLevel.Stale(), SHORT)));
+          });
       cluster.firewall().heal();
       await()
           .atMost(TestCluster.TIMEOUT)
