@@ -18,6 +18,11 @@ public final class Replica {
           "a key holds at most %d siblings or elements, and %d bytes"
               .formatted(SIBLINGS_MAX, KEY_BYTES_MAX),
           "read the key and write with its context, or use more keys");
+  private static final Refusal OUT_OF_RANGE =
+      new Refusal(
+          Refusal.Kind.LIMIT_EXCEEDED,
+          "a counter holds a number from -2^63 to 2^63 - 1",
+          "count in larger units, or use more keys");
 
   private final Actor self;
   private final Contents contents;
@@ -124,6 +129,10 @@ public final class Replica {
 
   private Reply issue(Request.Issue issue) {
     var before = contents.get(issue.key());
+    if (issue.change() instanceof Change.Increment(long by)
+        && (by < 0) != (before.count() + by < before.count())) {
+      return new Reply.Refused(OUT_OF_RANGE);
+    }
     var after =
         group
             .policy()

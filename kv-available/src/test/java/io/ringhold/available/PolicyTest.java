@@ -61,6 +61,19 @@ class PolicyTest {
   }
 
   @Test
+  void anIncrementBeyondTheRangeOfACounterIsRefused() {
+    for (long end : new long[] {Long.MAX_VALUE, Long.MIN_VALUE}) {
+      var trio = new Trio(Policy.COUNTER);
+      trio.write(new Change.Increment(end), 3);
+      assertThat(trio.write(new Change.Increment(Long.signum(end)), 3))
+          .isInstanceOfSatisfying(
+              Outcome.NotApplied.class,
+              it -> assertThat(it.refusal().kind()).isEqualTo(Refusal.Kind.LIMIT_EXCEEDED));
+      assertThat(siblings(trio.read(3)).count()).isEqualTo(end);
+    }
+  }
+
+  @Test
   void anAddWinsOverAConcurrentRemove() {
     var trio = new Trio(Policy.ADD_WINS_SET);
     var seen = siblings(trio.write(new Change.Add(X), 3));
