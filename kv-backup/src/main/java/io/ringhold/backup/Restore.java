@@ -35,7 +35,7 @@ public final class Restore {
   private final Consumer<String> warnings;
   private final RestoreMarker marker;
 
-  /// An interrupted restore may be finished with or without --replace.
+  /// An interrupted restore may be finished with --replace, although it began without.
   private final RestoreMarker otherMarker;
 
   /// Replicas never refuse to merge, so a key of an AVAILABLE keyspace can be above its limits.

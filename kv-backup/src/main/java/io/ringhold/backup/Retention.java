@@ -70,22 +70,25 @@ public final class Retention {
         .formatted(id, id);
   }
 
-  /// @throws BackupException if an unfinished restore needs one of these backups
-  public static void requireUnused(Repository repository, List<String> ids) throws IOException {
+  /// @param force whether to delete backups that an unfinished restore needs
+  /// @throws BackupException if such a restore needs one of them, without `force`
+  public static void delete(
+      Repository repository, List<String> ids, boolean force, Consumer<String> warnings)
+      throws IOException, InterruptedException {
+    for (String id : ids) {
+      var _ = repository.existing(id); // before anything is written to a mistyped location
+    }
+    var _ = prune(repository, () -> force ? ids : unused(repository, ids), warnings);
+  }
+
+  private static List<String> unused(Repository repository, List<String> ids) throws IOException {
     Set<String> restoring = RestoreMarker.neededBackups(repository);
     for (String id : ids) {
       if (restoring.contains(id)) {
         throw new BackupException("nothing was deleted: " + kept(id));
       }
     }
-  }
-
-  public static void delete(Repository repository, List<String> ids, Consumer<String> warnings)
-      throws IOException, InterruptedException {
-    for (String id : ids) {
-      var _ = repository.existing(id); // before anything is written to a mistyped location
-    }
-    var _ = prune(repository, () -> ids, warnings);
+    return ids;
   }
 
   private interface Choice {

@@ -27,7 +27,8 @@ class BackupTest extends WithFakeCluster {
   @Test
   void retentionDuringABackupSparesTheTablesThatItReuses() throws Exception {
     String old = backUp();
-    bucket.once("PUT backups/", () -> Retention.delete(repository, List.of(old), warnings::add));
+    bucket.once(
+        "PUT backups/", () -> Retention.delete(repository, List.of(old), false, warnings::add));
     assertThat(restored(of(backUp()))).containsOnlyKeys("a");
     assertThat(backups()).hasSize(1);
   }

@@ -120,7 +120,8 @@ class RestoreTest extends WithFakeCluster {
     String half = backUp();
     assertThat(Retention.keep(repository, 1, warnings::add)).isEmpty();
     assertThat(warnings).singleElement().asString().contains(backup + " is kept");
-    assertThatThrownBy(() -> Retention.requireUnused(repository, List.of(half, backup)))
+    assertThatThrownBy(
+            () -> Retention.delete(repository, List.of(half, backup), false, warnings::add))
         .hasMessageContaining("nothing was deleted");
 
     restore(of(backup), selection, cluster);

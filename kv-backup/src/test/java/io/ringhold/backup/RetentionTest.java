@@ -63,7 +63,8 @@ class RetentionTest {
   @Test
   void anUnknownIdDeletesNothing() throws Exception {
     backup(Repository.BACKUPS, 10);
-    assertThatThrownBy(() -> Retention.delete(repository, List.of(id(10), "typo"), warnings::add))
+    assertThatThrownBy(
+            () -> Retention.delete(repository, List.of(id(10), "typo"), false, warnings::add))
         .hasMessageContaining("has no backup 'typo'");
     assertThat(repository.list()).hasSize(1);
   }

@@ -37,10 +37,7 @@ final class BackupDeleteCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     try (var repository = location.open(console)) {
-      if (!force) {
-        Retention.requireUnused(repository, ids);
-      }
-      Retention.delete(repository, ids, BackupCommand.warnings(console));
+      Retention.delete(repository, ids, force, BackupCommand.warnings(console));
     }
     print(console, output.json(), ids);
     return ExitCode.OK;
