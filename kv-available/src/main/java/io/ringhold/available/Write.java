@@ -134,8 +134,8 @@ final class Write {
     stored.add(issuer);
     var merge = new Request.Merge(key, siblings);
     // The context of a remove may have the `seen` of another replica, which is ahead of the
-    // issuer's
-    // for as long as a third is away. Only with that in the key's vector is the tombstone spent.
+    // issuer's for as long as a third is away. Only with that in the key's vector is the tombstone
+    // spent.
     boolean isBehind = !siblings.vector().covers(change.context());
     for (var replica : group.set().members()) {
       if (!replica.equals(issuer)) {

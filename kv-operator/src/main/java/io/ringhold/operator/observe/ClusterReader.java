@@ -23,6 +23,9 @@ import java.util.stream.IntStream;
 
 /// Makes a view of the cluster of what its admin service answers.
 final class ClusterReader {
+  /// Every released build of this feature level or a later one empties a member in maintenance.
+  private static final int LEAVES_MAINTENANCE_LEVEL = 8;
+
   private ClusterReader() {}
 
   static KvView read(AdminClient admin) {
@@ -83,7 +86,7 @@ final class ClusterReader {
         cluster.getKeyspacesList().stream()
             .flatMap(keyspace ->
                 IntStream.range(0, keyspace.getAvailable().getShardsCount())
-                    .mapToObj(number -> available(keyspace, number, health)))
+                    .mapToObj(number -> available(cluster, keyspace, number, health)))
             .toList(),
         open(cluster),
         imbalance,
@@ -134,7 +137,7 @@ final class ClusterReader {
   }
 
   private static KvView.AvailableShard available(
-      Keyspace keyspace, int number, HealthResponse health) {
+      ClusterResponse cluster, Keyspace keyspace, int number, HealthResponse health) {
     Available.Shard placed = keyspace.getAvailable().getShards(number);
     Optional<AvailableShardHealth> told =
         health.getAvailableList().stream()
@@ -148,7 +151,7 @@ final class ClusterReader {
         told.<List<String>>map(AvailableShardHealth::getCompleteList)
             .orElseGet(() -> surelyComplete(placed, health)),
         placed.getChanging() || told.filter(AvailableShardHealth::getCatchingUp).isPresent(),
-        told.isPresent());
+        cluster.getFeatureLevel() >= LEAVES_MAINTENANCE_LEVEL);
   }
 
   /// Older servers do not say which replicas of a changing shard are the complete ones.

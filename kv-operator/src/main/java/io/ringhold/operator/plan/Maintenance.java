@@ -1,5 +1,6 @@
 package io.ringhold.operator.plan;
 
+import io.ringhold.operator.objects.Names;
 import io.ringhold.operator.observe.KvView;
 import io.ringhold.operator.observe.KvView.State;
 import io.ringhold.operator.observe.Observed;
@@ -24,7 +25,7 @@ final class Maintenance {
                 "Begin",
                 "takes the leaderships off %s".formatted(member.name())));
       }
-      if (!asked && member.state() == State.MAINTENANCE) {
+      if (!asked && member.state() == State.MAINTENANCE && !awaitsItsDisk(seen, member)) {
         return Optional.of(
             Plan.act(
                 new Action.EndMaintenance(member.name(), kv.epoch()),
@@ -39,6 +40,14 @@ final class Maintenance {
             .filter(member -> member.state() == State.MAINTENANCE)
             .map(KvView.Member::name)
             .toList();
+    if (!worked.isEmpty() && seen.spec().maintenance.isEmpty()) {
+      return Optional.of(
+          Plan.await(
+              Operation.Type.Maintenance,
+              worked.getFirst(),
+              "AwaitMember",
+              "waits until %s answers, or has a new disk".formatted(worked.getFirst())));
+    }
     return worked.isEmpty()
         ? Optional.empty()
         : Optional.of(
@@ -51,5 +60,12 @@ final class Maintenance {
                     "%s in maintenance; only repairs are made until spec.maintenance is empty"
                         .formatted(String.join(", ", worked))),
                 Plan.LATER));
+  }
+
+  /// Shards with N = 1 would move back to a disk that is gone.
+  private static boolean awaitsItsDisk(Observed seen, KvView.Member member) {
+    int ordinal = Names.ordinal(member.name());
+    return Planner.known(seen).available().stream().anyMatch(shard -> shard.n() == 1)
+        && (Loss.isLost(seen, ordinal) || (!member.answers() && seen.kube().isDeleted(ordinal)));
   }
 }

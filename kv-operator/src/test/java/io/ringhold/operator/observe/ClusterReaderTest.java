@@ -125,6 +125,22 @@ final class ClusterReaderTest {
         .containsExactly(List.of(), List.of("orders-0"));
   }
 
+  /// The node that answers may be newer than the one that plans the moves.
+  @Test
+  void anOnlyReplicaLeavesAMemberInMaintenanceOnceAllNodesKnowHow() {
+    var cluster = CLUSTER.toBuilder();
+    cluster.addKeyspacesBuilder().setName("carts").getAvailableBuilder().addShardsBuilder();
+    var health = HEALTH.toBuilder();
+    health.addAvailableBuilder().setKeyspace("carts");
+    answers.health = health.build();
+    for (int level : List.of(7, 8)) {
+      answers.cluster = cluster.setFeatureLevel(level).build();
+      assertThat(((KvView.Known) read()).available())
+          .map(KvView.AvailableShard::leavesMaintenance)
+          .containsExactly(level == 8);
+    }
+  }
+
   @Test
   void anErrorIsUnknown() {
     answers.cluster = null;

@@ -33,6 +33,39 @@ final class LastReplicaTest {
   }
 
   @Test
+  void shardsDoNotMoveBackToADiskThatWasEmptiedAndThrownAway() {
+    List<String> before = found(1, false);
+    world.deleteClaims();
+    for (int look = 0; look < 200; look++) {
+      var seen = world.seen();
+      if (Planner.next(seen).action() instanceof Action.EndMaintenance(var name, _)) {
+        assertThat(Planner.known(seen).member(name).orElseThrow().answers()).as(name).isTrue();
+      }
+      run.looks(1);
+    }
+    assertReplaced(before);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, MAINTENANCE", "false, ACTIVE"})
+  void onlyAMemberWithoutItsDiskStaysInMaintenance(boolean diskIsLost, State silentOne) {
+    found(1, false);
+    world.cluster.getSpec().failover.afterSeconds = 3_600;
+    world.cluster.getSpec().maintenance = List.of("orders-0", "orders-1");
+    run.looks(20);
+    if (diskIsLost) {
+      world.machines.remove(world.disks.firstEntry().getValue().machine);
+    } else {
+      world.pods.firstEntry().getValue().startsIn = 1_000;
+    }
+    world.kubernetes();
+    world.cluster.getSpec().maintenance = List.of();
+    run.looks(10);
+    assertThat(world.member("orders-0").state()).isEqualTo(silentOne);
+    assertThat(world.member("orders-1").state()).isEqualTo(State.ACTIVE);
+  }
+
+  @Test
   void oldServersCannotEmptyADiskSoItStays() {
     List<String> before = found(1, true);
     world.cluster.getSpec().replaceDisks = before;

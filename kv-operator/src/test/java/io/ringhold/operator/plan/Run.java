@@ -95,7 +95,6 @@ final class Run {
     Observed seen =
         instead == null ? there : new Observed(there.now(), there.cluster(), there.kube(), instead);
     Plan plan = Planner.next(seen);
-    if (Boolean.getBoolean("dbg")) System.out.println("DBG " + plan);
     if (!plan.action().isFinal() || plan.action().equals(intended)) {
       world.apply(plan.action());
       if (takesAway(seen, plan.action())) {
