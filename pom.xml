@@ -39,6 +39,7 @@
     <!-- Flags for the test JVM; other plugins (coverage) may add theirs to @{argLine}. Short tests end before the full compiler pays. -->
     <test.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm>
     <argLine>${test.jvm}</argLine>
+    <test.access>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED --add-opens=java.base/java.lang=ALL-UNNAMED -XX:+EnableDynamicAgentLoading</test.access>
     <!-- Of one test. A test that hangs fails by its name, with a dump of all threads. -->
     <test.timeout>5m</test.timeout>
     <!-- Of all tests of a module: for code that does not heed an interrupt. -->
@@ -234,7 +235,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
-          <argLine>@{argLine} --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED --add-opens=java.base/java.lang=ALL-UNNAMED -XX:+EnableDynamicAgentLoading</argLine>
+          <argLine>@{argLine} ${test.access}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <forkedProcessTimeoutInSeconds>${test.module.seconds}</forkedProcessTimeoutInSeconds>
           <environmentVariables>
@@ -259,7 +260,7 @@
         <configuration>
           <groups>${it.tags}</groups>
           <excludedGroups>${it.excludedTags}</excludedGroups>
-          <argLine>@{argLine} --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED --add-opens=java.base/java.lang=ALL-UNNAMED -XX:+EnableDynamicAgentLoading</argLine>
+          <argLine>@{argLine} ${test.access}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <forkedProcessTimeoutInSeconds>${test.module.seconds}</forkedProcessTimeoutInSeconds>
           <environmentVariables>

@@ -161,6 +161,8 @@
             </goals>
             <configuration>
               <groups>side-by-side</groups>
+              <!-- A pause of the serial collector stops all nodes of four clusters, and can outlast an election timeout. -->
+              <argLine>@{argLine} ${test.access} -XX:-UseSerialGC -XX:+UseZGC -Xms2g</argLine>
               <includes>
                 <include>**/raft/*Test.java</include>
               </includes>

@@ -399,7 +399,11 @@ class ElasticClusterTest {
     var _ = moved(cluster, "d", from);
     assertThat(Set.copyOf(voterIds(cluster))).isEqualTo(Set.copyOf(before)).contains(firstId);
     // The disk is to take it once more: its copy is open, which is all that a late order needs.
-    copy(cluster, "d");
+    CompletableFuture<String> copied =
+        cluster.dieAt(new ElasticCluster.Moment(true, "write SWAPPING"));
+    cluster.verb(verbs -> verbs.moveShard(SHARD, from, "d"));
+    copied.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    cluster.verb(Verbs::pause);
     // Said again while leaderships are on their way back, as a mover would.
     return await()
         .atMost(TIMEOUT)

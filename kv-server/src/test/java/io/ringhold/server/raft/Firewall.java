@@ -15,6 +15,9 @@ import java.util.concurrent.CountDownLatch;
 
 /// A network between nodes in one JVM: every directed pair has a TCP forwarder of its own, which
 /// can be cut.
+///
+/// Its threads are those of the operating system. Virtual ones would wait while the nodes' own work
+/// on files holds all carriers, and every leader would lose its followers at once.
 final class Firewall implements AutoCloseable {
   private record Link(String from, String to) {}
 
@@ -95,6 +98,7 @@ final class Firewall implements AutoCloseable {
     private final int target;
     private final ServerSocket server;
     private final List<Socket> open = new CopyOnWriteArrayList<>();
+    private final CountDownLatch closed = new CountDownLatch(1);
     private final Set<Socket> frozen = ConcurrentHashMap.newKeySet();
 
     Forwarder(Link link, int target) {
@@ -105,7 +109,7 @@ final class Firewall implements AutoCloseable {
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
-      Thread.ofVirtual().start(this::accept);
+      Thread.ofPlatform().daemon().start(this::accept);
     }
 
     int port() {
@@ -146,8 +150,8 @@ final class Firewall implements AutoCloseable {
         near.close();
         far.close();
       }
-      Thread.ofVirtual().start(() -> pump(near, far));
-      Thread.ofVirtual().start(() -> pump(far, near));
+      Thread.ofPlatform().daemon().start(() -> pump(near, far));
+      Thread.ofPlatform().daemon().start(() -> pump(far, near));
     }
 
     private void pump(Socket from, Socket to) {
@@ -160,7 +164,7 @@ final class Firewall implements AutoCloseable {
           to.getOutputStream().write(piece, 0, n);
         }
         if (frozen.contains(from)) {
-          new CountDownLatch(1).await();
+          closed.await();
         }
       } catch (InterruptedException _) {
         Thread.currentThread().interrupt();
@@ -191,6 +195,7 @@ final class Firewall implements AutoCloseable {
     }
 
     void close() {
+      closed.countDown();
       drop();
       try {
         server.close();
