@@ -1,6 +1,7 @@
 package io.ringhold.client;
 
 import io.grpc.MethodDescriptor;
+import io.ringhold.client.Failure.Verdict;
 import io.ringhold.client.KvException.Kind;
 import java.time.Duration;
 import java.util.Set;
@@ -25,6 +26,7 @@ final class Attempts {
 
   private final Channels channels;
   private final MapCache mapCache;
+  private final RetryBudget budget;
   private final Calls.Routing routing;
   private final boolean changes;
   private final Deadline deadline;
@@ -43,12 +45,14 @@ final class Attempts {
   Attempts(
       Channels channels,
       MapCache mapCache,
+      RetryBudget budget,
       Calls.Routing routing,
       boolean changes,
       Deadline deadline,
       Duration attemptTimeout) {
     this.channels = channels;
     this.mapCache = mapCache;
+    this.budget = budget;
     this.routing = routing;
     this.changes = changes;
     this.deadline = deadline;
@@ -62,6 +66,7 @@ final class Attempts {
       try {
         R answer = channels.call(target, method, request, deadline.remaining(attemptTimeout));
         mapCache.answered(target);
+        budget.answered();
         return answer;
       } catch (FailedException e) {
         try {
@@ -123,9 +128,13 @@ final class Attempts {
     if (redirected && ++hops <= HOPS_AT_ONCE && !deadline.remaining().isZero()) {
       return;
     }
-    if (!deadline.sleep(backoff.next(failure.retryAfter()))) {
-      throw givenUp(failure);
-    }
+    boolean addsToTheLoad =
+        failure.verdict() == Verdict.LOST || failure.reason().equals("OVERLOADED");
+    do {
+      if (!deadline.sleep(backoff.next(failure.retryAfter()))) {
+        throw givenUp(failure);
+      }
+    } while (addsToTheLoad && !budget.take());
   }
 
   /// Only the shard itself, which knows the request's identity, can say that no earlier attempt was

@@ -18,6 +18,7 @@ final class Calls {
   private final MapCache mapCache;
   private final KvClientOptions options;
   private final Semaphore places;
+  private final RetryBudget budget = new RetryBudget(System::nanoTime);
   private final Speeds speeds = new Speeds(ThreadLocalRandom::current);
   private final Map<Integer, RequestIds> requestIds = new ConcurrentHashMap<>();
 
@@ -106,7 +107,8 @@ final class Calls {
   }
 
   private Attempts attempts(Routing routing, boolean changes, Deadline deadline) {
-    return new Attempts(channels, mapCache, routing, changes, deadline, options.attemptTimeout());
+    return new Attempts(
+        channels, mapCache, budget, routing, changes, deadline, options.attemptTimeout());
   }
 
   private interface Body<R> {

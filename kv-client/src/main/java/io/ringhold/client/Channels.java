@@ -53,9 +53,11 @@ final class Channels implements AutoCloseable {
   // A connection, how it is used, and the same with the header that forbids to forward.
   private record Link(
       ManagedChannel connection, Pipeline way, Pipeline direct, Deadline toConnect) {
-    boolean isStillConnecting() {
-      return connection.getState(false) == ConnectivityState.CONNECTING
-          && !toConnect.remaining().isZero();
+    /// A request can be left unsent on a good connection, while a slow node takes no more calls.
+    boolean isWorthKeeping() {
+      ConnectivityState state = connection.getState(false);
+      return state == ConnectivityState.READY
+          || (state == ConnectivityState.CONNECTING && !toConnect.remaining().isZero());
     }
 
     Pipeline to(Target target) {
@@ -165,7 +167,7 @@ final class Channels implements AutoCloseable {
     // gRPC would wait longer and longer before it connects again; a new channel tries at once, when
     // we decide to.
     if (e.failure().verdict() == Verdict.UNREACHABLE
-        && !link.isStillConnecting()
+        && !link.isWorthKeeping()
         && links.remove(address, link)) {
       link.connection().shutdown();
     }

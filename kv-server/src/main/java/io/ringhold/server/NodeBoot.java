@@ -13,6 +13,7 @@ import io.ringhold.server.disk.StartRefused;
 import io.ringhold.server.edge.kv.Keyspaces;
 import io.ringhold.server.edge.peer.GrpcPeerCalls;
 import io.ringhold.server.edge.peer.Introductions;
+import io.ringhold.server.edge.peer.PeerQuestions;
 import io.ringhold.server.edge.peer.ReplicaCalls;
 import io.ringhold.server.membership.Admission;
 import io.ringhold.server.membership.ClusterView;
@@ -212,7 +213,8 @@ final class NodeBoot {
                     config.raftPort(),
                     LogDirectories.under(root),
                     certificates,
-                    timing),
+                    timing,
+                    new PeerQuestions(holder)),
                 engine,
                 peers,
                 new ReplicaTransfers.Options(
@@ -311,6 +313,7 @@ final class NodeBoot {
 
   /// Hands leaderships over in the background; all services go on answering.
   void beginToStop() {
+    holder.beginToStop();
     ServingNode node = holder.servingOrNull();
     if (node != null) {
       Thread.ofPlatform().name("hand-over").start(node.raft()::giveLeadershipsAway);
@@ -320,6 +323,7 @@ final class NodeBoot {
   /// Hands leaderships over while all services still answer, then closes what was started, last
   /// first.
   void stop() {
+    holder.beginToStop();
     ServingNode node = holder.servingOrNull();
     if (node != null) {
       node.raft().handOverLeaderships();

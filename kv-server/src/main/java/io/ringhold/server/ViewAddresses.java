@@ -25,6 +25,8 @@ record ViewAddresses(ClusterView view) implements AddressBook {
     }
     ClusterState state = view.state();
     return who.apply(state)
-        .map(member -> new Entry(member.grpcAddress(), state.clusterId(), member.storeId()));
+        .map(member ->
+            new Entry(
+                member.grpcAddress(), member.raftAddress(), state.clusterId(), member.storeId()));
   }
 }

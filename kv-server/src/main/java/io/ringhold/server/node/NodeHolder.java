@@ -2,13 +2,17 @@ package io.ringhold.server.node;
 
 import io.ringhold.server.membership.Founding;
 import io.ringhold.server.raft.RaftNode;
-import io.ringhold.server.raft.Replica;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /// What the services know of the node at this moment. The gRPC port answers before the node serves
 /// and while it stops.
 public final class NodeHolder {
+  /// Overload is refused long before this, so a node that takes longer is stuck.
+  private static final Duration CLIENTS_WAIT_MAX = Duration.ofSeconds(1);
+
+  private volatile Duration clientsWait = Duration.ZERO;
+  private volatile boolean isStopping;
   private final long startedAtNanos = System.nanoTime();
   private volatile Founding.@Nullable Introduction introduction;
   private volatile @Nullable ServingNode serving;
@@ -47,17 +51,36 @@ public final class NodeHolder {
     raft = started;
   }
 
-  /// -1 when the shard is not open on this node.
-  public long term(int shard) {
-    RaftNode started = raft;
-    Replica replica = started == null ? null : started.replica(shard);
-    return replica == null ? -1 : replica.term();
+  public @Nullable RaftNode raftOrNull() {
+    return raft;
   }
 
-  /// False until the node has read its disk.
-  public boolean hasDisk(String storeId) {
+  /// Whether a call for this disk of this cluster is for this node. Nothing is, until it has read
+  /// its disk.
+  public boolean is(String storeId, @Nullable String clusterId) {
     Founding.Introduction self = introduction;
-    return self != null && self.storeId().equals(storeId);
+    ServingNode node = serving;
+    return self != null
+        && self.storeId().equals(storeId)
+        && (node == null || node.view().state().clusterId().equals(clusterId));
+  }
+
+  /// How long a request waits before the node begins to work on it, as measured last.
+  public Duration clientsWait() {
+    return clientsWait;
+  }
+
+  public void clientsWait(Duration measured) {
+    clientsWait = measured;
+  }
+
+  /// It goes on answering for a while, and should lead nothing.
+  public void beginToStop() {
+    isStopping = true;
+  }
+
+  public boolean servesClients() {
+    return serving != null && !isStopping && clientsWait.compareTo(CLIENTS_WAIT_MAX) < 0;
   }
 
   public void serve(Founding.Introduction self, ServingNode node) {

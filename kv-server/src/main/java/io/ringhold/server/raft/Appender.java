@@ -2,6 +2,7 @@ package io.ringhold.server.raft;
 
 import java.time.Duration;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
@@ -21,6 +22,11 @@ final class Appender extends GrpcLogAppender {
 
   Appender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
     super(server, leader, follower);
+  }
+
+  @Override
+  public GrpcServicesImpl getServerRpc() {
+    return Transport.ratisOwn(getServer());
   }
 
   /// Tells the follower how much is committed, if it does not know yet: reads wait for that there.

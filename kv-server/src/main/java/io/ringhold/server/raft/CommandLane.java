@@ -46,7 +46,11 @@ final class CommandLane implements AutoCloseable {
   }
 
   private record Waiting(
-      Command command, int bytes, Deadline deadline, CompletableFuture<Outcome> outcome) {}
+      Command command,
+      int bytes,
+      long sinceNanos,
+      Deadline deadline,
+      CompletableFuture<Outcome> outcome) {}
 
   private final int shard;
   private final Proposer proposer;
@@ -66,7 +70,7 @@ final class CommandLane implements AutoCloseable {
   /// those that waited.
   private int expected;
 
-  private long appliedAtNanos;
+  private long appliedAtNanos = System.nanoTime();
   private long lookedAtNanos = System.nanoTime();
   private boolean closed;
 
@@ -75,14 +79,19 @@ final class CommandLane implements AutoCloseable {
     this.shard = shard;
     this.proposer = proposer;
     this.stamp = stamp;
-    Thread.ofVirtual().name("lane-" + shard).start(this::run);
+    // A virtual thread would wait behind all the writes that wait for it.
+    Thread.ofPlatform().daemon().name("lane-" + shard).start(this::run);
   }
 
   /// Blocks until the command is applied or surely will not be, or the deadline passes.
   Outcome submit(Command command, Deadline deadline) throws InterruptedException {
     Waiting waiting =
         new Waiting(
-            command, LogEntryCodec.encodedBytesMax(command), deadline, new CompletableFuture<>());
+            command,
+            LogEntryCodec.encodedBytesMax(command),
+            System.nanoTime(),
+            deadline,
+            new CompletableFuture<>());
     lock.lock();
     try {
       if (closed) {
@@ -97,9 +106,14 @@ final class CommandLane implements AutoCloseable {
                 + WAITING_BYTES_MAX
                 + " bytes waiting, its limit; not applied, try again later");
       }
+      if (wouldBeLate(waiting)) {
+        return refused(
+            Refusal.Reason.OVERLOADED,
+            "shard %d has more writes waiting than it can commit before the deadline of this one; not applied, try again later");
+      }
       queue.add(waiting);
       queuedBytes += waiting.bytes();
-      arrivedAtNanos = System.nanoTime();
+      arrivedAtNanos = waiting.sinceNanos();
       if (!isBusy && (queue.size() == 1 || queue.size() >= expected)) {
         changed.signal();
       }
@@ -111,6 +125,16 @@ final class CommandLane implements AutoCloseable {
     } catch (ExecutionException e) {
       throw new IllegalStateException("a proposer failed instead of answering", e.getCause());
     }
+  }
+
+  /// Else each write would get its turn just when its client gives up. Only a lane that has applied
+  /// an entry while its first command waited is overloaded: another may have lost its majority.
+  private boolean wouldBeLate(Waiting next) {
+    Waiting first = queue.peekFirst();
+    return first != null
+        && isBusy
+        && appliedAtNanos - first.sinceNanos() > 0
+        && 2 * (next.sinceNanos() - first.sinceNanos()) > next.deadline().remainingNanos();
   }
 
   private void run() {

@@ -11,7 +11,8 @@ final class Connections {
 
   /// Gives the connection to a peer up and makes a new one at once.
   static void renew(RaftServer server, String peerId) {
-    Thread.ofVirtual()
+    Thread.ofPlatform()
+        .daemon()
         .name("reconnect-" + peerId)
         .start(() -> {
           // Ratis gives calls that are under way 3 s to end, and an interrupted thread does not

@@ -8,11 +8,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
-import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.util.ProtoUtils;
 
 /// Gives a shard that was just split off its first leader, as soon as a majority has opened it.
 /// Without this it would stand still until an election timeout has passed.
@@ -66,17 +63,10 @@ final class FirstElection {
         && answers.stream().filter(CompletableFuture::join).count() * 2 > voters.size();
   }
 
-  /// Ratis offers this to a leader that hands over. Here the node tells itself.
   private void start(RaftGroupId group) throws IOException {
     RaftServer.Division division = server.getDivision(group);
-    server.startLeaderElection(
-        StartLeaderElectionRequestProto.newBuilder()
-            .setServerRequest(
-                RaftRpcRequestProto.newBuilder()
-                    .setRequestorId(server.getId().toByteString())
-                    .setReplyId(server.getId().toByteString())
-                    .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(group)))
-            .setLeaderLastEntry(division.getStateMachine().getLastAppliedTermIndex().toProto())
-            .build());
+    var _ =
+        Transport.standForElection(
+            division, self, division.getStateMachine().getLastAppliedTermIndex());
   }
 }

@@ -2,6 +2,7 @@ package io.ringhold.server.raft;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
@@ -26,15 +27,13 @@ final class LeaderBalancer implements AutoCloseable {
 
   private final RaftNode node;
   private final Peers peers;
-  private final PeerClocks clocks;
   private final Map<Integer, Integer> goodChecks = new ConcurrentHashMap<>();
   private final Map<Integer, Long> givenAtNanos = new ConcurrentHashMap<>();
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().name("leader-balancer").daemon().factory());
 
-  LeaderBalancer(RaftNode node, Peers peers, PeerClocks clocks) {
-    this.clocks = clocks;
+  LeaderBalancer(RaftNode node, Peers peers) {
     this.node = node;
     this.peers = peers;
   }
@@ -61,16 +60,11 @@ final class LeaderBalancer implements AutoCloseable {
                       && report.voters().contains(preferred)
                       && peer.lastResponseMs() <= node.timing().prompt().toMillis()
                       && report.committedIndex() - peer.matchIndex() <= Replica.NEAR);
-      // An overloaded node may replicate the log in time and still answer gRPC calls too late.
-      if (!couldTakeOver || !clocks.isPrompt(preferred) || hasJustComeBack(replica.shard())) {
+      if (!couldTakeOver || hasJustComeBack(replica.shard()) || !isFit(preferred, replica)) {
         goodChecks.remove(replica.shard());
       } else if (goodChecks.merge(replica.shard(), 1, Integer::sum)
           >= checksBefore(replica.shard(), wishes)) {
         goodChecks.remove(replica.shard());
-        // From the beginning of a transfer to its end nobody takes writes.
-        if (!peers.serves(preferred, replica.shard())) {
-          return;
-        }
         givenAtNanos.put(replica.shard(), System.nanoTime());
         node.leaderships().transfer(replica, RaftPeerId.valueOf(preferred));
         LOG.log(Level.DEBUG, "shard={0} leadership given to peer={1}", replica.shard(), preferred);
@@ -78,6 +72,11 @@ final class LeaderBalancer implements AutoCloseable {
     } catch (Exception e) {
       LOG.log(Level.DEBUG, "shard={0} leadership not moved: {1}", replica.shard(), e.getMessage());
     }
+  }
+
+  /// An overloaded node may replicate the log in time and still get to its clients too late.
+  private boolean isFit(String peerId, Replica replica) {
+    return peers.candidates(List.of(peerId), replica.shard()).stream().anyMatch(Candidate::isFit);
   }
 
   /// Leading for the first time is slow in a new process. The leaders of the shards that go to one

@@ -14,7 +14,8 @@ import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 
-/// Forces a leader down whose majority has fallen silent, or that takes no writes.
+/// Forces a leader down whose majority has fallen silent, or that takes no writes. Makes one that
+/// is stuck hand over, see [Fitness].
 ///
 /// Ratis 3.3.0 looks at its followers only while nothing else happens in the group, so a cut-off
 /// leader that still receives writes would never step down by itself. And it may refuse them for
@@ -28,13 +29,23 @@ final class LeadershipWatchdog implements AutoCloseable {
   private final Duration refusingMax;
   private final SilentPeers silentPeers;
   private final WedgedFollowers wedged;
+  private final Fitness fitness;
+  private final Elections elections;
+  private final OnePerShard handovers = new OnePerShard("hand-over-");
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().name("leadership-watchdog").daemon().factory());
 
   /// @param forcesDown see [RaftNode.Seams]
   LeadershipWatchdog(
-      RaftNode node, boolean forcesDown, WedgedFollowers wedged, ReturningPeers returning) {
+      RaftNode node,
+      boolean forcesDown,
+      WedgedFollowers wedged,
+      ReturningPeers returning,
+      Fitness fitness,
+      Elections elections) {
+    this.fitness = fitness;
+    this.elections = elections;
     Timing timing = node.timing();
     this.node = node;
     this.forcesDown = forcesDown;
@@ -49,6 +60,8 @@ final class LeadershipWatchdog implements AutoCloseable {
     var _ =
         timer.scheduleWithFixedDelay(
             () -> {
+              fitness.look(node.replicas());
+              elections.look(node.replicas());
               if (forcesDown) {
                 node.replicas().forEach(this::check);
               }
@@ -77,10 +90,26 @@ final class LeadershipWatchdog implements AutoCloseable {
             replica.shard(),
             refusingMax.toMillis());
         node.leaderships().stepDown(replica);
+      } else if (replica.division().getInfo().isLeader()) {
+        fitness
+            .whyStuck(replica)
+            .ifPresent(why -> handovers.start(replica, () -> handOver(replica, why)));
       }
     } catch (IOException | RuntimeException e) {
       LOG.log(Level.DEBUG, "shard={0} not checked: {1}", replica.shard(), e.getMessage());
     }
+  }
+
+  private void handOver(Replica replica, String why) {
+    node.leaderships()
+        .handOverToFit(replica)
+        .ifPresent(to ->
+            LOG.log(
+                Level.WARNING,
+                "shard={0} this node led it but {1}: handed over to node {2}",
+                replica.shard(),
+                why,
+                to));
   }
 
   private boolean majorityIsSilent(RaftServer.Division division) {

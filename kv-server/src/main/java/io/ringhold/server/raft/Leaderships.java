@@ -1,5 +1,6 @@
 package io.ringhold.server.raft;
 
+import io.ringhold.server.raft.ReplicaReport.PeerProgress;
 import io.ringhold.server.time.Timing;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -9,7 +10,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
@@ -24,19 +24,20 @@ final class Leaderships {
   private static final AtomicLong CALL_IDS = new AtomicLong();
 
   private final RaftServer server;
+  private final Peers peers;
   private final Timing timing;
 
-  Leaderships(RaftServer server, Timing timing) {
+  Leaderships(RaftServer server, Peers peers, Timing timing) {
+    this.peers = peers;
     this.server = server;
     this.timing = timing;
   }
 
-  /// All that this node leads, each to the follower that answered last; in parallel, and over when
-  /// all are done.
+  /// All that this node leads, in parallel; over when all are done.
   void handOverAll(Collection<Replica> replicas) {
     List<Thread> transfers =
         replicas.stream()
-            .map(replica -> Thread.startVirtualThread(() -> handOver(replica)))
+            .map(replica -> Thread.ofPlatform().name("hand-over").start(() -> handOver(replica)))
             .toList();
     for (Thread transfer : transfers) {
       try {
@@ -48,27 +49,55 @@ final class Leaderships {
     }
   }
 
-  /// To the follower that answered last, if this node leads the shard and any is alive.
+  /// To a follower that is alive, if this node leads the shard; to a fit one if there is any.
   void handOver(Replica replica) {
+    List<String> alive = alive(replica);
+    fit(replica, alive).or(() -> alive.stream().findFirst()).ifPresent(to -> give(replica, to));
+  }
+
+  /// Only to a follower that is fit.
+  ///
+  /// @return the node that was asked to take over
+  Optional<String> handOverToFit(Replica replica) {
+    return fit(replica, alive(replica)).filter(to -> give(replica, to)).map(ShardGroup::nodeOf);
+  }
+
+  private Optional<String> fit(Replica replica, List<String> followers) {
+    return peers.candidates(followers, replica.shard()).stream()
+        .filter(Candidate::isFit)
+        .map(Candidate::peerId)
+        .findFirst();
+  }
+
+  /// The followers with a vote, those that have most of the log first; none unless this node leads.
+  private List<String> alive(Replica replica) {
     try {
-      RaftServer.Division division = replica.division();
-      if (!division.getInfo().isLeader()) {
-        return;
-      }
-      Optional<RaftPeerId> successor =
-          division.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList().stream()
-              .filter(follower -> follower.getLastRpcElapsedTimeMs() < timing.prompt().toMillis())
-              .min(Comparator.comparingLong(ServerRpcProto::getLastRpcElapsedTimeMs))
-              .map(follower -> RaftPeerId.valueOf(follower.getId().getId()));
-      if (successor.isPresent()) {
-        transfer(replica, successor.get());
-      }
+      List<String> voters = replica.voters();
+      return PeerProgress.of(replica.division().getInfo()).stream()
+          .filter(follower -> follower.lastResponseMs() < timing.prompt().toMillis())
+          .sorted(
+              Comparator.comparingLong(PeerProgress::matchIndex)
+                  .reversed()
+                  .thenComparingLong(PeerProgress::lastResponseMs))
+          .map(PeerProgress::peerId)
+          .filter(voters::contains)
+          .toList();
+    } catch (IOException | RuntimeException _) {
+      return List.of(); // closed or deposed, now or while we looked
+    }
+  }
+
+  private boolean give(Replica replica, String peerId) {
+    try {
+      transfer(replica, RaftPeerId.valueOf(peerId));
+      return true;
     } catch (IOException | RuntimeException e) {
       LOG.log(
           Level.WARNING,
           "shard={0} its leadership was not handed over, the others will elect: {1}",
           replica.shard(),
           e.getMessage());
+      return false;
     }
   }
 

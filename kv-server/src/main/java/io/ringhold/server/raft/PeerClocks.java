@@ -43,9 +43,6 @@ final class PeerClocks implements AutoCloseable {
   /// Peer ids, as of the last look.
   private volatile Set<String> near = Set.of();
 
-  /// Those of them that answered in time.
-  private volatile Set<String> prompt = Set.of();
-
   private volatile long aheadMs;
 
   /// @param neighbours peer ids of the nodes that this one shares shards with
@@ -61,7 +58,7 @@ final class PeerClocks implements AutoCloseable {
     this.period = timing.peerPeriod();
     this.neighbours = neighbours;
     this.heard = heard;
-    this.thread = Thread.ofVirtual().name("peer-clocks").unstarted(this::run);
+    this.thread = Thread.ofPlatform().daemon().name("peer-clocks").unstarted(this::run);
   }
 
   void start() {
@@ -123,11 +120,6 @@ final class PeerClocks implements AutoCloseable {
         });
   }
 
-  /// Whether a neighbour answered the last question for its time before the next one.
-  boolean isPrompt(String peerId) {
-    return prompt.contains(peerId);
-  }
-
   /// How far this node's clock is ahead of the time that it should show; 0 when it is right.
   Duration ahead() {
     return Duration.ofMillis(aheadMs);
@@ -161,7 +153,6 @@ final class PeerClocks implements AutoCloseable {
       if (time.doubtMs() == 0) {
         forgetWrong(Sets.difference(others, answered), time);
       }
-      prompt = answered;
       // A node without neighbours has just started, and opens its shards.
       return others.isEmpty() ? period.dividedBy(2) : period;
     } catch (RuntimeException e) {

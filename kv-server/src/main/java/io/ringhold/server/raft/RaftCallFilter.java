@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
@@ -53,13 +54,23 @@ final class RaftCallFilter implements ServerInterceptor {
   private final RaftPeerId self;
   private final Predicate<ByteString> isOpen;
   private final Votes votes;
+  private final NodeEdge edge;
+  private final Consumer<RaftRpcRequestProto> closed;
 
   /// Makes it last how a group has voted.
   interface Votes {
     void force(UUID group) throws IOException;
   }
 
-  RaftCallFilter(RaftPeerId self, Predicate<ByteString> isOpen, Votes votes) {
+  /// @param closed is given the last request of a leader whose stream of entries has broken off
+  RaftCallFilter(
+      RaftPeerId self,
+      Predicate<ByteString> isOpen,
+      Votes votes,
+      NodeEdge edge,
+      Consumer<RaftRpcRequestProto> closed) {
+    this.edge = edge;
+    this.closed = closed;
     this.self = self;
     this.isOpen = isOpen;
     this.votes = votes;
@@ -79,6 +90,7 @@ final class RaftCallFilter implements ServerInterceptor {
                 .map(InternalProtocolNegotiators::serverTls)
                 // No method reference: the type of the parameter is not public.
                 .ifPresent(tls -> builder.protocolNegotiator(new OptionalTls(tls)));
+            QuestionService.of(edge).forEach(builder::addService);
             return builder.intercept(RaftCallFilter.this);
           }
         });
@@ -102,6 +114,9 @@ final class RaftCallFilter implements ServerInterceptor {
   @Override
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+    if (edge.questions().contains(call.getMethodDescriptor().getFullMethodName())) {
+      return next.startCall(call, headers);
+    }
     if (!RaftServerProtocolServiceGrpc.SERVICE_NAME.equals(
         call.getMethodDescriptor().getServiceName())) {
       call.close(
@@ -112,6 +127,7 @@ final class RaftCallFilter implements ServerInterceptor {
     Paced<Q, A> paced = new Paced<>(call);
     return new SimpleForwardingServerCallListener<>(next.startCall(paced, headers)) {
       private boolean refused;
+      private @Nullable RaftRpcRequestProto ofLeader;
 
       @Override
       public void onMessage(Q message) {
@@ -119,11 +135,20 @@ final class RaftCallFilter implements ServerInterceptor {
         String refusal = request == null ? null : refusal(request);
         if (refusal == null) {
           paced.isPreVote = message instanceof RequestVoteRequestProto vote && vote.getPreVote();
+          ofLeader = message instanceof AppendEntriesRequestProto ? request : null;
           super.onMessage(message);
         } else if (!refused) {
           refused = true;
           call.close(Status.UNAVAILABLE.withDescription(refusal), new Metadata());
         }
+      }
+
+      @Override
+      public void onCancel() {
+        if (ofLeader != null) {
+          closed.accept(ofLeader);
+        }
+        super.onCancel();
       }
 
       @Override

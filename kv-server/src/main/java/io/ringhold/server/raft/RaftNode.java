@@ -24,6 +24,7 @@ import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
@@ -49,7 +50,8 @@ public final class RaftNode implements AutoCloseable {
       int raftPort,
       LogDirectories logs,
       Optional<Certificates> certificates,
-      Timing timing) {
+      Timing timing,
+      NodeEdge edge) {
     String peerId() {
       return new ShardGroup.Member(node, storeId, "").peerId();
     }
@@ -64,6 +66,7 @@ public final class RaftNode implements AutoCloseable {
   private final ReplicaTransfers transfers;
   private final TermConfirmation confirmation;
   private final PeerClocks clocks;
+  private final Elections elections;
   private final LeadershipWatchdog watchdog;
   private final LeaderBalancer balancer;
   private final ReplicaSupervisor supervisor;
@@ -123,25 +126,34 @@ public final class RaftNode implements AutoCloseable {
             options.logs().served(), options.raftHost(), options.raftPort(), options.timing());
     RaftSettings.requireSafe(settings);
     RaftPeerId self = RaftPeerId.valueOf(options.peerId());
-    RaftCallFilter filter = new RaftCallFilter(self, this::isOpen, options.logs()::force);
+    Fitness fitness = new Fitness(options.edge()::servesClients);
+    this.elections = new Elections(peers, fitness, options.timing());
+    RaftCallFilter filter =
+        new RaftCallFilter(self, this::isOpen, options.logs()::force, options.edge(), this::closed);
     this.server =
         RaftServer.newBuilder()
             .setServerId(self)
             .setStateMachineRegistry(this::stateMachine)
             .setProperties(settings)
-            .setParameters(filter.parameters(options.certificates()))
+            .setParameters(Transport.with(filter.parameters(options.certificates()), this::yields))
             .setOption(RaftStorage.StartupOption.RECOVER)
             .build();
     this.groups = new RaftGroups(server);
-    this.leaderships = new Leaderships(server, options.timing());
+    this.leaderships = new Leaderships(server, peers, options.timing());
     this.transfers = new ReplicaTransfers(transfers, this, clock, seams.checkpoints());
     this.confirmation = new TermConfirmation(options.peerId(), peers, TermConfirmation.LATE_AFTER);
     var returning = new ReturningPeers(server, options.timing());
     this.clocks =
         new PeerClocks(peers, clock, options.timing(), this::neighbours, returning::heard);
     this.watchdog =
-        new LeadershipWatchdog(this, seams.watchdog(), new WedgedFollowers(this, peers), returning);
-    this.balancer = new LeaderBalancer(this, peers, clocks);
+        new LeadershipWatchdog(
+            this,
+            seams.watchdog(),
+            new WedgedFollowers(this, peers),
+            returning,
+            fitness,
+            elections);
+    this.balancer = new LeaderBalancer(this, peers);
     this.work =
         new ReplicaWork(
             engine,
@@ -174,6 +186,31 @@ public final class RaftNode implements AutoCloseable {
   private boolean isOpen(ByteString groupId) {
     LocalReplica local = locals.of(groupId);
     return local != null && local.state() instanceof ReplicaState.Open;
+  }
+
+  private Optional<Replica> replicaOf(ByteString groupId) {
+    return Optional.ofNullable(locals.of(groupId)).map(LocalReplica::replica);
+  }
+
+  private boolean yields(ByteString groupId) throws IOException {
+    Optional<Replica> replica = replicaOf(groupId);
+    return replica.isPresent() && elections.yields(replica.get());
+  }
+
+  private void closed(RaftRpcRequestProto last) {
+    replicaOf(last.getRaftGroupId().getId())
+        .ifPresent(replica -> elections.closed(replica, last.getRequestorId().toStringUtf8()));
+  }
+
+  /// Whether this node could lead a shard. Does not block.
+  ///
+  /// @throws IOException when the shard is not open here
+  public Candidate candidate(int shard) throws IOException {
+    Replica replica = replica(shard);
+    if (replica == null) {
+      throw new IOException(noReplica(shard));
+    }
+    return elections.candidate(replica);
   }
 
   /// Opens a shard's store and joins its group. A shard that cannot be opened is quarantined; the

@@ -16,7 +16,7 @@ import org.apache.ratis.server.RaftServer;
 /// connection stays silent for up to as long again as the cut has lasted. In the same way gRPC
 /// waits longer and longer before it tries again to reach a node that is down.
 ///
-/// An overloaded node answers gRPC calls too late while Raft still works. So a peer that keeps
+/// A busy node may answer a question too late while Raft still works. So a peer that keeps
 /// answering this node's log entries and heartbeats does not count as silent.
 final class ReturningPeers {
   private static final Logger LOG = System.getLogger(ReturningPeers.class.getName());
@@ -47,7 +47,7 @@ final class ReturningPeers {
         peerId, (_, last) -> answered - last > silenceNanosMax ? last : Math.max(last, answered));
   }
 
-  /// A peer has just answered on its gRPC port.
+  /// A peer has just answered a question.
   void heard(String peerId) {
     long now = nanos.getAsLong();
     Long last = heardAtNanos.put(peerId, now);

@@ -65,7 +65,8 @@ final class TermConfirmation implements AutoCloseable {
     this.lateAfter = lateAfter;
     this.self = self;
     this.peers = peers;
-    this.dispatcher = Thread.ofVirtual().name("term-confirmation").start(this::run);
+    // A virtual thread would wait behind all the reads that wait for it.
+    this.dispatcher = Thread.ofPlatform().daemon().name("term-confirmation").start(this::run);
   }
 
   /// What a round says that begins after this call.

@@ -13,11 +13,13 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.grpc.server.GrpcServices;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
@@ -25,11 +27,57 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 
-/// Ratis' own gRPC, with leaders that send again what was lost, see [Appender], and followers that
-/// confirm and vote only by what they have, see [Appends]. Ratis makes it by its name.
+/// Ratis' own gRPC, with leaders that send again what was lost, see [Appender], followers that
+/// confirm and vote only by what they have, see [Appends], and candidates that may hold back, see
+/// [Elections]. Ratis makes it by its name.
 public final class Transport implements RpcType {
+  private static final String YIELDING = "ringhold.yielding";
+
+  /// Whether the replica of a group leaves an election to others.
+  interface Yielding {
+    boolean yields(ByteString groupId) throws IOException;
+  }
+
+  static Parameters with(Parameters parameters, Yielding yielding) {
+    parameters.put(YIELDING, yielding, Yielding.class);
+    return parameters;
+  }
+
+  /// Begins an election at once, without a pre-vote. Ratis offers this to a leader that hands over;
+  /// here a replica tells itself.
+  ///
+  /// @param leader its leader, or anybody when it knows none
+  /// @param last must be of the current term, and in the replica's log
+  /// @return whether the election has begun
+  static boolean standForElection(RaftServer.Division replica, String leader, TermIndex last)
+      throws IOException {
+    var order =
+        StartLeaderElectionRequestProto.newBuilder()
+            .setServerRequest(
+                RaftRpcRequestProto.newBuilder()
+                    .setRequestorId(RaftPeerId.valueOf(leader).toByteString())
+                    .setReplyId(replica.getId().toByteString())
+                    .setRaftGroupId(
+                        ProtoUtils.toRaftGroupIdProtoBuilder(replica.getMemberId().getGroupId())))
+            .setLeaderLastEntry(last.toProto());
+    RaftServer inTurn = outgoing(replica).server();
+    return inTurn.startLeaderElection(order.build()).getServerReply().getSuccess();
+  }
+
+  /// Ratis' appenders need its own class.
+  static GrpcServicesImpl ratisOwn(RaftServer.Division replica) {
+    return (GrpcServicesImpl) outgoing(replica).rpc();
+  }
+
+  private static Outgoing outgoing(RaftServer.Division replica) {
+    return (Outgoing) Proxy.getInvocationHandler(replica.getRaftServer().getServerRpc());
+  }
+
   @Override
   public String name() {
     return Transport.class.getName();
@@ -48,7 +96,10 @@ public final class Transport implements RpcType {
 
       @Override
       public GrpcServices newRaftServerRpc(RaftServer server) {
-        return super.newRaftServerRpc(withAppends(server));
+        RaftServer inTurn = withAppends(server);
+        Yielding yielding = parameters.getNonNull(YIELDING, Yielding.class);
+        return proxy(
+            GrpcServices.class, new Outgoing(super.newRaftServerRpc(inTurn), inTurn, yielding));
       }
     };
   }
@@ -58,11 +109,38 @@ public final class Transport implements RpcType {
         Duration.ofMillis(
             RaftServerConfigKeys.Rpc.timeoutMin(server.getProperties())
                 .toLong(TimeUnit.MILLISECONDS));
-    return (RaftServer)
-        Proxy.newProxyInstance(
-            Transport.class.getClassLoader(),
-            new Class<?>[] {RaftServer.class},
-            new InTurn(server, patience));
+    return proxy(RaftServer.class, new InTurn(server, patience));
+  }
+
+  private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+    return type.cast(
+        Proxy.newProxyInstance(Transport.class.getClassLoader(), new Class<?>[] {type}, handler));
+  }
+
+  private static Object passOn(Object target, Method method, Object @Nullable [] arguments)
+      throws Throwable {
+    try {
+      return method.invoke(target, arguments);
+    } catch (InvocationTargetException e) {
+      throw e.getCause();
+    }
+  }
+
+  /// A candidate whose pre-vote fails follows again, and tries after its next timeout. Ratis' own
+  /// way to pause elections would leave it a candidate that never asks, also after the pause.
+  private record Outgoing(GrpcServices rpc, RaftServer server, Yielding yielding)
+      implements InvocationHandler {
+    @Override
+    public Object invoke(Object proxy, Method method, Object @Nullable [] arguments)
+        throws Throwable {
+      if (arguments != null
+          && arguments[0] instanceof RequestVoteRequestProto vote
+          && vote.getPreVote()
+          && yielding.yields(vote.getServerRequest().getRaftGroupId().getId())) {
+        throw new IOException("another replica is fitter to lead");
+      }
+      return passOn(rpc, method, arguments);
+    }
   }
 
   private static final class InTurn implements InvocationHandler {
@@ -88,13 +166,7 @@ public final class Transport implements RpcType {
             appendsOf(vote.getServerRequest()).between(() -> server.requestVote(vote));
         case StartLeaderElectionRequestProto order ->
             appendsOf(order.getServerRequest()).between(() -> server.startLeaderElection(order));
-        case null, default -> {
-          try {
-            yield method.invoke(server, arguments);
-          } catch (InvocationTargetException e) {
-            throw e.getCause();
-          }
-        }
+        case null, default -> passOn(server, method, arguments);
       };
     }
 

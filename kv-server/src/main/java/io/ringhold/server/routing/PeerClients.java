@@ -17,12 +17,15 @@ import io.netty.handler.ssl.SslContext;
 import io.ringhold.api.admin.v1.AdminGrpc;
 import io.ringhold.api.peer.v1.AskReplicasRequest;
 import io.ringhold.api.peer.v1.AskReplicasResponse;
+import io.ringhold.api.peer.v1.CandidacyRequest;
 import io.ringhold.api.peer.v1.ConfirmTermsRequest;
 import io.ringhold.api.peer.v1.HelloRequest;
 import io.ringhold.api.peer.v1.HelloResponse;
 import io.ringhold.api.peer.v1.PeerGrpc;
 import io.ringhold.api.peer.v1.ReadIndexRequest;
+import io.ringhold.api.peer.v1.ReadIndexResponse;
 import io.ringhold.api.v1.KvGrpc;
+import io.ringhold.server.raft.Candidate;
 import io.ringhold.server.raft.Deadline;
 import io.ringhold.server.raft.Peers;
 import io.ringhold.server.raft.ShardGroup;
@@ -36,6 +39,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// The other nodes' gRPC services. What fails is answered by the caller's next try.
 public final class PeerClients implements Peers, AutoCloseable {
@@ -60,22 +64,12 @@ public final class PeerClients implements Peers, AutoCloseable {
 
   private final AddressBook book;
   private final Optional<SslContext> tls;
-  private final Map<String, Connections> connections = new ConcurrentHashMap<>();
+  private final Map<String, PeerConnection> connections = new ConcurrentHashMap<>();
 
-  /// The connections to one node.
-  ///
-  /// @param reads for calls that a read waits for. They have a connection of their own, because one
-  ///   connection carries a limited number of calls, and writes to a shard that stands still may
-  ///   use up all of them
-  private record Connections(PeerConnection reads, PeerConnection others) {
-    /// These calls are answered at once, so they are the first to show that a connection is cut.
-    Channel forReads() {
-      if (reads.isDeaf()) {
-        others.renew();
-      }
-      return reads.channel();
-    }
-  }
+  /// For the questions that reads and elections wait for. They have connections of their own, also
+  /// to a node of an older build: one connection carries a limited number of calls, and writes to a
+  /// shard that stands still may use up all of them.
+  private final Map<String, PeerConnection> forQuestions = new ConcurrentHashMap<>();
 
   /// @param certificates without them it speaks in plain text
   public PeerClients(AddressBook book, Optional<Certificates> certificates) {
@@ -84,12 +78,7 @@ public final class PeerClients implements Peers, AutoCloseable {
   }
 
   private Channel channel(String address) {
-    return connections(address).others().channel();
-  }
-
-  private Connections connections(String address) {
-    return connections.computeIfAbsent(
-        address, target -> new Connections(peerConnection(target), peerConnection(target)));
+    return connections.computeIfAbsent(address, this::peerConnection).channel();
   }
 
   private PeerConnection peerConnection(String target) {
@@ -154,45 +143,85 @@ public final class PeerClients implements Peers, AutoCloseable {
         ConfirmTermsRequest.newBuilder()
             .addAllShards(Arrays.stream(shards).boxed().toList())
             .build();
-    try {
-      return completable(
-          future(entry(peerId), CALL_TIMEOUT_MS).confirmTerms(request),
-          answer -> answer.getTermsList().stream().mapToLong(Long::longValue).toArray());
-    } catch (StatusRuntimeException e) {
-      return CompletableFuture.failedFuture(e);
-    }
+    return ask(peerId, CALL_TIMEOUT_MS, peer -> peer.confirmTerms(request))
+        .thenApply(answer -> answer.getTermsList().stream().mapToLong(Long::longValue).toArray());
   }
 
   @Override
   public CompletableFuture<OptionalLong> clock(String peerId) {
-    try {
-      return completable(
-          future(entry(peerId), CALL_TIMEOUT_MS)
-              .confirmTerms(ConfirmTermsRequest.getDefaultInstance()),
-          answer ->
-              answer.hasAnsweredAtMs()
-                  ? OptionalLong.of(answer.getAnsweredAtMs())
-                  : OptionalLong.empty());
-    } catch (StatusRuntimeException e) {
-      return CompletableFuture.failedFuture(e);
-    }
+    ConfirmTermsRequest request = ConfirmTermsRequest.getDefaultInstance();
+    return ask(peerId, CALL_TIMEOUT_MS, peer -> peer.confirmTerms(request))
+        .thenApply(answer ->
+            answer.hasAnsweredAtMs()
+                ? OptionalLong.of(answer.getAnsweredAtMs())
+                : OptionalLong.empty());
   }
 
   @Override
   public CompletableFuture<Long> readIndex(String leaderId, int shard) {
+    ReadIndexRequest request = ReadIndexRequest.newBuilder().setShard(shard).build();
+    return ask(leaderId, READ_INDEX_TIMEOUT_MS, peer -> peer.readIndex(request))
+        .thenApply(ReadIndexResponse::getIndex);
+  }
+
+  @Override
+  public CompletableFuture<Candidate> candidate(String peerId, int shard) {
+    CandidacyRequest request = CandidacyRequest.newBuilder().setShard(shard).build();
+    return unlessUnknown(
+        askAt(
+                AddressBook.Entry::raftAddress,
+                peerId,
+                CALL_TIMEOUT_MS,
+                peer -> peer.candidacy(request))
+            .thenApply(answer ->
+                new Candidate(
+                    peerId,
+                    answer.getLastTerm(),
+                    answer.getLastIndex(),
+                    answer.getFit(),
+                    answer.getLostLeader())),
+        () -> Peers.super.candidate(peerId, shard));
+  }
+
+  private interface Question<A> {
+    ListenableFuture<A> to(PeerGrpc.PeerFutureStub peer);
+  }
+
+  /// At the Raft port, where no client is in the way. An older build answers at its gRPC port only.
+  private <A> CompletableFuture<A> ask(String peerId, long timeoutMs, Question<A> question) {
+    return unlessUnknown(
+        askAt(AddressBook.Entry::raftAddress, peerId, timeoutMs, question),
+        () -> askAt(AddressBook.Entry::address, peerId, timeoutMs, question));
+  }
+
+  private static <A> CompletableFuture<A> unlessUnknown(
+      CompletableFuture<A> answer, Supplier<CompletableFuture<A>> otherwise) {
+    return answer.exceptionallyCompose(failure ->
+        Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED
+            ? otherwise.get()
+            : answer);
+  }
+
+  private <A> CompletableFuture<A> askAt(
+      Function<AddressBook.Entry, String> port,
+      String peerId,
+      long timeoutMs,
+      Question<A> question) {
     try {
+      AddressBook.Entry to = entry(peerId);
+      PeerConnection connection =
+          forQuestions.computeIfAbsent(port.apply(to), this::peerConnection);
+      // Questions are answered at once, so they are the first to show that the network was cut.
+      if (connection.isDeaf()) {
+        connections.computeIfAbsent(to.address(), this::peerConnection).renew();
+      }
       return completable(
-          future(entry(leaderId), READ_INDEX_TIMEOUT_MS)
-              .readIndex(ReadIndexRequest.newBuilder().setShard(shard).build()),
-          answer -> answer.getIndex());
+          question.to(
+              addressed(PeerGrpc.newFutureStub(connection.channel()), to)
+                  .withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS)));
     } catch (StatusRuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }
-  }
-
-  private PeerGrpc.PeerFutureStub future(AddressBook.Entry to, long timeoutMs) {
-    return addressed(PeerGrpc.newFutureStub(connections(to.address()).forReads()), to)
-        .withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS);
   }
 
   /// The key-value service of another node, for a request that must end there.
@@ -227,14 +256,13 @@ public final class PeerClients implements Peers, AutoCloseable {
             completable(
                 addressed(PeerGrpc.newFutureStub(channel(to.address())), to)
                     .withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS)
-                    .askReplicas(request),
-                answer -> answer))
+                    .askReplicas(request)))
         .orElseGet(() -> CompletableFuture.failedFuture(unknown("the disk " + storeId)));
   }
 
   /// The peer service of whoever answers at an address.
   public PeerGrpc.PeerBlockingStub peerAtAddress(String address, Deadline deadline) {
-    return peerAt(new AddressBook.Entry(address, "", ""), deadline);
+    return peerAt(new AddressBook.Entry(address, "", "", ""), deadline);
   }
 
   private PeerGrpc.PeerBlockingStub peerAt(AddressBook.Entry to, Deadline deadline) {
@@ -256,15 +284,14 @@ public final class PeerClients implements Peers, AutoCloseable {
     return headers;
   }
 
-  private static <A, B> CompletableFuture<B> completable(
-      ListenableFuture<A> call, Function<A, B> read) {
-    CompletableFuture<B> future = new CompletableFuture<>();
+  private static <A> CompletableFuture<A> completable(ListenableFuture<A> call) {
+    CompletableFuture<A> future = new CompletableFuture<>();
     Futures.addCallback(
         call,
         new FutureCallback<A>() {
           @Override
           public void onSuccess(A answer) {
-            future.complete(read.apply(answer));
+            future.complete(answer);
           }
 
           @Override
@@ -278,9 +305,7 @@ public final class PeerClients implements Peers, AutoCloseable {
 
   @Override
   public void close() {
-    for (Connections toNode : connections.values()) {
-      toNode.reads().close();
-      toNode.others().close();
-    }
+    connections.values().forEach(PeerConnection::close);
+    forQuestions.values().forEach(PeerConnection::close);
   }
 }

@@ -39,6 +39,11 @@ public record Timing(double scale) {
     return millis(1_500);
   }
 
+  /// So long a replica that could not serve leaves the elections to others.
+  public Duration yielding() {
+    return millis(4_000);
+  }
+
   /// A follower that has answered within this time is alive, and can take over at once.
   public Duration prompt() {
     return millis(1_500);

@@ -216,6 +216,13 @@ public final class Errors {
     return error(Code.RESOURCE_EXHAUSTED, "OVERLOADED", message, metadata, LATER);
   }
 
+  public static StatusRuntimeException tooManyAtOnce(int limit) {
+    return overloaded(
+        "this node gets more requests than it can work on, and takes %d at once for now; nothing was done, try again later"
+            .formatted(limit),
+        Map.of("limit", Integer.toString(limit)));
+  }
+
   /// The requests and answers under way take all that they may.
   public static StatusRuntimeException noMemory(long limit) {
     return overloaded(

@@ -13,6 +13,7 @@ import io.ringhold.server.membership.NodeReconciler;
 import io.ringhold.server.membership.ReplicaManifest;
 import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.raft.LogDirectories;
+import io.ringhold.server.raft.PlainEdge;
 import io.ringhold.server.raft.RaftNode;
 import io.ringhold.server.raft.ReplicaTransfers;
 import io.ringhold.server.routing.GrpcForwarding;
@@ -56,7 +57,8 @@ public final class NodeWithoutShards implements AutoCloseable {
                 0,
                 LogDirectories.under(root),
                 Optional.empty(),
-                Timing.PRODUCTION),
+                Timing.PRODUCTION,
+                PlainEdge.SERVING),
             engine,
             peers,
             new ReplicaTransfers.Options(root, new RemoteCheckpoints(peers, "a"), () -> 0),

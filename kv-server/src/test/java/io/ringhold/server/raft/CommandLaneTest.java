@@ -197,6 +197,19 @@ class CommandLaneTest {
     assertThat(log.proposed).isEmpty();
   }
 
+  /// Each of these values fills an entry, so one of them still waits when the next entry begins.
+  @Test
+  void aWriteThatWouldWaitPastItsDeadlineBehindOthersIsRefusedAtOnce() throws Exception {
+    Proposed first = fillTheLane().getFirst();
+    submitAll(1, 2, 400 * KIB);
+    Command write = command(9, 0);
+    assertRefused(lane.submit(write, Deadline.in(Duration.ofMillis(50))), Refusal.Reason.DEADLINE);
+    first.apply();
+    var _ = log.next();
+    assertRefused(
+        lane.submit(write, Deadline.in(Duration.ofMillis(50))), Refusal.Reason.OVERLOADED);
+  }
+
   private List<Proposed> fillTheLane() throws InterruptedException {
     return fillTheLane(IN_FLIGHT);
   }

@@ -166,6 +166,12 @@ final class InProcess {
     }
 
     @Override
+    public CompletableFuture<Candidate> candidate(String peerId, int shard) {
+      ElasticCluster.Node node = node(peerId);
+      return TestCluster.candidateAt(node == null ? null : node.raft(), shard);
+    }
+
+    @Override
     public CompletableFuture<OptionalLong> clock(String peerId) {
       return node(peerId) == null
           ? CompletableFuture.failedFuture(new IOException("down"))

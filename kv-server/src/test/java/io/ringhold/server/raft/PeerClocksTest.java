@@ -13,6 +13,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class PeerClocksTest {
@@ -52,12 +53,18 @@ class PeerClocksTest {
     long wrongMs = NOW_MS + Duration.ofDays(3).toMillis();
     var others = new ConcurrentHashMap<>(Map.of("first", wrongMs, "second", NOW_MS));
     Set<String> both = Set.copyOf(others.keySet());
+    var answers = new AtomicInteger();
     try (var clocks =
-        new PeerClocks(new Clocks(others), () -> NOW, TestCluster.TIMING, () -> both, _ -> {})) {
+        new PeerClocks(
+            new Clocks(others),
+            () -> NOW,
+            TestCluster.TIMING,
+            () -> both,
+            _ -> answers.incrementAndGet())) {
       clocks.ask(both, _ -> {}).join();
       others.remove("first");
       clocks.start();
-      await().until(() -> clocks.isPrompt("second"));
+      await().until(() -> answers.get() > 1);
       others.put("second", wrongMs);
       await().until(() -> clocks.time(both, 0).latestMs() > NOW_MS + SLACK_MS);
       assertThat(clocks.time(both, 0).earliestMs()).isLessThan(NOW_MS + SLACK_MS);

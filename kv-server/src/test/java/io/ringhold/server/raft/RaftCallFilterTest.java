@@ -82,7 +82,7 @@ class RaftCallFilterTest {
   }
 
   private static RaftCallFilter filter(RaftCallFilter.Votes votes) {
-    return new RaftCallFilter(SELF, GROUP_ID.getId()::equals, votes);
+    return new RaftCallFilter(SELF, GROUP_ID.getId()::equals, votes, PlainEdge.SERVING, _ -> {});
   }
 
   private void answer(RaftCallFilter filter, boolean granted, boolean beforeTheElection) {

@@ -111,6 +111,9 @@ final class TestCluster implements AutoCloseable {
   /// Nodes whose disks have no room for another table.
   final Set<String> fullDisks = ConcurrentHashMap.newKeySet();
 
+  /// Nodes that do not get to their clients' requests.
+  final Set<String> stuck = ConcurrentHashMap.newKeySet();
+
   /// False: as nodes of older builds.
   volatile boolean clocksAreTold = true;
 
@@ -171,7 +174,8 @@ final class TestCluster implements AutoCloseable {
                 port(name),
                 LogDirectories.under(home),
                 Optional.empty(),
-                TIMING),
+                TIMING,
+                new PlainEdge(() -> !stuck.contains(name))),
             engine,
             new LocalPeers(name),
             new ReplicaTransfers.Options(home, new LocalCheckpoints(name), () -> 0),
@@ -447,6 +451,17 @@ final class TestCluster implements AutoCloseable {
     }
   }
 
+  /// @param node null when it cannot be reached
+  static CompletableFuture<Candidate> candidateAt(@Nullable RaftNode node, int shard) {
+    try {
+      return node == null
+          ? CompletableFuture.failedFuture(new IOException("cut"))
+          : CompletableFuture.completedFuture(node.candidate(shard));
+    } catch (IOException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
   /// As a follower hears it.
   static CompletableFuture<Long> indexOf(Replica leader) {
     return leader
@@ -457,6 +472,10 @@ final class TestCluster implements AutoCloseable {
               case Confirmation.Denied(var refusal) ->
                   CompletableFuture.failedFuture(new IOException(refusal.message()));
             });
+  }
+
+  Peers peersOf(String node) {
+    return new LocalPeers(node);
   }
 
   private final class LocalPeers implements Peers {
@@ -477,6 +496,16 @@ final class TestCluster implements AutoCloseable {
           ? CompletableFuture.completedFuture(
               Arrays.stream(shards).mapToLong(shard -> termOf(raft(node).replica(shard))).toArray())
           : CompletableFuture.failedFuture(new IOException("cut"));
+    }
+
+    @Override
+    public CompletableFuture<Candidate> candidate(String peerId, int shard) {
+      String node = ShardGroup.nodeOf(peerId);
+      return candidateAt(
+          firewall.passes(self, node) && running.get(node) instanceof Running there
+              ? there.raft()
+              : null,
+          shard);
     }
 
     private long termOf(@Nullable Replica replica) {

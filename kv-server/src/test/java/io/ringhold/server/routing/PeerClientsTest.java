@@ -13,6 +13,7 @@ import io.ringhold.api.peer.v1.PeerGrpc;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.api.v1.PutRequest;
 import io.ringhold.api.v1.PutResponse;
+import io.ringhold.server.raft.Candidate;
 import io.ringhold.server.raft.Deadline;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -46,6 +47,27 @@ class PeerClientsTest {
               clients.terms("a@disk", new int[] {0}).handle((_, failure) -> failure == null).get());
     } finally {
       server.shutdownNow().awaitTermination();
+    }
+  }
+
+  @Test
+  void aNodeOfAnOlderBuildIsAskedAtItsGrpcPort() throws Exception {
+    var loopback = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    Server raft = NettyServerBuilder.forAddress(loopback).build().start();
+    Server grpc = NettyServerBuilder.forAddress(loopback).addService(new Voter()).build().start();
+    var node = new OneNode("127.0.0.1:" + grpc.getPort(), "127.0.0.1:" + raft.getPort());
+    try (PeerClients clients = new PeerClients(node, Optional.empty())) {
+      await()
+          .atMost(TIMEOUT)
+          .ignoreExceptions()
+          .untilAsserted(() -> {
+            assertThat(clients.terms("a@disk", new int[] {0}).get()).containsExactly(7);
+            assertThat(clients.candidate("a@disk", 0).get())
+                .isEqualTo(new Candidate("a@disk", 0, -1, true, false));
+          });
+    } finally {
+      raft.shutdownNow().awaitTermination();
+      grpc.shutdownNow().awaitTermination();
     }
   }
 

@@ -6,6 +6,7 @@ import io.ringhold.server.cluster.States;
 import io.ringhold.server.membership.ClusterView;
 import io.ringhold.server.raft.LogDirectories;
 import io.ringhold.server.raft.Peers;
+import io.ringhold.server.raft.PlainEdge;
 import io.ringhold.server.raft.RaftNode;
 import io.ringhold.server.raft.ReplicaTransfers;
 import io.ringhold.server.shard.Refusal;
@@ -57,7 +58,8 @@ class RouterTest {
                 0,
                 LogDirectories.under(root),
                 Optional.empty(),
-                Timing.PRODUCTION),
+                Timing.PRODUCTION,
+                PlainEdge.SERVING),
             engine,
             new NoPeers(),
             new ReplicaTransfers.Options(

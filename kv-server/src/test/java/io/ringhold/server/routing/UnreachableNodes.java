@@ -6,11 +6,11 @@ import java.util.Optional;
 public record UnreachableNodes() implements AddressBook {
   @Override
   public Optional<Entry> node(String name) {
-    return Optional.of(new Entry("127.0.0.1:1", "id", "disk-" + name));
+    return Optional.of(new Entry("127.0.0.1:1", "127.0.0.1:1", "id", "disk-" + name));
   }
 
   @Override
   public Optional<Entry> store(String storeId) {
-    return Optional.of(new Entry("127.0.0.1:1", "id", storeId));
+    return Optional.of(new Entry("127.0.0.1:1", "127.0.0.1:1", "id", storeId));
   }
 }

@@ -29,7 +29,7 @@ public class AddressedCalls implements ServerInterceptor {
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
     String storeId = headers.get(PeerClients.STORE_ID);
     ServingNode node = nodes.servingOrNull();
-    if (storeId == null || (node == null ? nodes.hasDisk(storeId) : isMe(node, storeId, headers))) {
+    if (storeId == null || nodes.is(storeId, headers.get(PeerClients.CLUSTER_ID))) {
       return next.startCall(call, headers);
     }
     Errors.close(
@@ -46,10 +46,5 @@ public class AddressedCalls implements ServerInterceptor {
                             node.view().state().cluster(),
                             node.self().storeId()))));
     return new ServerCall.Listener<>() {};
-  }
-
-  private static boolean isMe(ServingNode node, String storeId, Metadata headers) {
-    return storeId.equals(node.self().storeId())
-        && node.view().state().clusterId().equals(headers.get(PeerClients.CLUSTER_ID));
   }
 }

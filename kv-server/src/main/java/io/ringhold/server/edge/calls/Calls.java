@@ -15,6 +15,7 @@ import io.ringhold.server.routing.BuildTooOld;
 import io.ringhold.server.routing.Caller;
 import io.ringhold.server.routing.KeyspaceFull;
 import io.ringhold.server.routing.PeerError;
+import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.wire.Errors;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -33,7 +34,14 @@ public final class Calls {
   /// What a call without a deadline of its own gets.
   static final Duration DEADLINE_DEFAULT = Duration.ofSeconds(10);
 
+  /// Set for the calls that an overloaded node refuses.
+  static final Context.Key<Inflow> INFLOW = Context.key("ringhold-inflow");
+
   private static final Context.Key<Deadline> OURS = Context.key("ringhold-deadline");
+  private static final Refusal ABANDONED =
+      Refusal.of(
+          Refusal.Reason.DEADLINE,
+          "the client gave up before the node got to the request; nothing was done");
   private static final Logger LOG = System.getLogger(Calls.class.getName());
   private static final ExecutorService VIRTUAL_THREADS =
       Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("call-", 0).factory());
@@ -86,16 +94,27 @@ public final class Calls {
   }
 
   static void run(Context context, Consumer<StatusRuntimeException> onError, Callable<Void> body) {
+    Inflow inflow = INFLOW.get(context);
+    if (inflow != null && !inflow.enter()) {
+      onError.accept(Errors.tooManyAtOnce(inflow.limit()));
+      return;
+    }
     CallMemory memory = CallMemory.current();
     memory.begins();
     VIRTUAL_THREADS.execute(
         context.wrap(() -> {
           try {
+            if (inflow != null && context.isCancelled()) {
+              throw Errors.refused(ABANDONED);
+            }
             body.call();
           } catch (Throwable e) { // an Error, too, must not leave the caller without an answer
             onError.accept(error(e));
           } finally {
             memory.ends();
+            if (inflow != null) {
+              inflow.leave();
+            }
           }
         }));
   }

@@ -21,9 +21,11 @@ import org.jspecify.annotations.Nullable;
 public class HttpCalls {
   private final Login login;
   private final CallLimits limits;
+  private final Overload overload;
   private final OperationTimes times;
 
-  HttpCalls(Login login, CallLimits limits, OperationTimes times) {
+  HttpCalls(Login login, CallLimits limits, Overload overload, OperationTimes times) {
+    this.overload = overload;
     this.login = login;
     this.limits = limits;
     this.times = times;
@@ -38,7 +40,7 @@ public class HttpCalls {
       Runnable abort) {
     Context caller = login.overHttp(channel, authorization, method.getFullMethodName());
     CallMemory memory = limits.newMemory();
-    Context context = memory.filterContext(caller);
+    Context context = memory.filterContext(overload.limited(method.getFullMethodName(), caller));
     context.addListener(_ -> abort.run(), Runnable::run);
     return new Call(method, context, memory, times, System.nanoTime());
   }

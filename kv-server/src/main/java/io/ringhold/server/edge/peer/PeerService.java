@@ -55,14 +55,12 @@ import io.ringhold.server.edge.calls.MetaLeader;
 import io.ringhold.server.membership.KeyspaceQuotas;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.node.ServingNode;
-import io.ringhold.server.raft.Confirmation;
 import io.ringhold.server.raft.GroupReport;
 import io.ringhold.server.raft.Replica;
 import io.ringhold.server.raft.ReplicaTransfers;
 import io.ringhold.server.raft.ShardGroup;
 import io.ringhold.server.routing.Caller;
 import io.ringhold.server.shard.Command;
-import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.wire.Errors;
 import io.ringhold.server.wire.Requests;
 import io.ringhold.server.wire.Responses;
@@ -85,43 +83,26 @@ public class PeerService extends PeerGrpc.PeerImplBase {
     Calls.unary(answer, () -> Introductions.answer(nodes.introduction()));
   }
 
-  /// Stays on the event loop: it reads a few fields, and every linearizable read waits for it.
+  /// For nodes of older builds. Stays on the event loop, like the next one: every linearizable read
+  /// waits for them.
   @Override
   public void confirmTerms(
       ConfirmTermsRequest request, StreamObserver<ConfirmTermsResponse> answer) {
-    ConfirmTermsResponse.Builder response =
-        ConfirmTermsResponse.newBuilder().setAnsweredAtMs(System.currentTimeMillis());
-    for (int shard : request.getShardsList()) {
-      response.addTerms(nodes.term(shard));
-    }
-    answer.onNext(response.build());
+    answer.onNext(new PeerQuestions(nodes).terms(request));
     answer.onCompleted();
   }
 
-  /// Stays on the event loop, too: all reads of a follower wait for it, and they are there to spare
-  /// a busy leader.
   @Override
   public void readIndex(ReadIndexRequest request, StreamObserver<ReadIndexResponse> answer) {
-    ServingNode node = nodes.servingOrNull();
-    Replica replica = node == null ? null : node.raft().replica(request.getShard());
-    if (replica == null) {
-      answer.onError(
-          Errors.refused(
-              Refusal.of(
-                  Refusal.Reason.SHARD_UNAVAILABLE,
-                  "this node has no replica of shard %d".formatted(request.getShard()))));
-      return;
-    }
     var _ =
-        replica
-            .confirmation()
-            .thenAccept(confirmation -> {
-              switch (confirmation) {
-                case Confirmation.Confirmed(var index) -> {
-                  answer.onNext(ReadIndexResponse.newBuilder().setIndex(index).build());
-                  answer.onCompleted();
-                }
-                case Confirmation.Denied(var refusal) -> answer.onError(Errors.refused(refusal));
+        new PeerQuestions(nodes)
+            .readIndex(request)
+            .whenComplete((index, failure) -> {
+              if (failure == null) {
+                answer.onNext(index);
+                answer.onCompleted();
+              } else {
+                answer.onError(failure);
               }
             });
   }

@@ -16,6 +16,7 @@ import io.ringhold.api.peer.v1.ConfirmTermsRequest;
 import io.ringhold.api.peer.v1.ConfirmTermsResponse;
 import io.ringhold.api.peer.v1.PeerGrpc;
 import io.ringhold.server.edge.NodeWithoutShards;
+import io.ringhold.server.edge.peer.PeerQuestions;
 import io.ringhold.server.membership.Founding;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.node.ServingNode;
@@ -27,6 +28,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -129,9 +131,26 @@ class AddressedCallsTest {
     assertThat(reached).hasValue(1);
   }
 
+  @Test
+  void atTheRaftPortTooOnlyWhoIsMeantAnswers() {
+    assertThat(askAtTheRaftPort("id", "disk-a")).isCompleted();
+    assertThat(askAtTheRaftPort("id", "disk-b")).isCompletedExceptionally();
+    assertThat(askAtTheRaftPort("id-of-another", "disk-a")).isCompletedExceptionally();
+    assertThat(askAtTheRaftPort("", "")).isCompletedExceptionally();
+  }
+
+  private CompletableFuture<byte[]> askAtTheRaftPort(String clusterId, String storeId) {
+    return new PeerQuestions(holder)
+        .answer(
+            PeerGrpc.getConfirmTermsMethod().getFullMethodName(),
+            name -> name.equals(PeerClients.STORE_ID.name()) ? storeId : clusterId,
+            new byte[0]);
+  }
+
   private long[] terms(String clusterId, String storeId) throws Exception {
     AddressBook.Entry entry =
-        new AddressBook.Entry("127.0.0.1:" + server.getPort(), clusterId, storeId);
+        new AddressBook.Entry(
+            "127.0.0.1:" + server.getPort(), "127.0.0.1:" + server.getPort(), clusterId, storeId);
     AddressBook book =
         new AddressBook() {
           @Override

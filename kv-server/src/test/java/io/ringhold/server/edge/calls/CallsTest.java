@@ -2,7 +2,9 @@ package io.ringhold.server.edge.calls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
 
+import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.StatusRuntimeException;
@@ -22,6 +24,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -79,6 +82,42 @@ class CallsTest {
                   .hasValueSatisfying(
                       info -> assertThat(info.getReason()).isEqualTo("INDETERMINATE")));
     }
+  }
+
+  @Test
+  void beyondTheLimitAndAfterItsClientGaveUpNothingIsDone() throws Exception {
+    var inflow = new Inflow();
+    var memory = new CallMemory(MemoryBudget.ofHeap(Timing.PRODUCTION));
+    try (var call =
+        memory.filterContext(Context.ROOT).withValue(Calls.INFLOW, inflow).withCancellation()) {
+      assertThat(endOf(call)).isEqualTo("done");
+      call.cancel(null);
+      assertThat(endOf(call)).isEqualTo("NOT_APPLIED");
+      await().until(() -> fill(inflow) == Inflow.LIMIT_MIN);
+      assertThat(endOf(call)).isEqualTo("OVERLOADED");
+    }
+  }
+
+  private int filled;
+
+  private int fill(Inflow inflow) {
+    while (inflow.enter()) {
+      filled++;
+    }
+    return filled;
+  }
+
+  private static String endOf(Context call) throws Exception {
+    var end = new CompletableFuture<String>();
+    call.run(() ->
+        Calls.run(
+            call,
+            error -> end.complete(ErrorReader.info(error).orElseThrow().getReason()),
+            () -> {
+              end.complete("done");
+              return null;
+            }));
+    return end.get();
   }
 
   @Test

@@ -18,6 +18,7 @@ import io.ringhold.server.edge.calls.Calls;
 import io.ringhold.server.edge.calls.WithCallMemory;
 import io.ringhold.server.raft.Deadline;
 import io.ringhold.server.raft.LogDirectories;
+import io.ringhold.server.raft.PlainEdge;
 import io.ringhold.server.raft.RaftNode;
 import io.ringhold.server.raft.ReplicaTransfers;
 import io.ringhold.server.raft.ShardGroup;
@@ -89,7 +90,8 @@ class CheckpointCallsTest {
                 port,
                 LogDirectories.under(root),
                 Optional.empty(),
-                Timing.PRODUCTION),
+                Timing.PRODUCTION,
+                PlainEdge.SERVING),
             engine,
             peers,
             new ReplicaTransfers.Options(root, remote, () -> 0),

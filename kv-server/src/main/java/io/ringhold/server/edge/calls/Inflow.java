@@ -1,0 +1,55 @@
+package io.ringhold.server.edge.calls;
+
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/// Limits how many requests of clients a node works on at once, by how long they wait for a thread.
+/// What is beyond the limit is refused before it costs anything, so that the rest is done in time.
+///
+/// The limit begins low, because a new process is slow. It grows while nobody waits, and is soon
+/// without effect on a node that keeps up.
+final class Inflow {
+  /// Well below the time after which clients give up an attempt, and above a pause of the
+  /// collector.
+  static final Duration WAIT_MAX = Duration.ofMillis(200);
+
+  /// Enough to fill log entries, however slow the machine is.
+  static final int LIMIT_MIN = 128;
+
+  private static final int LIMIT_MAX = 1 << 16;
+  private static final double GROWTH = 1.1;
+  private static final double SHRINKING = 0.75;
+
+  private final AtomicInteger underWay = new AtomicInteger();
+  private volatile int limit = LIMIT_MIN;
+  private boolean waitedBefore;
+
+  /// @return whether the request may go on; then [#leave] must follow
+  boolean enter() {
+    if (underWay.incrementAndGet() <= limit) {
+      return true;
+    }
+    leave();
+    return false;
+  }
+
+  void leave() {
+    underWay.decrementAndGet();
+  }
+
+  /// For one thread, about ten times a second. One long wait is a pause or a burst; two in a row
+  /// are a queue.
+  void measured(Duration wait) {
+    boolean waits = wait.compareTo(WAIT_MAX) > 0;
+    if (!waits) {
+      limit = Math.min(LIMIT_MAX, (int) (limit * GROWTH));
+    } else if (waitedBefore) {
+      limit = Math.max(LIMIT_MIN, (int) (Math.min(limit, underWay.get()) * SHRINKING));
+    }
+    waitedBefore = waits;
+  }
+
+  int limit() {
+    return limit;
+  }
+}

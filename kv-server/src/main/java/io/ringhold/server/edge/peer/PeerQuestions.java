@@ -1,0 +1,112 @@
+package io.ringhold.server.edge.peer;
+
+import com.google.protobuf.MessageLite;
+import io.ringhold.api.peer.v1.CandidacyRequest;
+import io.ringhold.api.peer.v1.CandidacyResponse;
+import io.ringhold.api.peer.v1.ConfirmTermsRequest;
+import io.ringhold.api.peer.v1.ConfirmTermsResponse;
+import io.ringhold.api.peer.v1.PeerGrpc;
+import io.ringhold.api.peer.v1.ReadIndexRequest;
+import io.ringhold.api.peer.v1.ReadIndexResponse;
+import io.ringhold.server.node.NodeHolder;
+import io.ringhold.server.raft.Candidate;
+import io.ringhold.server.raft.Confirmation;
+import io.ringhold.server.raft.NodeEdge;
+import io.ringhold.server.raft.RaftNode;
+import io.ringhold.server.raft.Replica;
+import io.ringhold.server.routing.PeerClients;
+import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.wire.Errors;
+import java.io.IOException;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// The questions of other nodes that reads and elections wait for. None of them blocks. They come
+/// to the Raft port; nodes of older builds ask [PeerService].
+public record PeerQuestions(NodeHolder nodes) implements NodeEdge {
+  private static final String TERMS = PeerGrpc.getConfirmTermsMethod().getFullMethodName();
+  private static final String READ_INDEX = PeerGrpc.getReadIndexMethod().getFullMethodName();
+  private static final String CANDIDACY = PeerGrpc.getCandidacyMethod().getFullMethodName();
+  private static final Set<String> ALL = Set.of(TERMS, READ_INDEX, CANDIDACY);
+
+  @Override
+  public boolean servesClients() {
+    return nodes.servesClients();
+  }
+
+  @Override
+  public Set<String> questions() {
+    return ALL;
+  }
+
+  @Override
+  public CompletableFuture<byte[]> answer(
+      String method, UnaryOperator<String> headers, byte[] request) {
+    try {
+      String storeId = headers.apply(PeerClients.STORE_ID.name());
+      if (!nodes.is(storeId, headers.apply(PeerClients.CLUSTER_ID.name()))) {
+        throw new IOException("the call is for disk %s, which is not here".formatted(storeId));
+      }
+      if (method.equals(READ_INDEX)) {
+        return readIndex(ReadIndexRequest.parseFrom(request)).thenApply(MessageLite::toByteArray);
+      }
+      MessageLite answer =
+          method.equals(TERMS)
+              ? terms(ConfirmTermsRequest.parseFrom(request))
+              : candidacy(CandidacyRequest.parseFrom(request));
+      return CompletableFuture.completedFuture(answer.toByteArray());
+    } catch (IOException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  ConfirmTermsResponse terms(ConfirmTermsRequest request) {
+    ConfirmTermsResponse.Builder response =
+        ConfirmTermsResponse.newBuilder().setAnsweredAtMs(System.currentTimeMillis());
+    for (int shard : request.getShardsList()) {
+      Replica replica = replica(shard);
+      response.addTerms(replica == null ? -1 : replica.term());
+    }
+    return response.build();
+  }
+
+  CompletableFuture<ReadIndexResponse> readIndex(ReadIndexRequest request) {
+    Replica replica = replica(request.getShard());
+    if (replica == null) {
+      return CompletableFuture.failedFuture(
+          Errors.refused(
+              Refusal.of(
+                  Refusal.Reason.SHARD_UNAVAILABLE,
+                  "this node has no replica of shard %d".formatted(request.getShard()))));
+    }
+    return replica
+        .confirmation()
+        .thenApply(confirmation ->
+            switch (confirmation) {
+              case Confirmation.Confirmed(var index) ->
+                  ReadIndexResponse.newBuilder().setIndex(index).build();
+              case Confirmation.Denied(var refusal) -> throw Errors.refused(refusal);
+            });
+  }
+
+  private CandidacyResponse candidacy(CandidacyRequest request) throws IOException {
+    RaftNode raft = nodes.raftOrNull();
+    if (raft == null) {
+      throw new IOException(nodes.waitingFor());
+    }
+    Candidate candidate = raft.candidate(request.getShard());
+    return CandidacyResponse.newBuilder()
+        .setLastTerm(candidate.lastTerm())
+        .setLastIndex(candidate.lastIndex())
+        .setFit(candidate.isFit())
+        .setLostLeader(candidate.hasLostLeader())
+        .build();
+  }
+
+  private @Nullable Replica replica(int shard) {
+    RaftNode raft = nodes.raftOrNull();
+    return raft == null ? null : raft.replica(shard);
+  }
+}

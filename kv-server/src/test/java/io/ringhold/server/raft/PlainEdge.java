@@ -1,0 +1,27 @@
+package io.ringhold.server.raft;
+
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
+
+/// Of a node that is asked nothing over the network.
+public record PlainEdge(BooleanSupplier serves) implements NodeEdge {
+  public static final PlainEdge SERVING = new PlainEdge(() -> true);
+
+  @Override
+  public boolean servesClients() {
+    return serves.getAsBoolean();
+  }
+
+  @Override
+  public Set<String> questions() {
+    return Set.of();
+  }
+
+  @Override
+  public CompletableFuture<byte[]> answer(
+      String method, UnaryOperator<String> headers, byte[] request) {
+    throw new AssertionError(method);
+  }
+}
