@@ -243,7 +243,8 @@ final class ShardUpkeep {
         return null;
       }
       var options = engine.options();
-      var compaction = picked.reduced(stepTables(), options.tableBytesMax() / 4);
+      var compaction =
+          picked.reduced(stepTables(), options.tableBytesMax() / 4, 2 * options.levelOneBytesMax());
       if (!compaction.onlyMoves()) {
         checkRoomFor("a merge of tables", compaction.inputBytes() + options.memtableBudgetBytes());
       }

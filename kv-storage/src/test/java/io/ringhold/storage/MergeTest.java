@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringhold.storage.io.MemoryFileSystem;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -21,6 +23,7 @@ class MergeTest {
       new EngineOptions(1 << 20, 8 << 20, 0, 512, 8_000, 4, 64_000, Duration.ofMillis(1));
   private static final Bytes HOT = Bytes.utf8("a");
   private static final int APPENDED = 40;
+  private static final int SCATTERED = 4_000;
 
   /// A table has no more blocks than its index can count, however few bytes they take.
   @Test
@@ -120,6 +123,61 @@ class MergeTest {
       } while (background.turn());
       assertThat(backlogs).containsExactly("5 20", "5 12", "0 12", "0 4", "0 0");
     }
+  }
+
+  /// Each life of the engine is one step long. Scattered keys make every table overlap the whole
+  /// level below, which is far too large here.
+  @Test
+  void anEngineThatRestartsAgainAndAgainDrainsLevelZeroInShortSteps() {
+    var background = new BackgroundInTurns(new Random(1));
+    var files = new MemoryFileSystem();
+    var expected = new HashMap<Bytes, Bytes>();
+    var random = new Random(1);
+    for (int trigger : new int[] {4, 99}) {
+      var oneLevel =
+          new EngineOptions(1 << 20, 8 << 20, 0, 512, 8_000, trigger, 1 << 30, Duration.ZERO);
+      try (var engine =
+              Engine.open(files, Model.ROOT, oneLevel, EngineListener.NONE, () -> background);
+          var shard = engine.openShard("s")) {
+        for (int flush = 0; flush < 20; flush++) {
+          scatterAndFlush(shard, trigger == 4 ? 300 : 50, random, expected);
+        }
+        background.runAll();
+      }
+    }
+    var small = new EngineOptions(1 << 20, 8 << 20, 0, 512, 8_000, 4, 32_000, Duration.ZERO);
+    int backlog = 20;
+    for (int life = 0; backlog >= 4; life++) {
+      assertThat(life).isLessThan(200);
+      try (var engine =
+              Engine.open(files, Model.ROOT, small, EngineListener.NONE, () -> background);
+          var shard = engine.openShard("s")) {
+        assertThat(background.turn()).isTrue();
+        assertThat(shard.stats().bytesWritten()).isLessThan(2 * small.levelOneBytesMax());
+        backlog = shard.levelZeroTables();
+        for (int i = backlog < 4 ? 0 : life % 16; i < SCATTERED; i += backlog < 4 ? 1 : 16) {
+          var found = shard.get(key(i));
+          assertThat(found == null ? null : found.value()).isEqualTo(expected.get(key(i)));
+        }
+      }
+    }
+  }
+
+  private static void scatterAndFlush(
+      Shard shard, int writes, Random random, Map<Bytes, Bytes> expected) {
+    for (int i = 0; i < writes; i++) {
+      Bytes key = key(random.nextInt(SCATTERED));
+      if (random.nextInt(5) == 0) {
+        shard.write(new WriteBatch().delete(key));
+        expected.remove(key);
+      } else {
+        byte[] value = new byte[100];
+        random.nextBytes(value);
+        shard.write(new WriteBatch().put(key, Bytes.wrap(value)));
+        expected.put(key, Bytes.wrap(value));
+      }
+    }
+    shard.flush(Bytes.EMPTY);
   }
 
   /// As a shard with history does: it overwrites a low key, and appends high ones.

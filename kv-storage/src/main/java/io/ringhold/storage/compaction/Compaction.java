@@ -5,6 +5,7 @@ import io.ringhold.storage.sstable.Table;
 import io.ringhold.storage.sstable.TableInfo;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -16,40 +17,96 @@ import java.util.stream.Stream;
 /// @param skipped tables of the level below that get no key and stay as they are; no new table may
 ///   overlap one
 /// @param forgets it is done for the dead entries that it can drop
+/// @param isCut the keys behind the last lower table stay in their level, for a later step
 public record Compaction(
     int level,
     int target,
     List<Table> upper,
     List<Table> lower,
     List<Table> skipped,
-    boolean forgets) {
+    boolean forgets,
+    boolean isCut) {
 
   Compaction(int level, int target, List<Table> upper, List<Table> lower, boolean forgets) {
-    this(level, target, upper, lower, List.of(), forgets);
+    this(level, target, upper, lower, List.of(), forgets, false);
   }
 
-  /// Returns a compaction that writes less. One that forgets or only moves is returned unchanged.
+  /// Returns a compaction that writes less, so that a restart loses little and other shards get
+  /// their turn.
   ///
   /// It skips lower tables that get no key. That matters where keys are appended. A flushed table
   /// has both user keys and the newest history, so its range covers all tables of older history.
   ///
-  /// It merges a backlog in level 0 in steps, oldest tables first, so that a restart loses only one
-  /// step. If a step would rewrite more bytes than it takes from level 0, it merges all at once.
-  ///
   /// @param stepTables upper tables in one step
   /// @param skippedBytesMin smaller tables are merged anyway, so that they do not pile up
-  public Compaction reduced(int stepTables, long skippedBytesMin) throws IOException {
-    if (forgets || onlyMoves()) {
+  /// @param stepBytes a compaction that would read more is made in parts
+  public Compaction reduced(int stepTables, long skippedBytesMin, long stepBytes)
+      throws IOException {
+    if (onlyMoves() || level == target) {
       return this;
     }
+    var whole = forgets ? this : ofBacklog(stepTables, skippedBytesMin);
+    if (whole.onlyMoves() || whole.inputBytes() <= stepBytes) {
+      return whole;
+    }
+    var two = oldest(2);
+    // Tables of level 0 that overlap are sorted among themselves first. One by one, each would
+    // rewrite the whole level below.
+    return areDisjoint(two)
+        ? of(List.of(upper.getLast()), 0).cutAfter(stepBytes / 2)
+        : new Compaction(level, level, oldest(stepTables), List.of(), false);
+  }
+
+  /// A backlog in level 0 goes in steps, oldest tables first. If a step would rewrite more bytes
+  /// than it takes from level 0, all go at once.
+  private Compaction ofBacklog(int stepTables, long skippedBytesMin) throws IOException {
     if (upper.size() > stepTables) {
-      // Level 0 is sorted newest first.
-      var step = of(upper.subList(upper.size() - stepTables, upper.size()), skippedBytesMin);
+      var step = of(oldest(stepTables), skippedBytesMin);
       if (bytes(step.lower) <= bytes(step.upper)) {
         return step;
       }
     }
     return of(upper, skippedBytesMin);
+  }
+
+  /// Level 0 is sorted by the newest entry of each table, newest first. Tables that tie go
+  /// together: what is made of one could else be taken for newer than the other.
+  private List<Table> oldest(int tables) {
+    long newest = sequenceMax(upper.get(Math.max(0, upper.size() - tables)));
+    return upper.stream().filter(table -> sequenceMax(table) <= newest).toList();
+  }
+
+  private static long sequenceMax(Table table) {
+    return table.info().properties().sequenceMax();
+  }
+
+  /// Takes the first lower tables only, and at least one.
+  private Compaction cutAfter(long lowerBytes) {
+    int taken = 1;
+    while (taken < lower.size() && bytes(lower.subList(0, taken + 1)) <= lowerBytes) {
+      taken++;
+    }
+    return taken >= lower.size()
+        ? this
+        : new Compaction(level, target, upper, lower.subList(0, taken), skipped, false, true);
+  }
+
+  /// Where an entry with this key goes.
+  int levelOf(byte[] key) {
+    return isCut && Arrays.compareUnsigned(key, lower.getLast().info().lastKey()) > 0
+        ? level
+        : target;
+  }
+
+  /// Ascending keys that no new table may reach across.
+  List<byte[]> borders() {
+    var ofSkipped = skipped.stream().map(table -> table.info().firstKey());
+    return isCut
+        ? Stream.concat(
+                ofSkipped.filter(key -> levelOf(key) == target),
+                Stream.of(lower.getLast().info().lastKey()))
+            .toList()
+        : ofSkipped.toList();
   }
 
   private Compaction of(List<Table> taken, long skippedBytesMin) throws IOException {
@@ -59,7 +116,7 @@ public record Compaction(
       boolean isMerged = table.info().bytes() < skippedBytesMin || haveKeyIn(taken, table.info());
       (isMerged ? merged : untouched).add(table);
     }
-    return new Compaction(level, target, taken, merged, untouched, false);
+    return new Compaction(level, target, taken, merged, untouched, false, false);
   }
 
   private static boolean haveKeyIn(List<Table> tables, TableInfo range) throws IOException {

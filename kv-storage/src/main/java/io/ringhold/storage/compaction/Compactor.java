@@ -38,9 +38,13 @@ public record Compactor(TableOutput output) {
       var moved = compaction.upper().stream().map(table -> table.info()).toList();
       return new VersionEdit(null, removed, at(target, moved));
     }
-    var borders = compaction.skipped().stream().map(table -> table.info().firstKey()).toList();
-    var merged = output.write(living(version, compaction, kept, nowMs), borders, true, nowMs);
-    return new VersionEdit(null, removed, at(target, merged));
+    var added =
+        output
+            .write(living(version, compaction, kept, nowMs), compaction.borders(), true, nowMs)
+            .stream()
+            .map(table -> new VersionEdit.Added(compaction.levelOf(table.firstKey()), table))
+            .toList();
+    return new VersionEdit(null, removed, added);
   }
 
   /// What has expired becomes a tombstone, and a tombstone is needed only as long as something
@@ -52,7 +56,6 @@ public record Compactor(TableOutput output) {
     for (var table : compaction.inputs().toList()) {
       sources.add(table.cursorPastCache(Span.all()));
     }
-    int target = compaction.target();
     var newest = MergingCursor.of(sources, Span.Way.ASCENDING);
     return new EntryCursor() {
       @Override
@@ -62,7 +65,7 @@ public record Compactor(TableOutput output) {
             continue;
           }
           boolean dead = newest.tombstone() || newest.isExpired(nowMs);
-          if (!dead || version.mayHoldBelow(target, newest.copyOfKey())) {
+          if (!dead || hidesOlder(newest.copyOfKey())) {
             at(newest);
             if (dead) {
               becomeTombstone();
@@ -71,6 +74,10 @@ public record Compactor(TableOutput output) {
           }
         }
         return false;
+      }
+
+      private boolean hidesOlder(byte[] key) {
+        return version.mayHoldBelow(compaction.levelOf(key), key);
       }
     };
   }
