@@ -6,6 +6,7 @@ import io.ringhold.cli.console.ExitCode;
 import io.ringhold.cli.console.Json;
 import io.ringhold.cli.console.Table;
 import io.ringhold.cli.console.Units;
+import io.ringhold.cli.moves.Drain;
 import io.ringhold.cli.moves.MoveForm;
 import io.ringhold.cli.moves.MoveSpeed;
 import io.ringhold.client.Answer;
@@ -116,6 +117,7 @@ public final class MovesCommand implements Callable<Integer> {
       return;
     }
     console.line(headline(state));
+    Drain.waits(state, console.command()).forEach(console::line);
     if (state.moves().isEmpty()) {
       return;
     }

@@ -6,6 +6,7 @@ import io.ringhold.cli.console.Interruption;
 import io.ringhold.client.ClusterState;
 import io.ringhold.client.ClusterState.MemberState;
 import io.ringhold.client.KvAdmin;
+import java.util.List;
 
 /// Waits until a node that drains is proven to hold nothing. Ctrl-C ends the waiting, not the
 /// drain.
@@ -28,6 +29,30 @@ public record Drain(Console console, KvAdmin admin, String node) {
       }
       return state;
     }
+  }
+
+  /// A line for each node that drains: what it waits for.
+  public static List<String> waits(ClusterState state, String command) {
+    return state.members().stream()
+        .filter(member -> member.state() == MemberState.DRAINING)
+        .map(member -> member.node() + " " + waits(state, member.node(), command))
+        .toList();
+  }
+
+  private static String waits(ClusterState state, String node, String command) {
+    if (state.isDrained(node)) {
+      return "is drained, and waits for: %s node remove %s".formatted(command, node);
+    }
+    long moves = state.unfinishedMoves().stream().filter(move -> move.concerns(node)).count();
+    if (moves > 0) {
+      return "drains, and waits for %d of the moves".formatted(moves);
+    }
+    boolean placed =
+        state.metaVoters().contains(node)
+            || state.shards().stream().anyMatch(shard -> shard.nodes().contains(node));
+    return placed
+        ? "drains, and waits for new moves, which are planned when no other is open"
+        : "drains, and waits for its replicas of AVAILABLE keyspaces, which move while all their nodes run";
   }
 
   private boolean isDraining(ClusterState state) {
