@@ -51,6 +51,10 @@ public record Move(
     return new Move(id, shard, from, to, next, fence, reason, plannedAtMs, endedAtMs);
   }
 
+  Move because(String next) {
+    return new Move(id, shard, from, to, phase, fence, next, plannedAtMs, endedAtMs);
+  }
+
   Move fencedBy(long epoch) {
     return new Move(id, shard, from, to, Phase.SWAPPING, epoch, reason, plannedAtMs, endedAtMs);
   }

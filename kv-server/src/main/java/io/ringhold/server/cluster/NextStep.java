@@ -75,9 +75,11 @@ public sealed interface NextStep {
   /// @param to how the disk that takes stands; `Absent` when there is none
   record Observed(Group group, Replica from, Replica to) {}
 
-  static NextStep of(ClusterState state, Move move, Observed observed, long nowMs) {
+  /// @param silent disks whose nodes do not answer
+  static NextStep of(
+      ClusterState state, Move move, Observed observed, Set<String> silent, long nowMs) {
     return switch (move.phase()) {
-      case PLANNED -> begin(state, move, nowMs);
+      case PLANNED -> begin(state, move, silent, nowMs);
       case COPYING -> copy(state, move, observed);
       case SWAPPING -> swap(state, move, observed, nowMs);
       case CLEANING -> clean(state, move, observed, nowMs);
@@ -85,7 +87,7 @@ public sealed interface NextStep {
     };
   }
 
-  private static NextStep begin(ClusterState state, Move move, long nowMs) {
+  private static NextStep begin(ClusterState state, Move move, Set<String> silent, long nowMs) {
     if (state.moves().paused()) {
       return new Wait("moves are paused");
     }
@@ -96,10 +98,17 @@ public sealed interface NextStep {
     if (running.stream().anyMatch(other -> other.shard() == move.shard())) {
       return new Wait("another move of the shard runs");
     }
-    if (running.size() >= state.moves().atOnce()) {
-      return new Wait("%d moves run at once".formatted(running.size()));
+    if (!Rebuilding.isRebuild(move)
+        && state.moves().open().stream()
+            .anyMatch(other -> other.shard() == move.shard() && goesFirst(state, other))) {
+      return new Wait("a damaged replica of the shard is rebuilt first");
     }
-    if (yields(state, move)) {
+    // A move to a silent node loads nobody, and must not hold up those that could go on.
+    long busy = running.stream().filter(other -> !isTo(silent, other)).count();
+    if (busy >= state.moves().atOnce() && !Rebuilding.isRebuild(move)) {
+      return new Wait("%d moves run at once".formatted(busy));
+    }
+    if (yields(state, move) && !goesFirst(state, move)) {
       return new Wait("another move brings a replica first");
     }
     if (comesBack(state, move)) {
@@ -108,7 +117,21 @@ public sealed interface NextStep {
     if (!makesSense(state, move)) {
       return calledOff(state, move, nowMs);
     }
+    if (isTo(silent, move)) {
+      return new Wait("node %s does not answer".formatted(name(state, move.to())));
+    }
     return record(state, move.to() == null ? fenced(state, move) : move.in(Phase.COPYING));
+  }
+
+  private static boolean isTo(Set<String> stores, Move move) {
+    return move.to() != null && stores.contains(move.to());
+  }
+
+  /// A rebuild does, unless it has stepped back because the shard cannot do without the replica.
+  private static boolean goesFirst(ClusterState state, Move move) {
+    return Rebuilding.isRebuild(move)
+        && !comesBack(state, move)
+        && !(move.fence() > 0 && yields(state, move));
   }
 
   /// A move was planned on what the moves before it would have made, and one of these may have been
@@ -330,10 +353,10 @@ public sealed interface NextStep {
 
   /// The moves that the leader of the meta group has to look after now: all that run, and the first
   /// that may begin.
-  static List<Move> dueMoves(ClusterState state) {
+  static List<Move> dueMoves(ClusterState state, Set<String> silent) {
     List<Move> due = new ArrayList<>();
     for (Move move : state.moves().open()) {
-      if (move.isRunning() || begin(state, move, 0) instanceof Write) {
+      if (move.isRunning() || begin(state, move, silent, 0) instanceof Write) {
         due.add(move);
       }
     }

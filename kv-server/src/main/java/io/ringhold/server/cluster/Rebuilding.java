@@ -2,6 +2,7 @@ package io.ringhold.server.cluster;
 
 import static io.ringhold.server.cluster.Decision.refused;
 
+import java.util.ArrayList;
 import java.util.List;
 
 /// What follows when a node says that a replica on its disk is damaged.
@@ -9,7 +10,12 @@ import java.util.List;
 /// The replica cannot be filled up again while it votes: it has confirmed entries that it cannot
 /// show any more. So its vote is taken away first, then it is deleted, and copied and swapped in
 /// like one that is new.
+///
+/// A shard is one failure from standing still until then, so these moves go before all others.
 public final class Rebuilding {
+  /// In the reason of a move, which is all that the document has to tell a rebuild by.
+  private static final String MARK = "rebuild on ";
+
   private Rebuilding() {}
 
   public static Decision rebuild(ClusterState state, String storeId, int shard, long nowMs) {
@@ -17,8 +23,8 @@ public final class Rebuilding {
       return refused(
           "NOT_A_REPLICA", "disk %s holds no replica of shard %s", storeId, Verbs.name(shard));
     }
-    if (state.moves().open().stream().anyMatch(move -> move.shard() == shard)) {
-      return refused("MOVE_RUNNING", "a move of shard %s is open already", Verbs.name(shard));
+    if (isUnderWay(state, shard)) {
+      return refused("MOVE_RUNNING", "shard %s is being rebuilt already", Verbs.name(shard));
     }
     if (state.storesOf(shard).size() == 1) {
       return refused(
@@ -27,11 +33,46 @@ public final class Rebuilding {
           Verbs.name(shard),
           state.nameOf(storeId));
     }
-    String reason = "rebuild on " + state.nameOf(storeId);
-    return new Decision.Accepted(
-        state.withPlanned(
-            List.of(
+    // A disk that drains would give the replica up, and not take it back.
+    boolean leaves =
+        state.store(storeId).filter(disk -> disk.state() == Member.State.DRAINING).isPresent()
+            && Plans.projectedShardsOf(state, storeId).contains(shard);
+    ClusterState planned =
+        leaves ? Plans.planned(state, "drain " + state.nameOf(storeId), nowMs) : state;
+    return new Decision.Accepted(inFront(planned, storeId, shard, nowMs).asOneChangeOf(state));
+  }
+
+  private static ClusterState inFront(ClusterState state, String storeId, int shard, long nowMs) {
+    String reason = MARK + state.nameOf(storeId);
+    // A move that takes the replica away makes a sound one elsewhere, which is as good.
+    Move away =
+        state.moves().open().stream()
+            .filter(move -> move.shard() == shard && storeId.equals(move.from()))
+            .findFirst()
+            .orElse(null);
+    List<Move> first =
+        away != null
+            ? List.of()
+            : List.of(
                 Plans.planned(state.nextId(), shard, storeId, null, reason, nowMs),
-                Plans.planned(state.nextId() + 1, shard, null, storeId, reason, nowMs))));
+                Plans.planned(state.nextId() + 1, shard, null, storeId, reason, nowMs));
+    List<Move> open = new ArrayList<>(first);
+    for (Move move : state.moves().open()) {
+      if (move.equals(away)) {
+        open.add(move.because(move.reason() + "; " + reason));
+      } else {
+        boolean stepsBack = move.shard() == shard && move.phase() == Move.Phase.COPYING;
+        open.add(stepsBack ? move.in(Move.Phase.PLANNED) : move);
+      }
+    }
+    return state.withPlanned(first).withMoves(state.moves().withOpen(open));
+  }
+
+  public static boolean isUnderWay(ClusterState state, int shard) {
+    return state.moves().open().stream().anyMatch(move -> move.shard() == shard && isRebuild(move));
+  }
+
+  static boolean isRebuild(Move move) {
+    return move.reason().contains(MARK);
   }
 }

@@ -190,12 +190,19 @@ public final class Verbs {
                 node);
           }
           List<Integer> planned = state.shardsOf(member.storeId());
-          if (!planned.isEmpty() || !named.isEmpty()) {
+          if (!planned.isEmpty()) {
             return refused(
                 "NOT_DRAINED",
                 "node %s still holds or votes in shards %s; wait until it is drained: kv moves",
                 node,
-                planned.isEmpty() ? named : planned);
+                planned);
+          }
+          if (!named.isEmpty()) {
+            return refused(
+                "NOT_DRAINED",
+                "node %s still holds or votes in shards %s, or they have no leader to prove that it does not: kv health",
+                node,
+                named);
           }
           List<Long> open =
               state.moves().open().stream()

@@ -2,6 +2,7 @@ package io.ringhold.server.membership;
 
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Decision;
+import io.ringhold.server.cluster.Drains;
 import io.ringhold.server.cluster.Joining;
 import io.ringhold.server.cluster.Member;
 import io.ringhold.server.cluster.Move;
@@ -16,14 +17,15 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +59,8 @@ public final class Mover implements AutoCloseable {
         };
   }
 
+  private record Order(int shard, String leader) {}
+
   private final MetaGroup meta;
   private final ClusterState founding;
   private final PeerCalls peerCalls;
@@ -64,10 +68,11 @@ public final class Mover implements AutoCloseable {
   private final Seam seam;
   private final KeyspaceQuotas quotas;
   private final Laggards laggards;
-  private final Map<Long, String> notes = new ConcurrentHashMap<>();
+  private final Silences silences;
+  private final Waits waits = new Waits(line -> LOG.log(Level.INFO, "{0}", line));
 
-  /// Shards whose voters are being changed by an order from here.
-  private final Set<Integer> swapping = ConcurrentHashMap.newKeySet();
+  /// Orders from here to change the voters, which have not been answered.
+  private final Set<Order> orders = ConcurrentHashMap.newKeySet();
 
   private final List<Thread> threads;
   private volatile boolean closed;
@@ -86,6 +91,7 @@ public final class Mover implements AutoCloseable {
     this.clock = clock;
     this.seam = seam;
     this.laggards = new Laggards(timing.mendPeriod());
+    this.silences = new Silences(peerCalls, Thread::startVirtualThread);
     this.quotas = new KeyspaceQuotas(meta, peerCalls);
     this.threads =
         List.of(
@@ -123,7 +129,7 @@ public final class Mover implements AutoCloseable {
   private void look(Round round, Predicate<ClusterState> due) throws InterruptedException {
     try {
       if (!meta.isLedHere()) {
-        notes.clear();
+        waits.keepOnly(Set.of());
         return;
       }
       if (meta.own().filter(due.negate()).isPresent()) {
@@ -148,16 +154,60 @@ public final class Mover implements AutoCloseable {
   private void move(ClusterState state) throws InterruptedException {
     raiseFeatureLevel(state);
     split(state);
-    notes.keySet().retainAll(state.moves().open().stream().map(Move::id).toList());
-    for (Move move : NextStep.dueMoves(state)) {
-      if (!swapping.contains(move.shard())
-          && meta.confirmed(Deadline.in(TIMEOUT)) instanceof MetaGroup.Result.Done(var now)) {
+    forgetEndedWaits(state);
+    Set<String> silent = silentTakers(state);
+    List<Move> due = NextStep.dueMoves(state, silent);
+    for (Move move : state.moves().open()) {
+      if (!due.contains(move)
+          && NextStep.of(state, move, observe(state, move), silent, clock.millis())
+              instanceof NextStep.Wait(var note)) {
+        waits.note(nameOf(move), note);
+      }
+    }
+    for (Move move : due) {
+      if (meta.confirmed(Deadline.in(TIMEOUT)) instanceof MetaGroup.Result.Done(var now)) {
         now.moves().open().stream()
             .filter(m -> m.id() == move.id())
             .findFirst()
-            .ifPresent(m -> step(now, m));
+            .ifPresent(m -> step(now, m, silent));
       }
     }
+  }
+
+  /// Disks that running moves bring a replica to, and that do not answer.
+  private Set<String> silentTakers(ClusterState state) {
+    Set<String> takers = new HashSet<>();
+    for (Move move : state.moves().open()) {
+      if (move.brings() && move.to() != null) {
+        takers.add(move.to());
+        member(state, move.to())
+            .ifPresent(at -> silences.askAside(at, move.shard(), state.epoch()));
+      }
+    }
+    return silences.among(takers);
+  }
+
+  private void forgetEndedWaits(ClusterState state) {
+    waits.keepOnly(
+        Stream.of(
+                state.moves().open().stream().map(Mover::nameOf),
+                Stream.ofNullable(state.split()).map(Mover::nameOf),
+                draining(state).map(member -> "node=" + member.name()))
+            .flatMap(names -> names)
+            .collect(Collectors.toSet()));
+  }
+
+  private static Stream<Member> draining(ClusterState state) {
+    return state.belonging().filter(member -> member.state() == Member.State.DRAINING);
+  }
+
+  /// With the phase: what it waited for in the one before is over.
+  private static String nameOf(Move move) {
+    return "move=%d shard=%d phase=%s".formatted(move.id(), move.shard(), move.phase());
+  }
+
+  private static String nameOf(Split split) {
+    return "split of shard=" + split.shard();
   }
 
   /// Takes a split that was begun to its end. It can be repeated at every point: whoever has
@@ -175,7 +225,7 @@ public final class Mover implements AutoCloseable {
       problem = peerCalls.split(leader, shard, Groups.split(state, split));
     }
     if (problem != null) {
-      LOG.log(Level.INFO, "shard={0} not split yet: {1}", shard, problem);
+      waits.note(nameOf(split), problem);
     } else if (write(state, split.done(state, clock.millis()))) {
       LOG.log(Level.INFO, "shard={0} split, new shard={1}", shard, split.child(state));
     }
@@ -188,10 +238,19 @@ public final class Mover implements AutoCloseable {
   }
 
   private void mend(ClusterState state) throws InterruptedException {
+    forgetEndedWaits(state);
+    draining(state)
+        .forEach(member -> waits.note("node=" + member.name(), Drains.waitsFor(state, member)));
+    ClusterState resumed = Drains.resumed(state, clock.millis()).orElse(null);
+    if (resumed != null && write(state, resumed)) {
+      LOG.log(Level.INFO, "no move was open for a node that has to be emptied: planned anew");
+      return;
+    }
     List<NextStep.Group> groups = new ArrayList<>();
     for (int shard = ClusterState.META; shard < state.shards(); shard++) {
+      int at = shard;
       groups.add(
-          swapping.contains(shard)
+          orders.stream().anyMatch(order -> order.shard() == at)
               ? new NextStep.Group.Unknown("its voters are being changed")
               : mend(state, shard));
     }
@@ -222,12 +281,13 @@ public final class Mover implements AutoCloseable {
   }
 
   private NextStep.Group mend(ClusterState state, int at) {
-    // Its leader may be just the replica that the placement does not know.
-    List<String> stores =
-        Stream.concat(state.storesOf(at).stream(), state.belonging().map(Member::storeId))
-            .distinct()
-            .toList();
-    NextStep.Group group = ShardLeader.among(stores, state, at, peerCalls);
+    NextStep.Group group = ShardLeader.of(state, at, peerCalls);
+    if (group instanceof NextStep.Group.Unknown) {
+      // Its leader may be just the replica that the placement does not know.
+      List<String> others =
+          state.belonging().map(Member::storeId).filter(id -> !state.isPlaced(at, id)).toList();
+      group = ShardLeader.among(others, state, at, peerCalls);
+    }
     switch (NextStep.mend(state, at, group, store -> replica(state, store, at))) {
       case NextStep.Wait _, NextStep.Write _ -> {}
       case NextStep.PassLeadership pass -> passLeadership(state, pass);
@@ -251,19 +311,25 @@ public final class Mover implements AutoCloseable {
     }
   }
 
-  private void step(ClusterState state, Move move) {
-    NextStep next = NextStep.of(state, move, observe(state, move), clock.millis());
+  private void step(ClusterState state, Move move, Set<String> silent) {
+    NextStep.Observed observed = observe(state, move);
+    // An order to a leader that has been replaced is not waited for: it may never be answered.
+    if (observed.group() instanceof NextStep.Group.Led led
+        && orders.contains(new Order(move.shard(), led.leader()))) {
+      return;
+    }
+    NextStep next = NextStep.of(state, move, observed, silent, clock.millis());
     seam.before(next);
     switch (next) {
-      case NextStep.Wait(var note) -> notes.put(move.id(), note);
+      case NextStep.Wait(var note) -> waits.note(nameOf(move), note);
       case NextStep.Write(var changed) -> record(state, move, changed);
       case NextStep.PassLeadership pass -> {
-        notes.put(move.id(), "the replica that goes leads the shard; another one takes over");
+        waits.note(nameOf(move), "the replica that goes leads the shard; another one takes over");
         passLeadership(state, pass);
       }
       case NextStep.Swap swap -> {
-        notes.put(move.id(), "the new replica catches up and takes the old one's vote");
-        swapAside(state, swap, problem -> notes.put(move.id(), problem));
+        waits.note(nameOf(move), "the new replica catches up and takes the old one's vote");
+        swapAside(state, swap, problem -> waits.note(nameOf(move), problem));
       }
     }
     seam.after(next);
@@ -272,7 +338,6 @@ public final class Mover implements AutoCloseable {
   private void record(ClusterState state, Move move, ClusterState changed) {
     try {
       if (write(state, changed)) {
-        notes.remove(move.id());
         LOG.log(Level.INFO, "{0}", describe(changed, move.id()));
       }
     } catch (InterruptedException _) {
@@ -289,7 +354,8 @@ public final class Mover implements AutoCloseable {
   /// Blocks until the new replica has caught up, so not on the thread that looks after the others.
   private void swapAside(ClusterState state, NextStep.Swap swap, Consumer<String> onProblem) {
     Member leader = member(state, swap.leader()).orElse(null);
-    if (leader == null || !swapping.add(swap.shard())) {
+    Order order = new Order(swap.shard(), swap.leader());
+    if (leader == null || !orders.add(order)) {
       return;
     }
     Thread.ofVirtual()
@@ -307,7 +373,7 @@ public final class Mover implements AutoCloseable {
               onProblem.accept(problem);
             }
           } finally {
-            swapping.remove(swap.shard());
+            orders.remove(order);
           }
         });
   }
@@ -354,7 +420,7 @@ public final class Mover implements AutoCloseable {
       return new NextStep.Replica.Absent();
     }
     return member(state, storeId)
-        .map(at -> peerCalls.replica(at, shard, state.epoch()))
+        .map(at -> silences.replica(at, shard, state.epoch()))
         .orElseGet(() -> new NextStep.Replica.Unknown("its disk is removed"));
   }
 
@@ -372,9 +438,14 @@ public final class Mover implements AutoCloseable {
     return quotas;
   }
 
-  /// What each open move waits for; known only where the meta group is led.
-  public Map<Long, String> notes() {
-    return Map.copyOf(notes);
+  /// What an open move waits for; known only where the meta group is led.
+  public String note(Move move) {
+    return waits.reason(nameOf(move));
+  }
+
+  /// Whoever asks for a removal tries again and again, and may not show why.
+  public void removalWaits(String node, String why) {
+    waits.note("node=" + node, why);
   }
 
   @Override

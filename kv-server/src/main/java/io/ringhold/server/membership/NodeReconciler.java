@@ -4,6 +4,7 @@ import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Member;
 import io.ringhold.server.cluster.Move;
 import io.ringhold.server.cluster.NextStep;
+import io.ringhold.server.cluster.Rebuilding;
 import io.ringhold.server.raft.RaftNode;
 import io.ringhold.server.raft.Replica;
 import io.ringhold.server.raft.ReplicaState;
@@ -100,6 +101,7 @@ public final class NodeReconciler implements AutoCloseable {
       adoptWhatWasSplitOff(state);
       copyWhatComes(state);
       dropWhatWent(state);
+      dropPartialCopies(state);
       reportDamage(state);
       droppedKeyspaces.sweep(state);
       for (Replica replica : raft.replicas()) {
@@ -190,23 +192,54 @@ public final class NodeReconciler implements AutoCloseable {
   }
 
   /// When a shard is split, each of its replicas makes one of the new shard, which is written down
-  /// here. If that is still missing after 30 s, because this node copied the old shard after the
-  /// split, it is rebuilt like a damaged one. One that has moved away meanwhile is written down
-  /// too, since only those are deleted.
+  /// here. A node that copied the old shard after the split makes none: then it is rebuilt like a
+  /// damaged one. One that has moved away meanwhile, or whose move was cancelled when it had been
+  /// copied, is written down too, since only those are deleted.
   private void adoptWhatWasSplitOff(ClusterState state) {
-    for (int shard = 0; shard < state.shards(); shard++) {
+    for (int shard = ClusterState.META; shard < state.shards(); shard++) {
       if (manifest.held().containsKey(shard) || comes(state, shard)) {
         missingSince.remove(shard);
       } else if (isAdopted(Groups.joined(state.clusterId(), shard))) {
-        LOG.log(Level.INFO, "shard={0} is here since another one was split", shard);
-      } else if (!state.isPlaced(shard, self.storeId())) {
+        LOG.log(Level.INFO, "shard={0} is here since a split or a cancelled move", shard);
+      } else if (shard == ClusterState.META || !state.isPlaced(shard, self.storeId())) {
         missingSince.remove(shard);
-      } else if (missingSince.computeIfAbsent(shard, _ -> System.nanoTime())
-              + raft.timing().missingShard().toNanos()
-          < System.nanoTime()) {
-        missingSince.remove(shard);
+      } else if (isToBeAskedFor(state, shard) && !Rebuilding.isUnderWay(state, shard)) {
         peerCalls.reportDamage(self, shard);
       }
+    }
+  }
+
+  /// At once, and then now and then. While a replica here may still make it, that gets its time.
+  private boolean isToBeAskedFor(ClusterState state, int shard) {
+    long now = System.nanoTime();
+    long since = missingSince.computeIfAbsent(shard, _ -> now);
+    return (since == now || rounds % ROUNDS_PER_REPORT == 0)
+        && (now - since > raft.timing().missingShard().toNanos() || !mayBeSplitOff(state, shard));
+  }
+
+  /// A shard has a higher number than the one that it comes from, and is made before that gives the
+  /// keys up. So whatever is split off during this look is seen later in it.
+  private boolean mayBeSplitOff(ClusterState state, int shard) {
+    long hash = state.sharding().arcOf(shard).start();
+    for (int older = 0; older <= shard; older++) {
+      Replica replica = raft.replica(older);
+      boolean may =
+          raft.state(older) instanceof ReplicaState.Absent
+              ? isOnDisk(Groups.joined(state.clusterId(), older))
+              : replica == null || replica.arc().contains(hash);
+      if (may) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean isOnDisk(ShardGroup group) {
+    try {
+      return raft.holds(group);
+    } catch (IOException _) {
+      // It may be; the try to adopt it has logged why that is not known.
+      return true;
     }
   }
 
@@ -293,6 +326,24 @@ public final class NodeReconciler implements AutoCloseable {
     }
   }
 
+  /// What arrived is kept as long as a move may go on with it.
+  private void dropPartialCopies(ClusterState state) {
+    Set<Integer> coming =
+        state.moves().open().stream()
+            .filter(move -> self.storeId().equals(move.to()))
+            .map(Move::shard)
+            .collect(Collectors.toSet());
+    for (int shard = ClusterState.META; shard < state.shards(); shard++) {
+      try {
+        if (!coming.contains(shard) && !manifest.held().containsKey(shard)) {
+          raft.dropPartialCopy(Groups.joined(state.clusterId(), shard));
+        }
+      } catch (IOException e) {
+        LOG.log(Level.WARNING, "shard={0} partial copy not deleted, trying again: {1}", shard, e);
+      }
+    }
+  }
+
   /// Between the proof and this moment the shard may have been ordered back. It gets its vote back
   /// only after this node has called it open, which from now on it does not.
   private synchronized boolean isGivenUp(ShardGroup group) {
@@ -310,7 +361,7 @@ public final class NodeReconciler implements AutoCloseable {
     }
     for (int shard : raft.damaged()) {
       boolean mine = state.isPlaced(shard, self.storeId());
-      if (mine && state.moves().open().stream().noneMatch(move -> move.shard() == shard)) {
+      if (mine && !Rebuilding.isUnderWay(state, shard)) {
         peerCalls.reportDamage(self, shard);
       }
     }

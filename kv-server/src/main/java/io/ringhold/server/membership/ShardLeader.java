@@ -6,6 +6,9 @@ import io.ringhold.server.cluster.NextStep;
 import io.ringhold.server.raft.GroupReport;
 import io.ringhold.server.raft.ShardGroup;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.Future;
 
 /// Finds the node that leads a shard, with proof.
 public final class ShardLeader {
@@ -16,27 +19,45 @@ public final class ShardLeader {
     return among(state.storesOf(shard), state, shard, peerCalls);
   }
 
-  /// Asks the disks that may lead a shard, until one of them proves that it does.
+  /// Asks the disks that may lead a shard, until one of them proves that it does. All at once: else
+  /// each silent node would cost every look a whole timeout.
   static NextStep.Group among(
       List<String> stores, ClusterState state, int shard, PeerCalls peerCalls) {
-    String why = "shard %d has no leader that could be reached".formatted(shard);
-    for (String store : stores) {
-      Member at = state.store(store).orElse(null);
-      if (at == null || !at.belongs()) {
-        continue;
+    var answers = new ExecutorCompletionService<NextStep.Group>(Thread::startVirtualThread);
+    List<Future<NextStep.Group>> asked =
+        stores.stream()
+            .flatMap(store -> state.store(store).stream())
+            .filter(Member::belongs)
+            .map(at -> answers.submit(() -> ask(at, shard, peerCalls)))
+            .toList();
+    try {
+      for (int left = asked.size(); left > 0; left--) {
+        if (answers.take().get() instanceof NextStep.Group.Led led) {
+          return led;
+        }
       }
-      switch (peerCalls.group(at, shard)) {
-        case GroupReport.Unconfirmed(var reason) -> why = reason;
-        case GroupReport.Confirmed(var voters, var changing, var inReach, var bytes) -> {
-          return new NextStep.Group.Led(
-              store,
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      return new NextStep.Group.Unknown("the search for the leader was interrupted");
+    } catch (ExecutionException e) {
+      throw new IllegalStateException(e.getCause());
+    }
+    return asked.isEmpty()
+        ? new NextStep.Group.Unknown(
+            "shard %d has no leader that could be reached".formatted(shard))
+        : asked.getLast().resultNow();
+  }
+
+  private static NextStep.Group ask(Member at, int shard, PeerCalls peerCalls) {
+    return switch (peerCalls.group(at, shard)) {
+      case GroupReport.Unconfirmed(var reason) -> new NextStep.Group.Unknown(reason);
+      case GroupReport.Confirmed(var voters, var changing, var inReach, var bytes) ->
+          new NextStep.Group.Led(
+              at.storeId(),
               voters.stream().map(ShardGroup::storeIdOf).toList(),
               changing,
               inReach.stream().map(ShardGroup::storeIdOf).toList(),
               bytes);
-        }
-      }
-    }
-    return new NextStep.Group.Unknown(why);
+    };
   }
 }

@@ -305,6 +305,14 @@ final class LocalReplica {
     }
   }
 
+  /// Deletes what a copy has left that did not come to its end. Under the lock, so that no copy and
+  /// no split begins in the same directory meanwhile.
+  synchronized void dropPartialCopy() throws IOException {
+    if (state instanceof ReplicaState.Absent && !work.isOnDisk(group)) {
+      transfers.staging(shard).drop();
+    }
+  }
+
   /// From now on it is not called open, so that nobody gives it a vote; [#drop] does the rest.
   void giveUp() {
     var _ = tell(new Event.Drop());

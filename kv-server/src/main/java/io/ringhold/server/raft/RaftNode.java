@@ -236,6 +236,11 @@ public final class RaftNode implements AutoCloseable {
     locals.copyOnly(shards);
   }
 
+  /// See [LocalReplica#dropPartialCopy].
+  public void dropPartialCopy(ShardGroup group) throws IOException {
+    locals.of(group).dropPartialCopy();
+  }
+
   /// See [LocalReplica#giveUp].
   public void giveUp(ShardGroup group) {
     locals.of(group).giveUp();

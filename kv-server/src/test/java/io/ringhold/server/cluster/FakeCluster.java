@@ -89,6 +89,10 @@ final class FakeCluster {
     return !down.contains(store) && !wiped.contains(store);
   }
 
+  Set<String> silent() {
+    return Set.copyOf(down);
+  }
+
   private Voters group(int shard) {
     return Objects.requireNonNull(groups.get(shard));
   }
@@ -107,7 +111,7 @@ final class FakeCluster {
             observe(move.shard()),
             move.from() == null ? new Replica.Absent() : observe(read, move.from(), move.shard()),
             move.to() == null ? new Replica.Absent() : observe(read, move.to(), move.shard()));
-    NextStep step = NextStep.of(read, move, observed, 0);
+    NextStep step = NextStep.of(read, move, observed, silent(), 0);
     if (step instanceof NextStep.Swap swap
         && observed.group() instanceof Group.Led led
         && move.to() != null) {

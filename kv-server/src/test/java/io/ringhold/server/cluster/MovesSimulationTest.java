@@ -147,7 +147,7 @@ class MovesSimulationTest {
     }
 
     private void someMove(ClusterState read) {
-      List<Move> due = NextStep.dueMoves(read);
+      List<Move> due = NextStep.dueMoves(read, cluster.silent());
       if (!due.isEmpty()) {
         cluster.move(read, due.get(random.nextInt(due.size())));
       }

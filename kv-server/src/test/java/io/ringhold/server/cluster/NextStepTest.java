@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -52,13 +53,17 @@ class NextStepTest {
 
     final List<String> lines = new ArrayList<>();
     private ClusterState state = States.of(0, List.of(), List.of());
+    private Set<String> silent = Set.of();
 
     void tell(String line) {
       lines.add(line);
       String[] parts = line.split("[ :]+", 2);
       String rest = parts.length == 1 ? "" : parts[1];
       switch (parts[0]) {
-        case "cluster" -> state = cluster(rest.split(" \\| "));
+        case "cluster" -> {
+          state = cluster(rest.split(" \\| "));
+          silent = Set.of();
+        }
         case "shard" -> state = state.withStoresOf(0, disks(rest));
         case "drain" -> state = state.with(States.member(rest, "").in(Member.State.DRAINING));
         case "remove" -> state = state.with(States.member(rest, "").in(Member.State.REMOVED));
@@ -69,9 +74,13 @@ class NextStepTest {
           Move ended = open(rest).orElseThrow().ended(Phase.CANCELLED, NOW);
           state = state.withMoves(state.moves().with(ended));
         }
+        case "silent" -> silent = Set.copyOf(disks(rest));
+        case "drains" ->
+            lines.add("  " + Drains.resumed(state, NOW).map(this::write).orElse("nothing to plan"));
         case "pause" -> state = state.withMoves(state.moves().withPaused(true));
         case "resume" -> state = state.withMoves(state.moves().withPaused(false));
-        case "due" -> NextStep.dueMoves(state).forEach(move -> lines.add("  " + text(move)));
+        case "due" ->
+            NextStep.dueMoves(state, silent).forEach(move -> lines.add("  " + text(move)));
         case "step" ->
             open(rest)
                 .ifPresentOrElse(move -> step(move, rest), () -> lines.add("  no move is open"));
@@ -112,8 +121,8 @@ class NextStepTest {
 
     private void step(Move move, String seen) {
       var observed = new NextStep.Observed(group(seen), replica("from", seen), replica("to", seen));
-      NextStep step = NextStep.of(state, move, observed, NOW);
-      assertThat(NextStep.of(state, move, observed, NOW)).as("taken again").isEqualTo(step);
+      NextStep step = NextStep.of(state, move, observed, silent, NOW);
+      assertThat(NextStep.of(state, move, observed, silent, NOW)).as("taken again").isEqualTo(step);
       answer(step);
     }
 

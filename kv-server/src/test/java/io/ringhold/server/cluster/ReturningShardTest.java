@@ -67,7 +67,7 @@ class ReturningShardTest {
   /// The mover takes a step, an order may arrive, and a node looks after the shard.
   private static void goOn(FakeCluster cluster, String store) {
     ClusterState now = cluster.document();
-    NextStep.dueMoves(now).forEach(move -> cluster.move(now, move));
+    NextStep.dueMoves(now, cluster.silent()).forEach(move -> cluster.move(now, move));
     cluster.deliver();
     cluster.tend(store, SHARD);
   }

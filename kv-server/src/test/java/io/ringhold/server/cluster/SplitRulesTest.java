@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -77,7 +78,7 @@ class SplitRulesTest {
     assertThat(split.obstacle(moving, led)).isEmpty();
     var seen =
         new NextStep.Observed(led, new NextStep.Replica.Open(), new NextStep.Replica.Absent());
-    assertThat(NextStep.of(moving, planned, seen, 0))
+    assertThat(NextStep.of(moving, planned, seen, Set.of(), 0))
         .isEqualTo(new NextStep.Wait("the shard is being split"));
     Move running = planned.in(Move.Phase.SWAPPING);
     assertThat(split.obstacle(begun.withMoves(Moves.NONE.withOpen(List.of(running))), led))

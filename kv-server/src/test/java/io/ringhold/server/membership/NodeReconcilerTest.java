@@ -5,10 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.ringhold.ring.Arc;
 import io.ringhold.server.cluster.ClusterState;
+import io.ringhold.server.cluster.Decision;
 import io.ringhold.server.cluster.KeyspaceSize;
 import io.ringhold.server.cluster.Member;
 import io.ringhold.server.cluster.NextStep;
 import io.ringhold.server.cluster.States;
+import io.ringhold.server.cluster.Verbs;
 import io.ringhold.server.edge.NodeWithoutShards;
 import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.raft.GroupReport;
@@ -24,6 +26,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -126,6 +130,43 @@ class NodeReconcilerTest {
     }
   }
 
+  /// No replica here has the keys of the new shard, so none will make it.
+  @Test
+  void aShardThatNoReplicaHereCanSplitOffIsAskedForAtOnce() throws Exception {
+    List<String> nodes = List.of("a", "b", "c");
+    assertThat(afterTwoRounds(States.of(3, nodes, List.of(List.of("b", "c"), nodes))).damaged)
+        .containsExactly(1);
+  }
+
+  /// Also one from before a restart, and one of the meta group.
+  @Test
+  void aPartialCopyIsDeletedUnlessAMoveStillBringsIt() throws Exception {
+    List<String> others = List.of("b", "c", "d");
+    ClusterState state = States.of(3, List.of("b", "c", "d", "a"), List.of(others, others));
+    var planned = (Decision.Accepted) Verbs.on(state, 0).moveShard(1, "b", "a");
+    for (String store : List.of("meta", "shard-000", "shard-001")) {
+      Path arrived = Files.createDirectories(root.resolve("transfers/" + store + "/arrived"));
+      Files.writeString(arrived.resolve("table"), "copied");
+    }
+    var _ = afterTwoRounds(planned.next());
+    assertThat(root.resolve("transfers").toFile().list()).containsExactly("shard-001");
+  }
+
+  private Asked afterTwoRounds(ClusterState state) throws Exception {
+    try (NodeWithoutShards fixture = new NodeWithoutShards(root)) {
+      ClusterView view = ClusterView.under(Files.createDirectory(root.resolve("view")));
+      view.offer(state);
+      Asked asked = new Asked();
+      AtomicInteger begun = new AtomicInteger();
+      asked.then = begun::incrementAndGet;
+      try (NodeReconciler reconciler = reconciler(fixture.serving(), view, asked, _ -> {})) {
+        reconciler.start();
+        await().atMost(Duration.ofSeconds(30)).until(() -> begun.get() > 2);
+      }
+      return asked;
+    }
+  }
+
   private NodeReconciler reconciler(
       ServingNode node, ClusterView view, Asked asked, Consumer<String> refused) throws Exception {
     return new NodeReconciler(
@@ -138,8 +179,13 @@ class NodeReconcilerTest {
         refused);
   }
 
-  private static final class Asked implements PeerCalls {
+  static final class Asked implements PeerCalls {
     final Set<String> names = ConcurrentHashMap.newKeySet();
+    final Set<Integer> damaged = ConcurrentHashMap.newKeySet();
+    volatile Function<Member, GroupReport> group =
+        _ -> new GroupReport.Unconfirmed("nobody is there");
+    volatile Supplier<NextStep.Replica> replica =
+        () -> new NextStep.Replica.Unknown("nobody is there");
     final AtomicInteger introductions = new AtomicInteger();
     volatile Runnable then = () -> {};
     volatile Welcome welcome = new Welcome.Silent("nobody is there");
@@ -159,16 +205,18 @@ class NodeReconcilerTest {
     }
 
     @Override
-    public void reportDamage(Member self, int shard) {}
+    public void reportDamage(Member self, int shard) {
+      damaged.add(shard);
+    }
 
     @Override
     public NextStep.Replica replica(Member at, int shard, long epoch) {
-      return new NextStep.Replica.Unknown("nobody is there");
+      return replica.get();
     }
 
     @Override
     public GroupReport group(Member at, int shard) {
-      return new GroupReport.Unconfirmed("nobody is there");
+      return group.apply(at);
     }
 
     @Override

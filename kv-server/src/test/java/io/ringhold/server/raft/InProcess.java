@@ -5,6 +5,7 @@ import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.KeyspaceSize;
 import io.ringhold.server.cluster.Member;
 import io.ringhold.server.cluster.NextStep;
+import io.ringhold.server.cluster.Rebuilding;
 import io.ringhold.server.membership.PeerCalls;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.transfer.CheckpointFile;
@@ -43,7 +44,11 @@ final class InProcess {
 
     @Override
     public void reportDamage(Member self, int shard) {
-      throw new IllegalStateException("no disk is damaged here");
+      try {
+        var _ = cluster.tryToChange(state -> Rebuilding.rebuild(state, self.storeId(), shard, 0));
+      } catch (InterruptedException e) {
+        throw interrupted(e);
+      }
     }
 
     @Override

@@ -8,6 +8,8 @@ import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Decision;
 import io.ringhold.server.cluster.Feature;
 import io.ringhold.server.cluster.Joining;
+import io.ringhold.server.cluster.Move;
+import io.ringhold.server.cluster.Verbs;
 import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Outcome;
@@ -72,6 +74,7 @@ class SplitTest {
       write(cluster, values, "without " + away);
       cluster.start(away);
       assertEqualReplicas(cluster);
+      assertThat(cluster.awaitNoMoves().moves().ended()).as("nothing was copied").isEmpty();
       assertAllThere(cluster, values);
     }
   }
@@ -87,7 +90,15 @@ class SplitTest {
       write(cluster, values, "first");
       cluster.stop("c");
       split(cluster, 0);
-      cluster.verb(verbs -> verbs.moveShard(1, "c", "d"));
+      cluster.verb(Verbs::pause);
+      Move move = cluster.verb(verbs -> verbs.moveShard(1, "c", "d")).moves().open().getFirst();
+      await("a move that has not begun says why")
+          .atMost(TIMEOUT)
+          .until(() ->
+              cluster.names().stream()
+                  .anyMatch(
+                      name -> cluster.up(name).mover().note(move).equals("moves are paused")));
+      cluster.verb(Verbs::resume);
       cluster.awaitNoMoves();
       cluster.start("c");
       ElasticCluster.Node late = cluster.up("c");

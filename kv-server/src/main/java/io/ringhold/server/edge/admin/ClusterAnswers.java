@@ -13,7 +13,6 @@ import io.ringhold.server.cluster.Split;
 import io.ringhold.server.edge.calls.Calls;
 import io.ringhold.server.edge.calls.MetaLeader;
 import io.ringhold.server.node.ServingNode;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The confirmed document of the cluster, for people and tools.
@@ -57,9 +56,8 @@ final class ClusterAnswers {
           node.mover().quotas().lastSize(keyspace).ifPresent(used -> wire.setUsed(size(used)));
           answer.addKeyspaces(wire);
         });
-    Map<Long, String> notes = node.mover().notes();
     for (var move : state.moves().open()) {
-      Move.Builder open = move(state, move, notes.getOrDefault(move.id(), ""));
+      Move.Builder open = move(state, move, node.mover().note(move));
       if (move.phase() == io.ringhold.server.cluster.Move.Phase.COPYING
           && copyProgress(node, state, move)
               instanceof NextStep.Replica.Copying(var done, var total)) {

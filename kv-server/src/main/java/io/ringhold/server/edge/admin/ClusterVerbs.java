@@ -64,7 +64,16 @@ final class ClusterVerbs {
             : List.of();
     @Nullable List<Integer> holds =
         member == null ? null : Survey.of(node).heldBy(member.storeId());
-    return change(node, request.getEpoch(), verbs -> verbs.remove(request.getNode(), holds, named));
+    return change(
+        node,
+        request.getEpoch(),
+        verbs -> {
+          Decision decision = verbs.remove(request.getNode(), holds, named);
+          if (member != null && decision instanceof Decision.Refused(_, var why)) {
+            node.mover().removalWaits(member.name(), why);
+          }
+          return decision;
+        });
   }
 
   private static List<Integer> groupsThatName(ServingNode node, ClusterState state, Member member) {

@@ -1,0 +1,30 @@
+package io.ringhold.server.cluster;
+
+import java.util.List;
+import java.util.Optional;
+
+/// What is left to do for nodes that drain, apart from their open moves.
+public final class Drains {
+  private Drains() {}
+
+  /// The document with new moves for a node that holds replicas although no move is open. The last
+  /// move that ends plans them itself, but not one that a command has cancelled.
+  public static Optional<ClusterState> resumed(ClusterState state, long nowMs) {
+    return Optional.of(state)
+        .filter(now -> now.moves().open().isEmpty())
+        .map(now -> Plans.onward(now, nowMs))
+        .filter(next -> !next.moves().open().isEmpty());
+  }
+
+  public static String waitsFor(ClusterState state, Member draining) {
+    if (!state.shardsOf(draining.storeId()).isEmpty()) {
+      return "its shards have not all moved: kv moves";
+    }
+    List<String> available =
+        AvailablePlans.where(state, keyspace -> keyspace.isOn(draining.storeId()));
+    return available.isEmpty()
+        ? "nothing is placed on it; remove it: kv node remove " + draining.name()
+        : "it holds replicas of keyspaces %s, which move while all their nodes run"
+            .formatted(available);
+  }
+}

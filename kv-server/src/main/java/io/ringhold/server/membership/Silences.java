@@ -1,0 +1,55 @@
+package io.ringhold.server.membership;
+
+import io.ringhold.server.cluster.Member;
+import io.ringhold.server.cluster.NextStep.Replica;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+
+/// Asks nodes about their replicas. One that has not answered is asked aside until it does, so that
+/// its timeouts do not hold up the moves of other nodes.
+final class Silences {
+  private final PeerCalls peerCalls;
+  private final Executor aside;
+  private final Map<String, Replica> silent = new ConcurrentHashMap<>();
+  private final Set<String> beingAsked = ConcurrentHashMap.newKeySet();
+
+  Silences(PeerCalls peerCalls, Executor aside) {
+    this.peerCalls = peerCalls;
+    this.aside = aside;
+  }
+
+  Replica replica(Member at, int shard, long epoch) {
+    Replica last = silent.get(at.storeId());
+    if (last == null) {
+      return ask(at, shard, epoch);
+    }
+    askAside(at, shard, epoch);
+    return last;
+  }
+
+  void askAside(Member at, int shard, long epoch) {
+    if (beingAsked.add(at.storeId())) {
+      aside.execute(() -> {
+        try {
+          var _ = ask(at, shard, epoch);
+        } finally {
+          beingAsked.remove(at.storeId());
+        }
+      });
+    }
+  }
+
+  private Replica ask(Member at, int shard, long epoch) {
+    Replica answer = peerCalls.replica(at, shard, epoch);
+    silent.compute(at.storeId(), (_, _) -> answer instanceof Replica.Unknown ? answer : null);
+    return answer;
+  }
+
+  /// Those of these disks that did not answer last. The others are forgotten: nobody asks them.
+  Set<String> among(Set<String> stores) {
+    silent.keySet().retainAll(stores);
+    return Set.copyOf(silent.keySet());
+  }
+}

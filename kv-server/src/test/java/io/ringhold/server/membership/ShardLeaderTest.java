@@ -1,0 +1,31 @@
+package io.ringhold.server.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringhold.server.cluster.NextStep;
+import io.ringhold.server.cluster.States;
+import io.ringhold.server.raft.GroupReport;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class ShardLeaderTest {
+  @Test
+  void aSilentNodeIsNotWaitedFor() {
+    List<String> nodes = List.of("a", "b", "c");
+    var silence =
+        new CompletableFuture<GroupReport>()
+            .completeOnTimeout(new GroupReport.Unconfirmed("silent"), 10, TimeUnit.SECONDS);
+    var asked = new NodeReconcilerTest.Asked();
+    asked.group =
+        at ->
+            at.name().equals("c")
+                ? new GroupReport.Confirmed(List.of(), false, List.of(), OptionalLong.empty())
+                : silence.join();
+    assertThat(ShardLeader.of(States.of(3, nodes, List.of(nodes)), 0, asked))
+        .isInstanceOf(NextStep.Group.Led.class);
+    assertThat(silence.complete(new GroupReport.Unconfirmed("late"))).as("still silent").isTrue();
+  }
+}
