@@ -59,11 +59,22 @@ final class Faults implements AutoCloseable {
     }
     try (var nemesis =
         new Nemesis(
-            cluster, network, null, clocks, log, _ -> {}, KINDS, TIMEOUT, Seeds.next("faults"))) {
+            cluster,
+            network,
+            null,
+            clocks,
+            log,
+            _ -> {},
+            awaited -> System.out.println("fault: " + awaited),
+            KINDS,
+            workers.size(),
+            TIMEOUT,
+            Seeds.next("faults"))) {
       nemesis.start();
       awaitProgress(done, goal, workers);
       nemesis.stop();
       log.events().forEach(event -> System.out.println("fault: " + event));
+      nemesis.violations().forEach(stuck -> System.out.println("did not end: " + stuck));
       nemesis
           .failures()
           .forEach(failure -> System.out.println("could not start or undo a fault: " + failure));

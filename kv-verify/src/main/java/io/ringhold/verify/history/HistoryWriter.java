@@ -1,28 +1,31 @@
 package io.ringhold.verify.history;
 
-import java.io.BufferedWriter;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// Appends operations to a file as they end. For many threads.
+/// Appends operations to a file as they end, in whole lines. For many threads.
 public final class HistoryWriter implements AutoCloseable {
-  private final BufferedWriter file;
+  private final OutputStream file;
   private final ReentrantLock lock = new ReentrantLock();
 
-  private HistoryWriter(BufferedWriter file) {
+  private HistoryWriter(OutputStream file) {
     this.file = file;
   }
 
   /// Begins a new file.
   public static HistoryWriter create(Path path) throws IOException {
-    return new HistoryWriter(Files.newBufferedWriter(path));
+    return new HistoryWriter(new BufferedOutputStream(Files.newOutputStream(path)));
   }
 
   public void write(Operation operation) {
-    String line = operation + "\n";
+    // In one piece, which the buffer takes or passes on whole.
+    byte[] line = (operation + "\n").getBytes(StandardCharsets.UTF_8);
     lock.lock();
     try {
       file.write(line);

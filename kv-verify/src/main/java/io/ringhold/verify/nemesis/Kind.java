@@ -22,6 +22,7 @@ public enum Kind {
   DISK,
   CLOCK,
   SESSIONS,
+  OVERLOAD,
   SPLIT,
   GROW;
 

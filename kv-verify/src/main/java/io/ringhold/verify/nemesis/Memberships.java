@@ -67,13 +67,13 @@ final class Memberships {
         new Fault(Kind.DISK, "leader's log fails while voters change", 3, this::failLog));
   }
 
-  private void join(Fault fault) throws IOException {
+  private void join(Fault fault) throws IOException, InterruptedException {
     if (cluster.nodes().size() < nodesAtFirst + NODES_MORE_MAX) {
       ServerProcess node = cluster.addNode();
       String name = node.name();
       try (var _ = log.begin(fault, name + ", and a rebalance", Outage.NONE, Set.of(name))) {
         start(node);
-        operator.change(operator.admin()::rebalance);
+        operator.change("a rebalance", operator.admin()::rebalance);
         operator.awaitSettled();
       }
     }
@@ -81,7 +81,7 @@ final class Memberships {
 
   /// Once. The shards split and move under all other faults. Then every node has to lead a shard;
   /// new faults wait for that, because a node that was just killed cannot lead.
-  private void grow(Fault fault, Random random) throws IOException {
+  private void grow(Fault fault, Random random) throws IOException, InterruptedException {
     if (cluster.nodes().size() >= 2 * nodesAtFirst) {
       return;
     }
@@ -91,13 +91,14 @@ final class Memberships {
     }
     Set<String> names = more.stream().map(ServerProcess::name).collect(Collectors.toSet());
     try (var _ = log.begin(fault, String.join(", ", names), Outage.NONE, names)) {
-      more.forEach(this::start);
-      operator.change(operator.admin()::rebalance);
+      for (ServerProcess node : more) {
+        start(node);
+      }
+      operator.change("a rebalance", operator.admin()::rebalance);
       operator.awaitSettled();
       newFaults.lock();
       try {
-        Operator.until(
-            "every node to lead a shard", () -> cluster.nodes().stream().allMatch(this::leads));
+        operator.untilAll("every node to lead a shard", cluster.nodes(), this::leads);
       } finally {
         newFaults.unlock();
       }
@@ -105,13 +106,16 @@ final class Memberships {
   }
 
   private boolean leads(ServerProcess node) {
-    return operator.awaitStatus(node).replicas().stream()
+    return operator.status(node).replicas().stream()
         .anyMatch(replica -> replica.role() == NodeStatus.Role.LEADER && !replica.isMeta());
   }
 
-  private void start(ServerProcess node) {
-    try (var _ = Operator.claim(() -> victims.of(node))) {
-      node.start();
+  private void start(ServerProcess node) throws InterruptedException {
+    try (var _ = operator.claim(victims, node)) {
+      // The end of the faults starts whatever does not run.
+      if (!node.isRunning()) {
+        node.start();
+      }
       node.awaitReady();
     }
   }
@@ -123,10 +127,14 @@ final class Memberships {
     ServerProcess node = shuffled(random).getFirst();
     String name = node.name();
     try (var _ = log.begin(fault, name, Outage.NONE, Set.of(name))) {
-      operator.change(epoch -> operator.admin().drainNode(name, epoch));
-      Operator.until(name + " to be drained", () -> operator.state().isDrained(name));
-      try (var _ = Operator.claim(() -> victims.of(node))) {
-        operator.change(epoch -> operator.admin().removeNode(name, epoch));
+      operator.change("the drain of " + name, epoch -> operator.admin().drainNode(name, epoch));
+      operator.until(
+          name + " to be drained",
+          state -> state.isDrained(name),
+          state -> Obstacles.node(state, name));
+      try (var _ = operator.claim(victims, node)) {
+        operator.change(
+            "the removal of " + name, epoch -> operator.admin().removeNode(name, epoch));
         cluster.removeNode(node);
       }
       operator.awaitSettled();
@@ -137,22 +145,22 @@ final class Memberships {
     makeRoom();
     String name = shuffled(random).getFirst().name();
     try (var _ = log.begin(fault, name, Outage.NONE, Set.of(name))) {
-      operator.change(epoch -> operator.admin().drainNode(name, epoch));
+      operator.change("the drain of " + name, epoch -> operator.admin().drainNode(name, epoch));
       Thread.sleep(random.nextInt(HOLD_MILLIS_MAX));
-      operator.change(epoch -> operator.admin().undrainNode(name, epoch));
+      operator.change("the undrain of " + name, epoch -> operator.admin().undrainNode(name, epoch));
       operator.awaitSettled();
     }
   }
 
   /// Where every node has a replica of every shard, none can go anywhere.
-  private void makeRoom() throws IOException {
+  private void makeRoom() throws IOException, InterruptedException {
     operator.awaitSettled();
     if (cluster.nodes().size() <= operator.awaitState().replication()) {
       join(join);
     }
   }
 
-  private void move(Fault fault, Random random) throws IOException {
+  private void move(Fault fault, Random random) throws IOException, InterruptedException {
     makeRoom();
     Shift shift = anyShift(random);
     try (var _ = log.begin(fault, shift.toString(), Outage.NONE)) {
@@ -167,29 +175,39 @@ final class Memberships {
     makeRoom();
     Shift shift = anyShift(random);
     try (var _ = log.begin(fault, shift.toString(), Outage.NONE)) {
-      operator.change(operator.admin()::pauseMoves);
-      operator.change(epoch -> isMoving(shift.shard) ? epoch : plan(shift, epoch));
-      Thread.sleep(random.nextInt(HOLD_MILLIS_MAX));
-      operator.change(operator.admin()::resumeMoves);
+      operator.change("a pause of the moves", operator.admin()::pauseMoves);
+      try {
+        operator.change(
+            "the order to move " + shift,
+            epoch -> isMoving(shift.shard) ? epoch : plan(shift, epoch));
+        Thread.sleep(random.nextInt(HOLD_MILLIS_MAX));
+      } finally {
+        // Else all later faults would wait for moves that nobody resumes.
+        operator.change("the moves to be resumed", operator.admin()::resumeMoves);
+      }
       operator.awaitSettled();
     }
   }
 
-  private void split(Fault fault, Random random) throws IOException {
+  private void split(Fault fault, Random random) throws IOException, InterruptedException {
     int shards = operator.awaitState().shards().size();
     if (shards < SHARDS_MAX) {
       int shard = random.nextInt(shards);
       try (var _ = log.begin(fault, "shard " + shard, Outage.NONE)) {
-        operator.change(epoch -> operator.admin().splitShard(shard, epoch));
-        Operator.until(
-            "shard " + shard + " to be split", () -> operator.state().shards().size() > shards);
+        operator.change(
+            "the order to split shard " + shard,
+            epoch -> operator.admin().splitShard(shard, epoch));
+        operator.until(
+            "shard " + shard + " to be split",
+            state -> state.shards().size() > shards,
+            Obstacles::moves);
         operator.awaitSettled();
       }
     }
   }
 
-  private void order(Shift shift) {
-    operator.change(epoch -> plan(shift, epoch));
+  private void order(Shift shift) throws InterruptedException {
+    operator.change("the order to move " + shift, epoch -> plan(shift, epoch));
   }
 
   private Object plan(Shift shift, long epoch) {
@@ -204,27 +222,41 @@ final class Memberships {
     operator.awaitSettled();
     // Its votes are lost until its replicas are back, so it counts as killed until then; and for
     // ever when the disk could not be replaced, so that no second one is lost.
-    Victims.Claim victim = Operator.claim(() -> victims.any(random));
-    ServerProcess node = victim.node();
-    String name = node.name();
-    try (var _ = log.begin(fault, name, Outage.of(node), Set.of(name))) {
-      node.kill();
-      empty(node.dataDirectory());
-      cluster.joinsOthers(node);
-      node.start();
-      Operator.until("the new disk of " + name + " to ask", () -> isWaiting(name));
-      // It waits no more when an earlier try was carried out, whose answer was lost.
-      operator.change(
-          epoch -> isWaiting(name) ? operator.admin().replaceNode(name, "", epoch) : epoch);
-      operator.awaitSettled();
-      victim.close();
+    try (var victim = operator.pick(() -> victims.any(random))) {
+      ServerProcess node = victim.node();
+      try (var _ = log.begin(fault, node.name(), Outage.of(node), Set.of(node.name()))) {
+        replaceDisk(node);
+      } catch (IOException | RuntimeException e) {
+        victim.lose();
+        throw e;
+      }
     }
+  }
+
+  private void replaceDisk(ServerProcess node) throws IOException, InterruptedException {
+    String name = node.name();
+    node.kill();
+    empty(node.dataDirectory());
+    cluster.joinsOthers(node);
+    node.start();
+    operator.until(
+        "the new disk of " + name + " to ask",
+        state -> isWaiting(state, name),
+        state -> Obstacles.node(state, name));
+    // It waits no more when an earlier try was carried out, whose answer was lost.
+    operator.change(
+        "the replacement of the disk of " + name,
+        epoch ->
+            isWaiting(operator.state(), name)
+                ? operator.admin().replaceNode(name, "", epoch)
+                : epoch);
+    operator.awaitSettled();
   }
 
   /// A replica of a shard moves, and the node that leads the shard loses its log meanwhile.
   private void failLog(Fault fault, Random random) throws IOException, InterruptedException {
     makeRoom();
-    try (var victim = Operator.claim(() -> victims.leader(random))) {
+    try (var victim = operator.pick(() -> victims.leader(random))) {
       ServerProcess leader = victim.node();
       Optional<Shift> found = shiftOfShardLedBy(leader, random);
       if (found.isPresent()) {
@@ -249,7 +281,7 @@ final class Memberships {
     }
   }
 
-  private Shift anyShift(Random random) {
+  private Shift anyShift(Random random) throws InterruptedException {
     List<ClusterState.Placed> shards = operator.awaitState().shards();
     ClusterState.Placed shard = shards.get(random.nextInt(shards.size()));
     List<ServerProcess> nodes = shuffled(random);
@@ -258,7 +290,8 @@ final class Memberships {
     return new Shift(shard.shard(), from, nodes.getFirst().name());
   }
 
-  private Optional<Shift> shiftOfShardLedBy(ServerProcess leader, Random random) {
+  private Optional<Shift> shiftOfShardLedBy(ServerProcess leader, Random random)
+      throws InterruptedException {
     ClusterState state = operator.awaitState();
     List<Shift> shifts = new ArrayList<>();
     for (NodeStatus.Replica replica : operator.awaitStatus(leader).replicas()) {
@@ -278,19 +311,19 @@ final class Memberships {
   }
 
   /// The new replica is there, and now the voters change; or it is all over already.
-  private void awaitSwap(int shard) {
-    Operator.soon(
+  private void awaitSwap(int shard) throws InterruptedException {
+    operator.soon(
         "the voters of shard " + shard + " to change",
-        () ->
-            operator.state().unfinishedMoves().stream()
+        state ->
+            state.unfinishedMoves().stream()
                 .noneMatch(move ->
                     move.shard() == shard
                         && (move.phase() == Move.Phase.PLANNED
                             || move.phase() == Move.Phase.COPYING)));
   }
 
-  private boolean isWaiting(String name) {
-    return operator.state().members().stream()
+  private static boolean isWaiting(ClusterState state, String name) {
+    return state.members().stream()
         .anyMatch(member ->
             member.node().equals(name) && member.state() == ClusterState.MemberState.WAITING);
   }

@@ -1,22 +1,26 @@
 package io.ringhold.verify.nemesis;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
 import io.ringhold.client.KvClient;
 import io.ringhold.verify.ProcessCluster;
 import io.ringhold.verify.ServerProcess;
+import io.ringhold.verify.check.Violation;
 import io.ringhold.verify.history.Operation;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
-import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /// Lets go wrong what can, until it is stopped; then nothing is wrong any more.
@@ -30,6 +34,8 @@ public final class Nemesis implements AutoCloseable {
   private static final int CLOCK_REST_MILLIS_MAX = 6_500;
   private static final int REOPEN_REST_MILLIS_MAX = 20_000;
   private static final int SESSIONS_REST_MILLIS_MAX = 15_000;
+  private static final int OVERLOAD_REST_MILLIS_MIN = 20_000;
+  private static final int OVERLOAD_REST_MILLIS_MAX = 60_000;
 
   /// Before the first fault of a kind, so that short runs have one of each.
   private static final int FIRST_REST_MILLIS_MAX = 500;
@@ -67,15 +73,21 @@ public final class Nemesis implements AutoCloseable {
   private final List<Thread> uninterruptedLanes = new ArrayList<>();
 
   private final List<Intended> intended = new ArrayList<>();
+  private final Patience patience;
+  private final Operator operator;
+  private final Victims victims;
   private final Placements placements;
   private final Lock newFaults = new ReentrantLock();
-  private volatile boolean stopping;
+  private final CountDownLatch stopping = new CountDownLatch(1);
   private final List<String> failures = new CopyOnWriteArrayList<>();
+  private final List<Violation> endless = new CopyOnWriteArrayList<>();
 
   /// @param network null when the nodes share one
   /// @param disks null when the nodes keep what they wrote, whatever happens
   /// @param clocks null when they all have that of this machine
   /// @param history takes what clients do that are a fault themselves
+  /// @param progress is told what a fault waits for when that takes long
+  /// @param clients how many the run has
   /// @param length of the run; short ones have no time for long faults
   public Nemesis(
       ProcessCluster cluster,
@@ -84,7 +96,9 @@ public final class Nemesis implements AutoCloseable {
       @Nullable Clocks clocks,
       FaultLog log,
       Consumer<Operation> history,
+      Consumer<String> progress,
       Set<Kind> kinds,
+      int clients,
       Duration length,
       long seed) {
     this.cluster = cluster;
@@ -93,7 +107,9 @@ public final class Nemesis implements AutoCloseable {
     this.network = network;
     this.clocks = clocks;
     this.client = KvClient.connect(cluster.options().withDeadline(DEADLINE));
-    var victims = new Victims(cluster, client);
+    this.patience = new Patience(System::nanoTime, Thread::sleep, progress);
+    this.operator = new Operator(client.admin(), patience);
+    this.victims = new Victims(cluster, client);
     var freezes = new Freezes(victims, log);
     List<Fault> processes = new ArrayList<>(Kills.bySignal(victims, log).faults());
     if (disks != null) {
@@ -127,7 +143,12 @@ public final class Nemesis implements AutoCloseable {
         kinds,
         random -> random.nextInt(SESSIONS_REST_MILLIS_MAX),
         seed + 5);
-    var operator = new Operator(client.admin());
+    add(
+        lanes,
+        new Overloads(cluster, log, history, clients).faults(),
+        kinds,
+        random -> random.nextInt(OVERLOAD_REST_MILLIS_MIN, OVERLOAD_REST_MILLIS_MAX),
+        seed + 7);
     placements = Placements.watching(operator);
     var members = new Memberships(cluster, operator, victims, log, newFaults);
     add(
@@ -182,13 +203,16 @@ public final class Nemesis implements AutoCloseable {
     var order = new FaultOrder(faults, log::has, random);
     Set<Kind> met = EnumSet.noneOf(Kind.class);
     try {
-      while (!stopping) {
+      while (stopping.getCount() > 0) {
         Fault fault = order.draw();
         long rest = restMillis.applyAsLong(random);
-        Thread.sleep(met.add(fault.kind()) ? Math.min(rest, FIRST_REST_MILLIS_MAX) : rest);
+        if (stopping.await(
+            met.add(fault.kind()) ? Math.min(rest, FIRST_REST_MILLIS_MAX) : rest, MILLISECONDS)) {
+          return;
+        }
         newFaults.lockInterruptibly();
         newFaults.unlock();
-        if (!stopping) {
+        if (stopping.getCount() > 0) {
           play(fault, random);
         }
       }
@@ -210,8 +234,37 @@ public final class Nemesis implements AutoCloseable {
         throw new InterruptedException();
       }
       log.failed(begin, Duration.ofNanos(Long.MAX_VALUE));
-      failures.add("%s %s: %s".formatted(fault.kind().word(), fault.name(), e));
+      note(fault.kind().word() + " " + fault.name(), e);
     }
+  }
+
+  private void note(String subject, Exception e) {
+    if (!(e instanceof Patience.GaveUp gaveUp)) {
+      failures.add(subject + ": " + e);
+      return;
+    }
+    String message = String.valueOf(gaveUp.getMessage());
+    List<String> down =
+        cluster.nodes().stream()
+            .filter(node -> !node.isRunning())
+            .map(ServerProcess::name)
+            .toList();
+    // What a fault left behind that failed halfway, such as a wipe, is not the cluster's doing.
+    if (gaveUp.clusterHadItsTime() && down.isEmpty() && failures.isEmpty()) {
+      endless.add(new Violation("stuck", subject, message, List.of()));
+    } else {
+      failures.add(subject + ": " + message + (down.isEmpty() ? "" : "; not running: " + down));
+    }
+  }
+
+  /// Faults that the cluster did not bring to an end, though all its nodes ran and were connected.
+  public List<Violation> violations() {
+    return List.copyOf(endless);
+  }
+
+  /// From any thread: [#stop] waits only a few seconds more for faults that do not end.
+  public void hurry() {
+    patience.hurry();
   }
 
   /// Faults that could not be inflicted or healed: the run does not show what it was meant to show.
@@ -231,7 +284,7 @@ public final class Nemesis implements AutoCloseable {
 
   /// Ends all faults and waits until all nodes are ready.
   public void stop() throws InterruptedException, IOException {
-    stopping = true;
+    stopping.countDown();
     lanes.forEach(Thread::interrupt);
     for (Thread lane : lanes) {
       lane.join();
@@ -245,19 +298,39 @@ public final class Nemesis implements AutoCloseable {
     for (ServerProcess node : cluster.nodes()) {
       node.thaw();
     }
+    // Before the changes of the cluster are awaited, which may need every node.
+    startAll();
+    patience.healed();
     for (Thread lane : uninterruptedLanes) {
       lane.join();
     }
+    startAll();
     try {
-      cluster.start();
-    } catch (ConditionTimeoutException e) {
-      failures.add("after all was healed: " + e.getMessage());
+      // One that ends by itself is reported as that.
+      operator.untilAll(
+          "all nodes to be ready", cluster.nodes(), node -> !node.isRunning() || node.isReady());
+    } catch (Patience.GaveUp e) {
+      note("the end of the faults", e);
+    }
+  }
+
+  /// But those that a fault has: it starts them itself.
+  private void startAll() {
+    for (ServerProcess node : cluster.nodes()) {
+      Optional<Victims.Claim> free = victims.of(node);
+      if (free.isPresent()) {
+        try (var _ = free.get()) {
+          if (!node.isRunning()) {
+            node.start();
+          }
+        }
+      }
     }
   }
 
   @Override
   public void close() {
-    stopping = true;
+    stopping.countDown();
     lanes.forEach(Thread::interrupt);
     uninterruptedLanes.forEach(Thread::interrupt);
     placements.close();

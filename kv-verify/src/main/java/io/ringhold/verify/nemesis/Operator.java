@@ -1,25 +1,27 @@
 package io.ringhold.verify.nemesis;
 
-import static org.awaitility.Awaitility.await;
-
 import io.ringhold.client.ClusterState;
 import io.ringhold.client.KvAdmin;
 import io.ringhold.client.KvException;
 import io.ringhold.client.NodeStatus;
 import io.ringhold.verify.ProcessCluster;
 import io.ringhold.verify.ServerProcess;
+import io.ringhold.verify.nemesis.Patience.Found;
+import io.ringhold.verify.nemesis.Patience.Look;
+import io.ringhold.verify.nemesis.Patience.NotYet;
+import io.ringhold.verify.nemesis.Patience.On;
 import java.time.Duration;
-import java.util.Objects;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /// Looks at the cluster, changes it, and waits until it has settled. Repeats whatever fails
 /// meanwhile.
 final class Operator {
-  /// Pauses of 75 s, one after the other, leave shards without a majority for minutes.
-  private static final Duration TIMEOUT = Duration.ofMinutes(8);
-
   private static final Duration POLL = Duration.ofMillis(300);
   private static final Duration PROMPT_POLL = Duration.ofMillis(20);
 
@@ -36,66 +38,113 @@ final class Operator {
           "SPLIT_RUNNING");
 
   private final KvAdmin admin;
+  private final Patience patience;
 
-  Operator(KvAdmin admin) {
+  Operator(KvAdmin admin, Patience patience) {
     this.admin = admin;
+    this.patience = patience;
   }
 
   KvAdmin admin() {
     return admin;
   }
 
-  /// Waits its turn: the other lanes leave a node free for moments only.
-  static Victims.Claim claim(Callable<Optional<Victims.Claim>> ask) {
-    return await("a node of nobody's")
-        .atMost(TIMEOUT)
-        .pollInterval(POLL)
-        .until(ask, Optional::isPresent)
-        .orElseThrow();
+  /// For a fault that has not begun. Waits its turn: the other lanes leave a node free for moments
+  /// only.
+  ///
+  /// @throws InterruptedException also when the time for faults is over
+  Victims.Claim pick(Supplier<Optional<Victims.Claim>> ask) throws InterruptedException {
+    Optional<Victims.Claim> claim =
+        patience.until(
+            "a node to harm",
+            On.ANOTHER_FAULT,
+            POLL,
+            () -> {
+              if (patience.isHealed()) {
+                return new Found<>(Optional.empty());
+              }
+              Optional<Victims.Claim> free = ask.get();
+              return free.isPresent() ? new Found<>(free) : new NotYet<>("none can be spared");
+            });
+    return claim.orElseThrow(InterruptedException::new);
+  }
+
+  /// For a fault that cannot end without this node.
+  Victims.Claim claim(Victims victims, ServerProcess node) throws InterruptedException {
+    return patience.until(
+        node.name() + " to be free",
+        On.ANOTHER_FAULT,
+        POLL,
+        () ->
+            victims
+                .of(node)
+                .<Look<Victims.Claim>>map(Found::new)
+                .orElseGet(() -> new NotYet<>("another fault has it")));
   }
 
   ClusterState state() {
     return admin.cluster().known();
   }
 
-  ClusterState awaitState() {
-    return retry("the state of the cluster", this::state);
+  ClusterState awaitState() throws InterruptedException {
+    return ask("the state of the cluster", POLL, () -> new Found<>(state()));
   }
 
   /// What a node says of itself.
-  NodeStatus awaitStatus(ServerProcess node) {
-    return retry("the status of " + node.name(), () -> admin.status(ProcessCluster.endpoint(node)));
+  NodeStatus status(ServerProcess node) {
+    return admin.status(ProcessCluster.endpoint(node));
   }
 
-  private static <T> T retry(String what, Callable<T> ask) {
-    return await(what)
-        .atMost(TIMEOUT)
-        .pollInterval(POLL)
-        .ignoreExceptionsInstanceOf(KvException.class)
-        .until(ask, Objects::nonNull);
+  NodeStatus awaitStatus(ServerProcess node) throws InterruptedException {
+    return ask("the status of " + node.name(), POLL, () -> new Found<>(status(node)));
   }
 
   /// No move goes on any more: every shard has all the replicas that it should have, caught up.
-  void awaitSettled() {
-    until("the moves to end", () -> state().unfinishedMoves().isEmpty());
+  void awaitSettled() throws InterruptedException {
+    until("the moves to end", state -> state.unfinishedMoves().isEmpty(), Obstacles::moves);
   }
 
-  static void until(String what, Callable<Boolean> condition) {
-    until(what, POLL, condition);
+  /// @param why says what stands in the way while it does not hold
+  void until(String what, Predicate<ClusterState> holds, Function<ClusterState, String> why)
+      throws InterruptedException {
+    ask(what, POLL, () -> look(holds, why));
   }
 
-  /// For what does not last.
-  static void soon(String what, Callable<Boolean> condition) {
-    until(what, PROMPT_POLL, condition);
+  /// For a phase of a move, which does not last.
+  void soon(String what, Predicate<ClusterState> holds) throws InterruptedException {
+    ask(what, PROMPT_POLL, () -> look(holds, Obstacles::moves));
   }
 
-  private static void until(String what, Duration poll, Callable<Boolean> condition) {
-    await(what)
-        .atMost(TIMEOUT)
-        .pollInterval(poll)
-        .ignoreExceptionsMatching(
-            e -> e instanceof KvException kv && kv.kind() != KvException.Kind.REFUSED)
-        .until(condition);
+  private Look<ClusterState> look(
+      Predicate<ClusterState> holds, Function<ClusterState, String> why) {
+    ClusterState state = state();
+    return holds.test(state) ? new Found<>(state) : new NotYet<>(why.apply(state));
+  }
+
+  void untilAll(String what, List<ServerProcess> nodes, Predicate<ServerProcess> holds)
+      throws InterruptedException {
+    ask(
+        what,
+        POLL,
+        () -> {
+          var late = nodes.stream().filter(holds.negate()).map(ServerProcess::name).toList();
+          return late.isEmpty() ? new Found<>(nodes) : new NotYet<>("not yet " + late);
+        });
+  }
+
+  private <T> T ask(String what, Duration poll, Supplier<Look<T>> look)
+      throws InterruptedException {
+    return patience.until(
+        what,
+        On.CLUSTER,
+        poll,
+        () -> {
+          try {
+            return look.get();
+          } catch (KvException e) {
+            return new NotYet<>(Obstacles.refusal(e));
+          }
+        });
   }
 
   interface Change {
@@ -104,34 +153,49 @@ final class Operator {
 
   /// Decides again whenever the cluster has changed meanwhile or cannot be asked. A refusal after a
   /// try of unknown outcome means that the change was made by that one.
-  void change(Change change) {
-    var doubt = new boolean[1];
-    until(
-        "a change of the cluster",
+  ///
+  /// @param what such as "the removal of node-1"
+  void change(String what, Change change) throws InterruptedException {
+    var doubt = new AtomicBoolean();
+    patience.until(
+        what,
+        On.CLUSTER,
+        POLL,
         () -> {
           try {
             change.from(state().epoch());
-            return true;
           } catch (KvException e) {
-            doubt[0] |= e.kind() == KvException.Kind.INDETERMINATE;
-            if (e.kind() != KvException.Kind.REFUSED || PASSING.contains(e.reason())) {
-              return false;
+            if (e.kind() == KvException.Kind.INDETERMINATE) {
+              doubt.set(true);
             }
-            if (!doubt[0]) {
+            if (e.kind() != KvException.Kind.REFUSED || PASSING.contains(e.reason())) {
+              return new NotYet<>(Obstacles.refusal(e));
+            }
+            if (!doubt.get()) {
               throw e;
             }
-            return true;
           }
+          return new Found<>(what);
         });
   }
 
   /// Every replica of a node is open again, or was made anew.
-  void awaitWhole(ServerProcess node) {
-    until(
+  void awaitWhole(ServerProcess node) throws InterruptedException {
+    ask(
         "all replicas of " + node.name(),
-        () ->
-            awaitStatus(node).replicas().stream().allMatch(replica -> replica.problem().isEmpty())
-                && state().unfinishedMoves().stream()
-                    .noneMatch(move -> move.concerns(node.name())));
+        POLL,
+        () -> {
+          List<String> problems =
+              status(node).replicas().stream()
+                  .filter(replica -> !replica.problem().isEmpty())
+                  .map(replica -> "shard %d: %s".formatted(replica.shard(), replica.problem()))
+                  .toList();
+          return look(
+              state ->
+                  problems.isEmpty()
+                      && state.unfinishedMoves().stream()
+                          .noneMatch(move -> move.concerns(node.name())),
+              state -> "problems %s; %s".formatted(problems, Obstacles.moves(state)));
+        });
   }
 }

@@ -52,9 +52,9 @@ final class Reopenings {
   }
 
   private void reopen(Fault fault, Random random) throws IOException, InterruptedException {
-    Victims.Claim deposed = Operator.claim(() -> victims.leader(random));
+    Victims.Claim deposed = operator.pick(() -> victims.leader(random));
     ServerProcess leader = deposed.node();
-    try (var reopened = Operator.claim(() -> another(leader, random))) {
+    try (var reopened = operator.pick(() -> another(leader, random))) {
       ServerProcess follower = reopened.node();
       String what = "%s, as soon as %s is back".formatted(follower.name(), leader.name());
       List<ServerProcess> rest = new ArrayList<>(cluster.nodes());

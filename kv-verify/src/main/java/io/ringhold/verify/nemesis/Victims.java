@@ -32,6 +32,11 @@ final class Victims {
       return node;
     }
 
+    /// The node counts as down for the rest of the run, but those who need this very one get it.
+    void lose() {
+      keepAsLost(node);
+    }
+
     /// Once is enough; later it may be somebody else's.
     @Override
     public void close() {
@@ -45,6 +50,7 @@ final class Victims {
   private final ProcessCluster cluster;
   private final KvClient client;
   private final Set<ServerProcess> claimed = new HashSet<>();
+  private final Set<ServerProcess> lost = new HashSet<>();
 
   Victims(ProcessCluster cluster, KvClient client) {
     this.cluster = cluster;
@@ -85,7 +91,7 @@ final class Victims {
   synchronized List<Claim> all() {
     List<ServerProcess> running =
         cluster.nodes().stream().filter(ServerProcess::isRunning).toList();
-    return running.stream().anyMatch(claimed::contains)
+    return !lost.isEmpty() || running.stream().anyMatch(claimed::contains)
         ? List.of()
         : running.stream().flatMap(node -> claim(node).stream()).toList();
   }
@@ -112,17 +118,27 @@ final class Victims {
   }
 
   private synchronized Optional<Claim> firstFree(List<ServerProcess> nodes) {
-    if (claimed.size() >= sparable()) {
+    var out = new HashSet<>(lost);
+    out.retainAll(cluster.nodes());
+    out.addAll(claimed);
+    if (out.size() >= sparable()) {
       return Optional.empty();
     }
     return nodes.stream()
-        .filter(ServerProcess::isRunning)
+        .filter(node -> node.isRunning() && !out.contains(node))
         .flatMap(node -> claim(node).stream())
         .findFirst();
   }
 
   private Optional<Claim> claim(ServerProcess node) {
-    return claimed.add(node) ? Optional.of(new Claim(node)) : Optional.empty();
+    // A node may have left since the caller chose it, and would never answer again.
+    return cluster.nodes().contains(node) && claimed.add(node)
+        ? Optional.of(new Claim(node))
+        : Optional.empty();
+  }
+
+  private synchronized void keepAsLost(ServerProcess node) {
+    lost.add(node);
   }
 
   private synchronized void release(ServerProcess node) {

@@ -81,6 +81,9 @@ public final class HtmlReport {
     table("Faults", "fault", "times", summary.faults());
     times("Longest pause of writes", summary.writePauses());
     times("Longest standstill with a majority in reach", summary.standstills());
+    Map<String, Long> byFault = new TreeMap<>();
+    summary.standstillsByFault().forEach((kind, time) -> byFault.put(kind, time.toMillis()));
+    table("Longest standstill by kind of fault", "during or just after", "ms", byFault);
     page.append("</div>");
     return page.append("</html>\n").toString();
   }

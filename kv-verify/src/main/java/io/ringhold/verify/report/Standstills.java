@@ -15,10 +15,13 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// How long a shard answered nobody though a majority of its voters was in reach.
 ///
@@ -38,12 +41,33 @@ final class Standstills {
   /// A client that was refused waits a moment before it asks again.
   private static final long REST_NANOS_MAX = 1_000_000_000;
 
-  /// The longest time in which a shard stood still.
+  /// Shorter ones are the usual gaps between answers.
+  private static final Duration NOTABLE = Duration.ofMillis(100);
+
+  /// For so long after its end a fault is suspected: a node that is back is cold, and takes over
+  /// shards.
+  private static final long AFTERMATH_NANOS = Duration.ofSeconds(5).toNanos();
+
+  private static final Comparator<Standstill> BY_LENGTH = Comparator.comparing(Standstill::length);
+
+  /// A time in which a shard stood still.
   ///
   /// @param writes whether it answered no write, rather than no read
   record Standstill(int shard, boolean writes, long beginNanos, long endNanos) {
     Duration length() {
       return Duration.ofNanos(endNanos - beginNanos);
+    }
+
+    private boolean isNotable() {
+      return length().compareTo(NOTABLE) >= 0;
+    }
+
+    /// The faults that were active meanwhile, or had just ended.
+    private List<FaultLog.Event> suspects(List<FaultLog.Event> faults) {
+      return faults.stream()
+          .filter(fault ->
+              fault.beginNanos() < endNanos && fault.endNanos() >= beginNanos - AFTERMATH_NANOS)
+          .toList();
     }
   }
 
@@ -51,10 +75,11 @@ final class Standstills {
 
   private Standstills() {}
 
-  /// The longest one of each shard that was asked for anything while it had a majority.
-  static Map<Integer, Standstill> of(
+  /// Those that are worth a look: the longest of each shard that was asked for anything while it
+  /// had a majority, and all from [#NOTABLE] on.
+  static List<Standstill> of(
       List<Operation> history, List<Placement> placements, List<FaultLog.Spell> spells) {
-    Map<Integer, Standstill> longest = new TreeMap<>();
+    List<Standstill> all = new ArrayList<>();
     Map<Integer, List<Reach.Span>> reach = new HashMap<>();
     long begin = history.stream().mapToLong(Operation::startNanos).min().orElse(0);
     long end = history.stream().mapToLong(Operation::endNanos).max().orElse(0);
@@ -63,14 +88,43 @@ final class Standstills {
           List<Reach.Span> spans =
               reach.computeIfAbsent(
                   traffic.shard, shard -> Reach.of(shard, placements, spells, begin, end));
-          longestSilence(operations, spans, begin + START.toNanos())
-              .ifPresent(silence ->
-                  longest.merge(
-                      traffic.shard,
+          List<Standstill> found =
+              silencesInReach(operations, spans, begin + START.toNanos())
+                  .map(silence ->
                       new Standstill(
-                          traffic.shard, traffic.writes, silence.beginNanos(), silence.endNanos()),
-                      (one, other) -> one.length().compareTo(other.length()) < 0 ? other : one));
+                          traffic.shard, traffic.writes, silence.beginNanos(), silence.endNanos()))
+                  .toList();
+          found.stream().filter(Standstill::isNotable).forEach(all::add);
+          found.stream().max(BY_LENGTH).filter(longest -> !longest.isNotable()).ifPresent(all::add);
         });
+    return all;
+  }
+
+  static Map<Integer, Standstill> longestByShard(List<Standstill> standstills) {
+    return standstills.stream()
+        .collect(
+            Collectors.toMap(
+                Standstill::shard,
+                standstill -> standstill,
+                BinaryOperator.maxBy(BY_LENGTH),
+                TreeMap::new));
+  }
+
+  /// For each kind of fault that took place, the longest notable one that it may have caused. One
+  /// that no fault explains is listed as `none`.
+  static Map<String, Duration> longestByFault(
+      List<Standstill> standstills, List<FaultLog.Event> faults) {
+    Map<String, Duration> longest = new TreeMap<>();
+    faults.forEach(fault -> longest.put(fault.kind(), Duration.ZERO));
+    for (Standstill standstill : standstills) {
+      if (standstill.isNotable()) {
+        List<String> kinds =
+            standstill.suspects(faults).stream().map(FaultLog.Event::kind).toList();
+        for (String kind : kinds.isEmpty() ? List.of("none") : kinds) {
+          longest.merge(kind, standstill.length(), BinaryOperator.maxBy(Comparator.naturalOrder()));
+        }
+      }
+    }
     return longest;
   }
 
@@ -82,13 +136,31 @@ final class Standstills {
             new Violation(
                 "standstill",
                 "shard " + standstill.shard,
-                "no %s was answered for %.1f s, from %.1f s after the beginning, though a majority of its voters was in reach"
+                "no %s was answered for %.1f s, from %.1f s after the beginning, though a majority of its voters was in reach; %s"
                     .formatted(
                         standstill.writes ? "write" : "read",
                         standstill.length().toNanos() / 1e9,
-                        (standstill.beginNanos - evidence.beginNanos()) / 1e9),
+                        (standstill.beginNanos - evidence.beginNanos()) / 1e9,
+                        inWords(standstill.suspects(evidence.faults()), evidence.beginNanos())),
                 List.of()))
         .toList();
+  }
+
+  private static String inWords(List<FaultLog.Event> faults, long beginNanos) {
+    if (faults.isEmpty()) {
+      return "no fault was active or had just ended";
+    }
+    return faults.stream()
+        .map(fault ->
+            String.format(
+                Locale.ROOT,
+                "%s %s (%s) from %.1f to %.1f s",
+                fault.kind(),
+                fault.fault(),
+                fault.what(),
+                (fault.beginNanos() - beginNanos) / 1e9,
+                (fault.endNanos() - beginNanos) / 1e9))
+        .collect(Collectors.joining(", ", "faults: ", ""));
   }
 
   private static Map<Traffic, List<Operation>> byTraffic(List<Operation> history) {
@@ -128,7 +200,7 @@ final class Standstills {
   }
 
   /// @param started when the first answer must have been given
-  private static Optional<Reach.Span> longestSilence(
+  private static Stream<Reach.Span> silencesInReach(
       List<Operation> operations, List<Reach.Span> reach, long started) {
     long first =
         operations.stream()
@@ -144,8 +216,7 @@ final class Standstills {
                     new Reach.Span(
                         Math.max(from, Math.max(silence.beginNanos(), span.beginNanos())),
                         Math.min(silence.endNanos(), span.endNanos()))))
-        .filter(span -> span.endNanos() > span.beginNanos())
-        .max(Comparator.comparingLong(span -> span.endNanos() - span.beginNanos()));
+        .filter(span -> span.endNanos() > span.beginNanos());
   }
 
   /// Times in which somebody waited and nobody got an answer.

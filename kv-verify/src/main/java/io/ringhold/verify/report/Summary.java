@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 /// @param faults how many, for each kind, such as `kill`, and each of a kind, such as `kill leader`
 /// @param writePauses the longest time in which no write to a shard was acknowledged
 /// @param standstills the longest time in which a shard answered nobody though it had a majority
+/// @param standstillsByFault the longest of them during or just after each kind of fault
 /// @param judgement of the checkers, and what else must not be: shards that stood still, changes of
 ///   the cluster that nobody had asked for, entries that are lost
 /// @param reasons why the run would be VOID; empty if nothing is missing
@@ -33,6 +34,7 @@ public record Summary(
     Map<String, Long> faults,
     Map<Integer, Duration> writePauses,
     Map<Integer, Duration> standstills,
+    Map<String, Duration> standstillsByFault,
     Judgement judgement,
     List<String> reasons,
     List<String> notLookedAt,
@@ -40,8 +42,9 @@ public record Summary(
   public static Summary of(Evidence evidence) {
     Duration length = Duration.ofNanos(evidence.endNanos() - evidence.beginNanos());
     List<String> reasons = Missing.in(evidence, length);
-    Map<Integer, Standstills.Standstill> standstills =
+    List<Standstills.Standstill> all =
         Standstills.of(evidence.history(), Placements.of(evidence.sights()), evidence.spells());
+    Map<Integer, Standstills.Standstill> standstills = Standstills.longestByShard(all);
     Judgement judgement =
         evidence
             .judgement()
@@ -73,6 +76,7 @@ public record Summary(
                     Standstills.Standstill::length,
                     (one, _) -> one,
                     TreeMap::new)),
+        Standstills.longestByFault(all, evidence.faults()),
         judgement,
         reasons,
         NotChecked.of(evidence),

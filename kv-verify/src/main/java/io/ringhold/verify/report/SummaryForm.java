@@ -36,6 +36,7 @@ public final class SummaryForm {
         .with("keys", evidence.judgement().keys())
         .with("faults", numbers(summary.faults()))
         .with("faults_left_out", texts(evidence.faultsLeftOut()))
+        .with("longest_standstill_ms_by_fault", millis(summary.standstillsByFault()))
         .with("longest_write_pause_ms", millis(summary.writePauses()))
         .with("longest_standstill_ms", millis(summary.standstills()))
         .with("replica_differences", texts(evidence.differences()))
@@ -64,9 +65,9 @@ public final class SummaryForm {
     return struct;
   }
 
-  private static Json millis(Map<Integer, Duration> byShard) {
+  private static Json millis(Map<?, Duration> times) {
     var struct = Json.object();
-    byShard.forEach((shard, time) -> struct.with(Integer.toString(shard), time.toMillis()));
+    times.forEach((name, time) -> struct.with(name.toString(), time.toMillis()));
     return struct;
   }
 

@@ -116,11 +116,13 @@ final class AvailableRun {
 
   private final Run.Plan plan;
   private final RunProgress progress;
+  private final Halt halt;
   private final Queue<Step> history = new ConcurrentLinkedQueue<>();
   private final List<String> violations = new ArrayList<>();
   private final List<String> mishaps = new ArrayList<>();
 
-  AvailableRun(Run.Plan plan, RunProgress progress) {
+  AvailableRun(Run.Plan plan, RunProgress progress, Halt halt) {
+    this.halt = halt;
     this.plan = plan;
     this.progress = progress;
   }
@@ -144,16 +146,22 @@ final class AvailableRun {
             connections.stream().map(one -> one.available(KEYSPACE)).toList(), this::record);
     try (var faults = FaultLog.create(plan.out().resolve("faults.jsonl"));
         var patient = cluster.client();
-        var nemesis = stage.nemesis(plan, faults, _ -> {})) {
+        var nemesis = stage.nemesis(plan, faults, _ -> {}, progress)) {
+      halt.whenAsked(nemesis::hurry);
       KvAdmin admin = patient.admin();
       create(admin);
       clients.start(Math.max(plan.clients(), Clients.MIN), plan.seed());
       progress.phase("letting things go wrong");
       nemesis.start();
-      Thread.sleep(plan.length());
+      if (!halt.sleep(plan.length())) {
+        mishaps.add(Halt.reason(plan.length()));
+      }
       progress.phase("healing everything");
       nemesis.stop();
       mishaps.addAll(nemesis.failures());
+      nemesis
+          .violations()
+          .forEach(stuck -> violations.add(stuck.subject() + ": " + stuck.message()));
       clients.stop();
       Duration healing = awaitEqualReplicas(admin);
       readEverything(clients, patient.available(KEYSPACE));

@@ -75,12 +75,15 @@ final class Run {
 
   private final Plan plan;
   private final Watcher watcher;
+  private final Halt halt;
   private final Queue<Operation> history = new ConcurrentLinkedQueue<>();
   private final List<String> mishaps = new ArrayList<>();
   private List<Nemesis.Intended> intended = List.of();
+  private List<Violation> stuck = List.of();
   private List<Sight> sights = List.of();
 
-  Run(Plan plan, Watcher watcher) {
+  Run(Plan plan, Watcher watcher, Halt halt) {
+    this.halt = halt;
     this.plan = plan;
     this.watcher = watcher;
   }
@@ -136,7 +139,9 @@ final class Run {
       watcher.phase("loading keyspace %s of %s".formatted(keyspace, cluster.endpoints()));
       try (var load = new Load(cluster, options(keyspace), recording(writer))) {
         load.start();
-        Thread.sleep(plan.length);
+        if (!halt.sleep(plan.length)) {
+          mishaps.add(Halt.reason(plan.length));
+        }
         end(load);
       }
       ReplicaComparison replicas = compare(() -> ReplicaComparison.of(client));
@@ -170,18 +175,23 @@ final class Run {
       throws IOException, InterruptedException {
     Consumer<Operation> recording = recording(writer);
     try (var load = new Load(stage.cluster().options(), options(""), recording);
-        var nemesis = stage.nemesis(plan, faults, recording)) {
+        var nemesis = stage.nemesis(plan, faults, recording, watcher)) {
+      halt.whenAsked(nemesis::hurry);
       load.start();
-      Thread.sleep(CALM);
-      watcher.phase("letting things go wrong");
-      nemesis.start();
       Duration healed = plan.length.dividedBy(PARTS_HEALED);
-      Thread.sleep(plan.length.minus(CALM).minus(healed));
+      if (halt.sleep(CALM)) {
+        watcher.phase("letting things go wrong");
+        nemesis.start();
+        halt.sleep(plan.length.minus(CALM).minus(healed));
+      }
       watcher.phase("healing everything");
       nemesis.stop();
-      Thread.sleep(healed);
+      if (!halt.sleep(healed)) {
+        mishaps.add(Halt.reason(plan.length));
+      }
       end(load);
       mishaps.addAll(nemesis.failures());
+      stuck = nemesis.violations();
       intended = nemesis.intended();
       sights = nemesis.sights();
     }
@@ -214,7 +224,7 @@ final class Run {
             sights,
             mishaps,
             replicas,
-            judgement(operations, split).and(deaths)));
+            judgement(operations, split).and(deaths).and(stuck)));
   }
 
   private Judgement judgement(List<Operation> operations, boolean split) {

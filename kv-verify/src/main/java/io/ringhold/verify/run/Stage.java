@@ -47,7 +47,7 @@ record Stage(
     }
   }
 
-  Nemesis nemesis(Run.Plan plan, FaultLog log, Consumer<Operation> history) {
+  Nemesis nemesis(Run.Plan plan, FaultLog log, Consumer<Operation> history, Run.Watcher watcher) {
     return new Nemesis(
         cluster,
         network,
@@ -55,7 +55,9 @@ record Stage(
         clocks,
         log,
         history,
+        watcher::phase,
         plan.faults().kinds(),
+        plan.clients(),
         plan.length(),
         plan.seed());
   }

@@ -13,6 +13,7 @@ import io.ringhold.verify.available.KeyCheck;
 import io.ringhold.verify.check.Judgement;
 import io.ringhold.verify.check.SplitHistory;
 import io.ringhold.verify.check.Violation;
+import io.ringhold.verify.history.CutHistory;
 import io.ringhold.verify.history.HistoryReader;
 import io.ringhold.verify.history.Operation;
 import io.ringhold.verify.nemesis.Need;
@@ -29,6 +30,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -42,6 +45,7 @@ import picocli.CommandLine.Option;
     description = {
       "Servers of this checkout run on this machine; as root each has a network of its own, which can",
       "be cut. DIR gets history.jsonl, faults.jsonl, summary.json and report.html.",
+      "Ctrl-C or SIGTERM ends the faults and judges what there is; a second one ends it at once.",
       "",
       "Exit codes: 0 no contradiction, 1 violated, 2 usage, 3 the run shows nothing (VOID)."
     })
@@ -49,6 +53,7 @@ final class VerifyCommand implements Callable<Integer> {
   private static final int VIOLATIONS_SHOWN = 5;
 
   private final Console console;
+  private final Supplier<Halt> halts;
 
   @Option(
       names = "--endpoints",
@@ -84,7 +89,8 @@ final class VerifyCommand implements Callable<Integer> {
       split = ",",
       paramLabel = "KIND",
       description = {
-        "kill, power, pause, partition, loss, slow, wipe, membership, reopen, disk, clock, sessions;",
+        "kill, power, pause, partition, loss, slow, wipe, membership, reopen, disk, clock,",
+        "sessions, overload;",
         "all: those of these that are possible here; none: no faults;",
         "split and grow, which are not part of all.",
         "A kind that you name must take place, or the run is VOID.",
@@ -128,7 +134,8 @@ final class VerifyCommand implements Callable<Integer> {
 
   @Mixin private final CredentialOptions credentials;
 
-  VerifyCommand(Console console) {
+  VerifyCommand(Console console, Supplier<Halt> halts) {
+    this.halts = halts;
     this.credentials = new CredentialOptions(console);
     this.console = console;
   }
@@ -145,11 +152,19 @@ final class VerifyCommand implements Callable<Integer> {
   }
 
   private int check(Path file) throws IOException {
-    List<Operation> history;
+    HistoryReader.Read read;
     try {
-      history = HistoryReader.read(file);
+      read = HistoryReader.read(file);
     } catch (HistoryReader.MalformedException e) {
       throw Failure.usage(String.valueOf(e.getMessage()));
+    }
+    List<Operation> history =
+        read.cutOff() ? CutHistory.whole(read.operations()) : read.operations();
+    if (read.cutOff()) {
+      console.say(
+          "note: line %d of %s was cut off, so writes that were under way are missing; it is left out, with %d operations that may have seen them"
+              .formatted(
+                  read.operations().size() + 1, file, read.operations().size() - history.size()));
     }
     Judgement judgement =
         SplitHistory.is(history, shards)
@@ -161,7 +176,8 @@ final class VerifyCommand implements Callable<Integer> {
               .with("operations", history.size())
               .with("keys", judgement.keys())
               .with("violations", judgement.violations().size())
-              .with("undecided", judgement.undecided().size()));
+              .with("undecided", judgement.undecided().size())
+              .with("cut_off", read.cutOff()));
     } else {
       console.line(
           "%s operations on %s keys: %s violations, %d keys not decided"
@@ -183,7 +199,7 @@ final class VerifyCommand implements Callable<Integer> {
     Summary summary;
     try (var progress = RunProgress.start(console, plan.length())) {
       announce(plan, progress);
-      summary = new Run(plan, progress).carryOut();
+      summary = new Run(plan, progress, halt(progress)).carryOut();
     }
     Json.Struct json = SummaryForm.json(summary);
     Files.writeString(plan.out().resolve("summary.json"), json + "\n");
@@ -209,7 +225,7 @@ final class VerifyCommand implements Callable<Integer> {
     AvailableRun.Result result;
     try (var progress = RunProgress.start(console, plan.length())) {
       announce(plan, progress);
-      result = new AvailableRun(plan, progress).carryOut();
+      result = new AvailableRun(plan, progress, halt(progress)).carryOut();
     }
     Files.writeString(plan.out().resolve("summary.json"), result.json() + "\n");
     if (result.verdict() == Verdict.OK) {
@@ -218,6 +234,13 @@ final class VerifyCommand implements Callable<Integer> {
     (output.json() ? List.of(result.json().toString()) : result.lines(VIOLATIONS_SHOWN))
         .forEach(console::line);
     return exitCode(result.verdict());
+  }
+
+  private Halt halt(RunProgress progress) {
+    Halt halt = halts.get();
+    halt.whenAsked(() ->
+        progress.phase("ending early, with a report; a second signal ends at once, without one"));
+    return halt;
   }
 
   private void announce(Run.Plan plan, RunProgress progress) {
@@ -295,6 +318,14 @@ final class VerifyCommand implements Callable<Integer> {
                 Units.duration(summary.length()),
                 Units.duration(summary.longestWritePause()),
                 Units.duration(summary.longestStandstill())));
+    if (!summary.standstillsByFault().isEmpty()) {
+      console.line(
+          summary.standstillsByFault().entrySet().stream()
+              .map(kind -> kind.getKey() + " " + Units.duration(kind.getValue()))
+              .collect(
+                  Collectors.joining(
+                      ", ", "longest pause with a majority in reach, by fault: ", "")));
+    }
     console.line("faults: " + summary.faults());
     summary.evidence().faultsLeftOut().forEach(kinds -> console.line("left out: " + kinds));
     if (!summary.notLookedAt().isEmpty()) {

@@ -49,7 +49,7 @@ class HistoryTest {
     try (var writer = HistoryWriter.create(file)) {
       history.forEach(writer::write);
     }
-    assertThat(HistoryReader.read(file)).isEqualTo(history);
+    assertThat(HistoryReader.read(file)).isEqualTo(new HistoryReader.Read(history, false));
   }
 
   @Test
@@ -59,5 +59,19 @@ class HistoryTest {
     assertThatThrownBy(() -> HistoryReader.read(file))
         .isInstanceOf(HistoryReader.MalformedException.class)
         .hasMessageContaining("line 1");
+  }
+
+  @Test
+  void theFileHasOnlyWholeLinesAtAnyMoment() throws Exception {
+    Path file = directory.resolve("history.jsonl");
+    var put = new Action.Put("k", "v".repeat(1_000), Condition.NONE);
+    try (var writer = HistoryWriter.create(file)) {
+      for (int i = 0; i < 200; i++) {
+        writer.write(new Operation(1, put, i, i, new Outcome.Unknown("DEADLINE")));
+        String written = Files.readString(file);
+        assertThat(written.isEmpty() || written.endsWith("\n")).as("after %d lines", i).isTrue();
+      }
+      assertThat(file).isNotEmptyFile();
+    }
   }
 }

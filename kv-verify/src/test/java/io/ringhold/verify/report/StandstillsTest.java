@@ -66,7 +66,7 @@ class StandstillsTest {
   }
 
   private Duration longest() {
-    var standstill = Standstills.of(history, placements, spells).get(0);
+    var standstill = Standstills.longestByShard(Standstills.of(history, placements, spells)).get(0);
     return standstill == null ? Duration.ZERO : standstill.length();
   }
 
@@ -153,7 +153,7 @@ class StandstillsTest {
           new Outcome.Ok(new Receipt(0, 1, 1), List.of(), List.of()));
     }
     assertThat(longest()).isEqualTo(Duration.ofSeconds(20));
-    assertThat(Standstills.of(history, placements, spells).values())
+    assertThat(Standstills.longestByShard(Standstills.of(history, placements, spells)).values())
         .singleElement()
         .returns(true, Standstills.Standstill::writes);
   }

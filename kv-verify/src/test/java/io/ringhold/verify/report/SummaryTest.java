@@ -101,4 +101,31 @@ class SummaryTest {
         .contains("<svg", "kill leader", "color-scheme", "Not looked at: faults of the kinds")
         .doesNotContain("http");
   }
+
+  @Test
+  void aStandstillIsPutDownToTheFaultsThatWereActiveOrHadJustEnded() {
+    var run = new PlantedRun(23_000, 10_000, 21_000);
+    run.sights = List.of(new Sight(States.state(1), 0, 23_000 * MILLI));
+    run.history.add(
+        new Operation(
+            2,
+            new Action.Put("retry/0", "in vain", Condition.NONE),
+            9_999 * MILLI,
+            21_010 * MILLI,
+            NO_LEADER));
+    run.faults =
+        List.of(
+            fault("pause", "any 5 s", 100, 2_000),
+            fault("kill", "leader", 7_000, 9_000),
+            fault("clock", "ahead", 12_000, 13_000),
+            fault("loss", "one", 22_000, 22_500));
+    Summary summary = run.summary();
+    assertThat(summary.violations().getFirst().message())
+        .endsWith(
+            "faults: kill leader (node-1) from 7.0 to 9.0 s, clock ahead (node-1) from 12.0 to 13.0 s");
+    assertThat(SummaryForm.json(summary).toString())
+        .contains(
+            "\"longest_standstill_ms_by_fault\":{\"clock\":11001,\"kill\":11001,\"loss\":0,\"pause\":0}");
+    assertThat(HtmlReport.of(summary)).contains("by kind of fault", "<td>kill<td class=n>11,001");
+  }
 }

@@ -43,7 +43,8 @@ class FaultChoiceTest {
   @Test
   void allMeansAllThatIsPossibleAndSplitsNoShard() {
     FaultChoice all = choice(false, "all");
-    assertThat(all.words()).isEqualTo("kill, power, pause, wipe, membership, disk, sessions");
+    assertThat(all.words())
+        .isEqualTo("kill, power, pause, wipe, membership, disk, sessions, overload");
     assertThat(all.leftOut())
         .containsExactly("partition, loss, slow, reopen: no root", "clock: no library");
   }

@@ -64,7 +64,33 @@ class MainTest {
     assertThat(err.toString(StandardCharsets.UTF_8)).contains("line 1");
     assertThat(run("--nemesis", "kill,earthquake")).isEqualTo(ExitCode.USAGE);
     assertThat(err.toString(StandardCharsets.UTF_8))
-        .contains("earthquake", "disk, clock, sessions, split, grow, all and none");
+        .contains("earthquake", "disk, clock, sessions, overload, split, grow, all and none");
     assertThat(run("--nodes", "many")).isEqualTo(ExitCode.USAGE);
+  }
+
+  @Test
+  void aLastLineThatWasCutOffIsLeftOutWithANote() throws Exception {
+    assertThat(check(PUT + SEEN + SEEN.substring(0, 30))).isEqualTo(ExitCode.OK);
+    assertThat(out.toString(StandardCharsets.UTF_8)).contains("2 operations", "0 violations");
+    assertThat(err.toString(StandardCharsets.UTF_8)).contains("line 3", "cut off");
+  }
+
+  @Test
+  void whatCameBeforeTheCutIsStillJudged() throws Exception {
+    assertThat(check(PUT + MISSED + SEEN.substring(0, 30))).isEqualTo(ExitCode.REFUSED);
+  }
+
+  @Test
+  void aReadOfAWriteThatWasUnderWayAtTheCutIsNoViolation() throws Exception {
+    String seenByAnother =
+        "{\"process\":2,\"get\":\"k\",\"start\":5,\"end\":6,\"ok\":{\"shard\":0,\"term\":1,\"index\":2,\"entries\":[[\"k\",\"b\",2]]}}\n";
+    assertThat(check(PUT + seenByAnother + "{\"process\":1,\"put")).isEqualTo(ExitCode.OK);
+    assertThat(check(PUT + seenByAnother)).as("without a cut").isEqualTo(ExitCode.REFUSED);
+  }
+
+  @Test
+  void halfALineAnywhereElseIsMisuse() throws Exception {
+    assertThat(check(PUT + SEEN.substring(0, 30) + "\n")).isEqualTo(ExitCode.USAGE);
+    assertThat(check("no history")).isEqualTo(ExitCode.USAGE);
   }
 }

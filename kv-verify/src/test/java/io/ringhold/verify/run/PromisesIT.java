@@ -48,7 +48,7 @@ class PromisesIT {
 
   private boolean isCaught(BrokenPromise broken, int seconds) throws Exception {
     Files.createDirectories(directory.resolve(seconds + " s"));
-    Summary summary = new Run(plan(broken, seconds), new Silent()).carryOut();
+    Summary summary = new Run(plan(broken, seconds), new Silent(), new Halt()).carryOut();
     System.out.printf(
         "PromisesIT, %s: %d operations in %d s, %s; %s%n",
         broken, summary.count(), seconds, summary.faults(), summary.judgement().byChecker());

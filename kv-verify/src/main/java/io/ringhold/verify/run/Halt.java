@@ -1,0 +1,40 @@
+package io.ringhold.verify.run;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/// The wish of a user that a run ends now and is judged as far as it has come. For many threads.
+final class Halt {
+  private final CompletableFuture<Long> askedAtNanos = new CompletableFuture<>();
+
+  /// Returns how long ago it was asked for first.
+  Duration ask(long nowNanos) {
+    askedAtNanos.complete(nowNanos);
+    return Duration.ofNanos(nowNanos - askedAtNanos.join());
+  }
+
+  /// At once if it was asked for already.
+  void whenAsked(Runnable action) {
+    var _ = askedAtNanos.thenRun(action);
+  }
+
+  /// Returns whether all the time has passed without a halt.
+  boolean sleep(Duration time) throws InterruptedException {
+    try {
+      askedAtNanos.get(time.toNanos(), TimeUnit.NANOSECONDS);
+      return false;
+    } catch (TimeoutException _) {
+      return true;
+    } catch (ExecutionException e) {
+      throw new AssertionError("nothing makes it fail", e);
+    }
+  }
+
+  /// Why a run that was halted is not OK.
+  static String reason(Duration planned) {
+    return "a signal ended the run before its %d s were over".formatted(planned.toSeconds());
+  }
+}
