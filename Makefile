@@ -20,7 +20,7 @@ menu:
 	@echo "make manifests  copy the CRD, the operator's rights and the alerts to where charts and kustomize need them"
 	@echo "make sbom    the libraries that Ringhold contains, as CycloneDX, in target/bom.json"
 	@echo "make alerts  check the alert rules and run their tests; needs promtool"
-	@echo "make bench   ops/s, latency and CPU of a 3-node cluster, beside etcd when it is installed"
+	@echo "make bench   ops/s, latency, CPU and failover of a 3-node cluster, beside etcd when it is installed"
 	@echo "make bench-storage  ns and garbage of our storage engine, beside RocksDB"
 	@echo "./kv --help  the command line"
 

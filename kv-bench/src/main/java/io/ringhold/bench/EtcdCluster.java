@@ -2,11 +2,13 @@ package io.ringhold.bench;
 
 import java.io.File;
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -14,13 +16,18 @@ import java.util.stream.Stream;
 
 /// A cluster of the installed etcd, with its defaults: every write is synced to disk by a majority,
 /// every read is linearizable.
-final class EtcdCluster {
+final class EtcdCluster implements Cluster {
   // etcd refuses writes at 2 GiB of history; a long run may write more.
   private static final long QUOTA_BYTES = 8L << 30;
 
   static final String NAME = "etcd";
 
-  private EtcdCluster() {}
+  private final Path program;
+  private final Servers servers;
+  private final List<Member> members =
+      IntStream.range(0, RingholdCluster.NODES).mapToObj(Member::free).toList();
+  private final List<Process> processes = new ArrayList<>();
+  private final Subject subject;
 
   private record Member(String name, int clientPort, int peerPort) {
     static Member free(int number) {
@@ -49,22 +56,69 @@ final class EtcdCluster {
         .findFirst();
   }
 
-  static Subject start(Path program, Servers servers) throws IOException, InterruptedException {
-    var members = IntStream.range(0, RingholdCluster.NODES).mapToObj(Member::free).toList();
-    List<Long> pids = new ArrayList<>();
+  /// Starts it.
+  EtcdCluster(Path program, Servers servers) throws IOException, InterruptedException {
+    this.program = program;
+    this.servers = servers;
     for (Member member : members) {
-      var process = start(program, member, members, servers.directory());
-      servers.add(process.toHandle());
-      pids.add(process.pid());
+      processes.add(start(member));
     }
     var store = new EtcdStore(members.stream().map(Member::client).toList());
     Servers.awaitWrites(NAME, store);
-    return new Subject(NAME, store, pids);
+    subject = new Subject(NAME, store, processes.stream().map(Process::pid).toList());
   }
 
-  private static Process start(Path program, Member member, List<Member> all, Path directory)
-      throws IOException {
-    var cluster = all.stream().map(m -> m.name() + "=" + m.peer()).collect(Collectors.joining(","));
+  @Override
+  public Subject subject() {
+    return subject;
+  }
+
+  @Override
+  public OptionalInt leaderIfWhole() {
+    var leader = OptionalInt.empty();
+    try {
+      for (int node = 0; node < members.size(); node++) {
+        int port = members.get(node).clientPort();
+        if (!Page.at(port, "/health").text().contains("\"true\"")) {
+          return OptionalInt.empty();
+        }
+        if (Page.at(port, "/metrics").sum("etcd_server_is_leader ") == 1) {
+          leader = OptionalInt.of(node);
+        }
+      }
+      return leader;
+    } catch (IOException _) {
+      return OptionalInt.empty();
+    }
+  }
+
+  @Override
+  public void kill(int node) {
+    processes.get(node).destroyForcibly();
+  }
+
+  @Override
+  public void revive(int node) throws IOException, InterruptedException {
+    if (!processes.get(node).waitFor(PATIENCE)) {
+      throw new IOException(members.get(node).name() + " does not end");
+    }
+    processes.set(node, start(members.get(node)));
+  }
+
+  @Override
+  public void roll() throws IOException, InterruptedException {
+    for (int node = 0; node < members.size(); node++) {
+      processes.get(node).destroy();
+      revive(node);
+      awaitWhole();
+    }
+  }
+
+  /// A member that has data ignores the `--initial` flags.
+  private Process start(Member member) throws IOException {
+    Path directory = servers.directory();
+    var cluster =
+        members.stream().map(m -> m.name() + "=" + m.peer()).collect(Collectors.joining(","));
     var command =
         List.of(
             program.toString(),
@@ -77,9 +131,12 @@ final class EtcdCluster {
             "--initial-cluster=" + cluster,
             "--initial-cluster-state=new",
             "--quota-backend-bytes=" + QUOTA_BYTES);
-    return new ProcessBuilder(command)
-        .redirectErrorStream(true)
-        .redirectOutput(directory.resolve(member.name() + ".log").toFile())
-        .start();
+    var process =
+        new ProcessBuilder(command)
+            .redirectErrorStream(true)
+            .redirectOutput(Redirect.appendTo(directory.resolve(member.name() + ".log").toFile()))
+            .start();
+    servers.add(process.toHandle());
+    return process;
   }
 }

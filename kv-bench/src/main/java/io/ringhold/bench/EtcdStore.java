@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.ringhold.bench.etcd.KVGrpc;
@@ -13,8 +14,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// etcd, over its public gRPC API. Requests go to the members in turn, as etcd's own clients send
-/// them.
+/// etcd, over its public gRPC API. Requests go to the connected members in turn, as etcd's own
+/// clients send them.
 final class EtcdStore implements Store {
   private static final ByteString TO_THE_END = ByteString.copyFrom(new byte[1]);
   private static final int DEADLINE_SECONDS = 10;
@@ -32,7 +33,11 @@ final class EtcdStore implements Store {
   }
 
   private KVGrpc.KVBlockingStub next() {
-    var channel = channels.get(Math.floorMod(turn.getAndIncrement(), channels.size()));
+    int first = Math.floorMod(turn.getAndIncrement(), channels.size());
+    var channel = channels.get(first);
+    for (int i = 1; i < channels.size() && channel.getState(true) != ConnectivityState.READY; i++) {
+      channel = channels.get((first + i) % channels.size());
+    }
     return KVGrpc.newBlockingStub(channel).withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS);
   }
 

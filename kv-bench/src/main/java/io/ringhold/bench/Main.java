@@ -21,11 +21,29 @@ import picocli.CommandLine.Option;
     description = {
       "Puts, gets, scans of 100 and a mix of puts and gets, at several numbers of outstanding requests,",
       "against a new 3-node cluster of this checkout and, where etcd is installed, a new 3-node etcd.",
+      "Then how long writes pause when the leader is killed, and in a rolling restart.",
       "Servers and load share this machine; CPU is that of the server processes alone."
     })
 final class Main implements Callable<Integer> {
   private static final int KEYS_MIN = 200;
   private static final Duration IDLE = Duration.ofSeconds(20);
+  private static final double PRIME_SECONDS = 180;
+  private static final double SHORT_PRIME_SECONDS = 24;
+
+  private enum Part {
+    THROUGHPUT,
+    FAILOVER,
+    ROLL,
+    OVERLOAD
+  }
+
+  @Option(
+      names = "--only",
+      split = ",",
+      paramLabel = "PART",
+      description =
+          "Of ${COMPLETION-CANDIDATES}. Default: the first three; beside anything but etcd, the first.")
+  private @Nullable List<Part> only;
 
   @Option(
       names = "--endpoints",
@@ -91,10 +109,9 @@ final class Main implements Callable<Integer> {
 
   @Option(
       names = "--prime",
-      defaultValue = "180",
       description =
-          "Warm-up before the first measurement: at most so many seconds of load on each store. It ends earlier when the JVMs have compiled nearly everything. Default: ${DEFAULT-VALUE}.")
-  private double prime;
+          "Warm-up before the first measurement: at most so many seconds of load on each store. It ends earlier when the JVMs have compiled nearly everything. Default: 180, or 24 without THROUGHPUT.")
+  private @Nullable Double prime;
 
   @Option(
       names = "--rounds",
@@ -120,6 +137,7 @@ final class Main implements Callable<Integer> {
   private boolean json;
 
   private final Path home = Path.of(System.getProperty("ringhold.home", "."));
+  private final List<Cluster> clusters = new ArrayList<>();
 
   public static void main(String[] arguments) {
     System.exit(
@@ -134,25 +152,57 @@ final class Main implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException, ExecutionException {
+    List<Part> parts = parts();
     List<Subject> subjects = new ArrayList<>();
     try (var servers = new Servers(data == null ? home.resolve("kv-bench/target") : data)) {
-      start(subjects, servers);
-      measure(subjects);
+      start(subjects, servers, parts);
+      var records = new Records(Math.max(keys, KEYS_MIN));
+      var cells = new Rounds(subjects, records, rounds, nanos(warmUp), nanos(seconds));
+      cells.fill();
+      if (parts.contains(Part.THROUGHPUT)) {
+        cells.prime(workloads, nanos(prime == null ? PRIME_SECONDS : prime));
+        measure(cells);
+      } else {
+        cells.prime(List.of(Workload.PUT), nanos(prime == null ? SHORT_PRIME_SECONDS : prime));
+      }
+      for (Cluster cluster : clusters) {
+        stress(cluster, records, parts);
+      }
     } finally {
       subjects.forEach(Subject::close);
     }
     return CommandLine.ExitCode.OK;
   }
 
-  private void start(List<Subject> subjects, Servers servers)
+  private List<Part> parts() {
+    boolean throughputAlone =
+        endpoints != null || withAvailable || withTls || withHttp || withRheaKv;
+    if (only == null) {
+      return throughputAlone || other != null
+          ? List.of(Part.THROUGHPUT)
+          : List.of(Part.THROUGHPUT, Part.FAILOVER, Part.ROLL);
+    }
+    if (throughputAlone && !only.equals(List.of(Part.THROUGHPUT))) {
+      throw new IllegalArgumentException(
+          "--endpoints, --available, --tls, --http and --rheakv measure only the throughput");
+    }
+    return only;
+  }
+
+  private Subject keep(Cluster cluster) {
+    clusters.add(cluster);
+    return cluster.subject();
+  }
+
+  private void start(List<Subject> subjects, Servers servers, List<Part> parts)
       throws IOException, InterruptedException {
     if (endpoints != null) {
       subjects.add(new Subject("ringhold", new RingholdStore(endpoints), List.of()));
       return;
     }
-    subjects.add(RingholdCluster.start("ringhold", home, servers));
+    subjects.add(keep(new RingholdCluster("ringhold", home, servers)));
     if (other != null) {
-      subjects.add(RingholdCluster.start("other", other.toAbsolutePath(), servers));
+      subjects.add(keep(new RingholdCluster("other", other.toAbsolutePath(), servers)));
       return;
     }
     if (withAvailable) {
@@ -178,16 +228,30 @@ final class Main implements Callable<Integer> {
     var etcd = EtcdCluster.installed();
     if (etcd.isEmpty()) {
       System.err.println("bench: etcd is not installed, so Ringhold is measured alone");
-    } else if (!withoutEtcd) {
-      subjects.add(EtcdCluster.start(etcd.get(), servers));
+    } else if (!withoutEtcd && !parts.equals(List.of(Part.OVERLOAD))) {
+      subjects.add(keep(new EtcdCluster(etcd.get(), servers)));
     }
   }
 
-  private void measure(List<Subject> subjects) throws InterruptedException, ExecutionException {
-    var records = new Records(Math.max(keys, KEYS_MIN));
-    var cells = new Rounds(subjects, records, rounds, nanos(warmUp), nanos(seconds));
-    cells.fill();
-    cells.prime(workloads, nanos(prime));
+  /// Overload comes first, because the other parts leave cold JVMs behind.
+  private void stress(Cluster cluster, Records records, List<Part> parts)
+      throws IOException, InterruptedException, ExecutionException {
+    if (parts.contains(Part.OVERLOAD) && cluster instanceof RingholdCluster ringhold) {
+      print(Overload.of(ringhold, records));
+    }
+    if (parts.contains(Part.FAILOVER)) {
+      print(Failover.of(cluster, records));
+    }
+    if (parts.contains(Part.ROLL)) {
+      print(Roll.of(cluster, records));
+    }
+  }
+
+  private void print(Finding finding) {
+    System.out.println(json ? finding.json() : finding.line());
+  }
+
+  private void measure(Rounds cells) throws InterruptedException, ExecutionException {
     if (!json) {
       System.out.printf(
           Locale.ROOT,
@@ -195,10 +259,10 @@ final class Main implements Callable<Integer> {
           Runtime.getRuntime().availableProcessors(),
           Records.KEY_BYTES,
           Records.VALUE_BYTES,
-          records.count(),
+          cells.records().count(),
           rounds,
           seconds);
-      System.out.println(Report.head(subjects.stream().map(Subject::name).toList()));
+      System.out.println(Report.head(cells.subjects().stream().map(Subject::name).toList()));
     }
     for (Workload workload : workloads) {
       for (int atOnce : outstanding) {

@@ -1,50 +1,130 @@
 package io.ringhold.bench;
 
+import io.ringhold.client.KvClientOptions;
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/// A cluster of this checkout's server, started as a user would: with `./kv local up`.
-final class RingholdCluster {
+/// A cluster of this checkout's server, run as a user would: with `./kv local`.
+final class RingholdCluster implements Cluster {
   static final int NODES = 3;
 
+  private static final int MANAGEMENT_PORT_OFFSET = 300;
+  private static final Duration LOOK_AGAIN = Duration.ofMillis(500);
   private static final Pattern PID = Pattern.compile("\"pid\":(\\d+)");
 
-  private RingholdCluster() {}
+  private final String name;
+  private final Path home;
+  private final Servers servers;
+  private final int port;
+  private final RingholdStore store;
+  private final Subject subject;
+  private List<ProcessHandle> nodes = List.of();
 
+  /// Starts it.
+  ///
   /// @param name of the subject, and of its directory
   /// @param home of the checkout
-  static Subject start(String name, Path home, Servers servers)
+  RingholdCluster(String name, Path home, Servers servers)
       throws IOException, InterruptedException {
-    int port = Ports.base(NODES);
-    Path directory = servers.directory().resolve(name);
-    var command =
-        List.of(
-            home.resolve("kv").toString(),
-            "local",
-            "up",
-            "--json",
-            "--detach",
-            "--nodes",
-            Integer.toString(NODES),
-            "--base-port",
-            Integer.toString(port),
-            "--data",
-            directory.toString());
-    var builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
+    this.name = name;
+    this.home = home;
+    this.servers = servers;
+    port = Ports.base(NODES);
+    local("up", "--detach", "--nodes=" + NODES, "--base-port=" + port);
+    store = new RingholdStore(options());
+    subject = new Subject(name, store, nodes.stream().map(ProcessHandle::pid).toList());
+  }
+
+  /// Runs a command of `kv local` after which all nodes run.
+  private void local(String... arguments) throws IOException, InterruptedException {
+    var command = new ArrayList<>(List.of(home.resolve("kv").toString(), "local"));
+    command.addAll(List.of(arguments));
+    command.addAll(List.of("--json", "--data", servers.directory().resolve(name).toString()));
+    var builder = new ProcessBuilder(command).redirectError(Redirect.INHERIT);
     // The user's own commands shall go on meaning the user's own cluster.
     builder.environment().put("XDG_STATE_HOME", servers.directory().toString());
-    var up = builder.start();
-    var answer = new String(up.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    var pids = PID.matcher(answer).results().map(pid -> Long.valueOf(pid.group(1))).toList();
-    pids.forEach(pid -> ProcessHandle.of(pid).ifPresent(servers::add));
-    if (up.waitFor() != 0 || pids.size() != NODES) {
-      throw new IOException("the Ringhold cluster did not start, see above");
+    var kv = builder.start();
+    servers.add(kv.toHandle());
+    // Its servers outlive it, and it does not name them when it fails or is interrupted.
+    while (!kv.waitFor(LOOK_AGAIN)) {
+      kv.children().forEach(servers::add);
     }
-    var endpoints = IntStream.range(0, NODES).mapToObj(i -> "127.0.0.1:" + (port + i)).toList();
-    return new Subject(name, new RingholdStore(endpoints), pids);
+    var answer = new String(kv.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    nodes =
+        PID.matcher(answer)
+            .results()
+            .flatMap(pid -> ProcessHandle.of(Long.parseLong(pid.group(1))).stream())
+            .toList();
+    nodes.forEach(servers::add);
+    if (kv.exitValue() != 0 || nodes.size() != NODES) {
+      throw new IOException("kv local " + arguments[0] + " failed, see above");
+    }
+  }
+
+  KvClientOptions options() {
+    return KvClientOptions.to(
+        IntStream.range(0, NODES).mapToObj(i -> "127.0.0.1:" + (port + i)).toArray(String[]::new));
+  }
+
+  @Override
+  public Subject subject() {
+    return subject;
+  }
+
+  @Override
+  public OptionalInt leaderIfWhole() {
+    String leader = store.leaderIfWhole();
+    return IntStream.range(0, NODES).filter(node -> leader.equals("node-" + node)).findFirst();
+  }
+
+  @Override
+  public void kill(int node) {
+    nodes.get(node).destroyForcibly();
+  }
+
+  @Override
+  public void revive(int node) throws IOException, InterruptedException {
+    local("start", Integer.toString(node));
+  }
+
+  @Override
+  public void roll() throws IOException, InterruptedException {
+    local("roll");
+  }
+
+  /// Of each node.
+  List<Page> metrics() throws IOException {
+    List<Page> pages = new ArrayList<>();
+    for (int node = 0; node < NODES; node++) {
+      pages.add(metrics(node));
+    }
+    return pages;
+  }
+
+  private Page metrics(int node) throws IOException {
+    return Page.at(port + MANAGEMENT_PORT_OFFSET + node, "/q/metrics");
+  }
+
+  /// Of each node.
+  List<Long> heapMibAfterGc() throws IOException, InterruptedException {
+    String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+    List<Long> heaps = new ArrayList<>();
+    for (int node = 0; node < NODES; node++) {
+      var gc = new ProcessBuilder(jcmd, Long.toString(nodes.get(node).pid()), "GC.run");
+      gc.redirectOutput(Redirect.DISCARD).redirectError(Redirect.INHERIT);
+      if (gc.start().waitFor() != 0) {
+        throw new IOException("jcmd could not collect the garbage of node-" + node);
+      }
+      heaps.add(metrics(node).sum("jvm_memory_used_bytes{area=\"heap\"") >> 20);
+    }
+    return heaps;
   }
 }

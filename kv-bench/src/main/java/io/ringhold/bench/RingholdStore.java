@@ -2,6 +2,8 @@ package io.ringhold.bench;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ringhold.client.Answer;
+import io.ringhold.client.ClusterHealth;
 import io.ringhold.client.ClusterMap;
 import io.ringhold.client.Condition;
 import io.ringhold.client.KvClient;
@@ -55,6 +57,14 @@ final class RingholdStore implements Store {
   @Override
   public void close() {
     client.close();
+  }
+
+  /// The node that leads the one shard of a new cluster; empty unless all shards are whole.
+  String leaderIfWhole() {
+    return client.admin().health() instanceof Answer.Known<ClusterHealth>(var health)
+            && health.level() == ClusterHealth.Level.WHOLE
+        ? health.shards().getLast().leader()
+        : "";
   }
 
   /// An AVAILABLE keyspace of the same cluster.

@@ -1,0 +1,38 @@
+package io.ringhold.bench;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.OptionalInt;
+
+/// Servers that the bench has started, and may stop and start again. Nodes are numbered from 0.
+sealed interface Cluster permits RingholdCluster, EtcdCluster {
+  Duration PATIENCE = Duration.ofSeconds(60);
+
+  Subject subject();
+
+  /// Empty unless all nodes are healthy and one of them leads.
+  OptionalInt leaderIfWhole();
+
+  /// With SIGKILL; does not wait for the end.
+  void kill(int node);
+
+  /// Starts a node that was killed.
+  void revive(int node) throws IOException, InterruptedException;
+
+  /// Restarts each node with SIGTERM, the next one when all are healthy again.
+  void roll() throws IOException, InterruptedException;
+
+  /// Returns the leader.
+  default int awaitWhole() throws IOException, InterruptedException {
+    long giveUp = System.nanoTime() + PATIENCE.toNanos();
+    while (System.nanoTime() - giveUp < 0) {
+      OptionalInt leader = leaderIfWhole();
+      if (leader.isPresent()) {
+        return leader.getAsInt();
+      }
+      Thread.sleep(Duration.ofMillis(500));
+    }
+    throw new IOException(
+        "%s is not healthy after %d s".formatted(subject().name(), PATIENCE.toSeconds()));
+  }
+}

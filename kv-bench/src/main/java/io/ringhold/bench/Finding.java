@@ -1,0 +1,10 @@
+package io.ringhold.bench;
+
+/// What a store did under one kind of stress.
+sealed interface Finding permits Failover, Roll, Overload {
+  /// For people.
+  String line();
+
+  /// One object.
+  String json();
+}

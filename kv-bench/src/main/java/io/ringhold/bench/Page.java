@@ -1,0 +1,32 @@
+package io.ringhold.bench;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.net.Proxy;
+import java.net.URI;
+
+/// What a server on this machine answers to an HTTP GET.
+record Page(String text) {
+  private static final int TIMEOUT_MILLIS = 10_000;
+
+  /// Throws when the answer is an error, too.
+  static Page at(int port, String path) throws IOException {
+    var url = URI.create("http://127.0.0.1:" + port + path).toURL();
+    var connection = url.openConnection(Proxy.NO_PROXY);
+    connection.setConnectTimeout(TIMEOUT_MILLIS);
+    connection.setReadTimeout(TIMEOUT_MILLIS);
+    try (var in = connection.getInputStream()) {
+      return new Page(new String(in.readAllBytes(), UTF_8));
+    }
+  }
+
+  /// The sum of the Prometheus series that begin like this; 0 when there is none.
+  long sum(String prefix) {
+    return (long)
+        text.lines()
+            .filter(line -> line.startsWith(prefix))
+            .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+            .sum();
+  }
+}

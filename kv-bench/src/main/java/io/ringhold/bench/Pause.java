@@ -1,0 +1,27 @@
+package io.ringhold.bench;
+
+import java.time.Duration;
+
+/// The longest time in which no write was acknowledged to any client.
+final class Pause {
+  private long lastNanos;
+  private long longestNanos;
+
+  Pause(long begunNanos) {
+    lastNanos = begunNanos;
+  }
+
+  /// Threads may report out of order.
+  synchronized void acknowledged(long atNanos) {
+    long gap = atNanos - lastNanos;
+    if (gap > 0) {
+      longestNanos = Math.max(longestNanos, gap);
+      lastNanos = atNanos;
+    }
+  }
+
+  /// A pause that is not over yet counts, too.
+  synchronized Duration longest(long nowNanos) {
+    return Duration.ofNanos(Math.max(longestNanos, nowNanos - lastNanos));
+  }
+}

@@ -1,0 +1,63 @@
+package io.ringhold.bench;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
+
+/// What clients that write in a closed loop notice of a rolling restart.
+record Roll(String store, long pauseMillis, long failed, long requests) implements Finding {
+  private static final int CLIENTS = 64;
+  private static final Duration BEFORE_AND_AFTER = Duration.ofSeconds(3);
+
+  static Roll of(Cluster cluster, Records records) throws IOException, InterruptedException {
+    Subject subject = cluster.subject();
+    cluster.awaitWhole();
+    var pause = new Pause(System.nanoTime());
+    var requests = new LongAdder();
+    var failed = new LongAdder();
+    var over = new AtomicBoolean();
+    Runnable client =
+        () -> {
+          while (!over.get()) {
+            requests.increment();
+            try {
+              Workload.PUT.request(subject.store(), records, ThreadLocalRandom.current());
+              pause.acknowledged(System.nanoTime());
+            } catch (RuntimeException e) {
+              subject.complain(e);
+              failed.increment();
+            }
+          }
+        };
+    Duration longest;
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      try {
+        for (int i = 0; i < CLIENTS; i++) {
+          threads.execute(client);
+        }
+        Thread.sleep(BEFORE_AND_AFTER);
+        cluster.roll();
+        Thread.sleep(BEFORE_AND_AFTER);
+        longest = pause.longest(System.nanoTime());
+      } finally {
+        over.set(true);
+      }
+    }
+    return new Roll(subject.name(), longest.toMillis(), failed.sum(), requests.sum());
+  }
+
+  @Override
+  public String line() {
+    return "roll      %-9s writes pause for %d ms at most; %d of %d requests of %d clients failed"
+        .formatted(store, pauseMillis, failed, requests, CLIENTS);
+  }
+
+  @Override
+  public String json() {
+    return "{\"store\":\"%s\",\"workload\":\"roll\",\"pause_millis\":%d,\"errors\":%d,\"requests\":%d}"
+        .formatted(store, pauseMillis, failed, requests);
+  }
+}
