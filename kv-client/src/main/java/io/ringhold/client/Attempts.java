@@ -1,6 +1,7 @@
 package io.ringhold.client;
 
 import io.grpc.MethodDescriptor;
+import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.client.Failure.Verdict;
 import io.ringhold.client.KvException.Kind;
 import java.time.Duration;
@@ -37,6 +38,7 @@ final class Attempts {
   private @Nullable String avoid;
   private int shard;
   private int hops;
+  private long beganAtNanos;
 
   /// The attempts of a call.
   ///
@@ -63,6 +65,7 @@ final class Attempts {
     while (true) {
       shard = routing.shard(mapCache.clusterMap(deadline));
       Target target = mapCache.target(shard, avoid);
+      beganAtNanos = System.nanoTime();
       try {
         R answer = channels.call(target, method, request, deadline.remaining(attemptTimeout));
         mapCache.answered(target);
@@ -71,7 +74,7 @@ final class Attempts {
       } catch (FailedException e) {
         try {
           learn(target, e.failure());
-          pause(target, e.failure());
+          pause(target, e.failure(), method);
         } catch (InterruptedException interrupted) {
           Thread.currentThread().interrupt();
           throw givenUp(e.failure());
@@ -113,7 +116,11 @@ final class Attempts {
       case UNREACHABLE, STRANGER -> mapCache.silent(target.address());
       case LOST -> {
         doubt = changes ? failure : null;
-        mapCache.silent(target.address());
+        if (isOnlySlow(target.address())) {
+          mapCache.refresh();
+        } else {
+          mapCache.silent(target.address());
+        }
       }
       case IN_DOUBT -> {
         doubt = changes ? failure : null;
@@ -122,14 +129,24 @@ final class Attempts {
     }
   }
 
-  private void pause(Target target, Failure failure) throws InterruptedException {
+  /// It has answered others during this attempt, and lately. The way round it, through a follower,
+  /// would cost it more.
+  private boolean isOnlySlow(String address) {
+    return mapCache.hasAnsweredSince(address, beganAtNanos)
+        && mapCache.hasAnsweredSince(address, System.nanoTime() - attemptTimeout.toNanos() / 2);
+  }
+
+  private void pause(Target target, Failure failure, MethodDescriptor<?, ?> method)
+      throws InterruptedException {
     boolean redirected =
         ELSEWHERE.contains(failure.reason()) && !target.equals(mapCache.target(shard, avoid));
     if (redirected && ++hops <= HOPS_AT_ONCE && !deadline.remaining().isZero()) {
       return;
     }
+    // A renewal that waited its turn behind other retries would cost its holder the lock.
     boolean addsToTheLoad =
-        failure.verdict() == Verdict.LOST || failure.reason().equals("OVERLOADED");
+        (failure.verdict() == Verdict.LOST || failure.reason().equals("OVERLOADED"))
+            && !method.equals(KvGrpc.getRenewLeaseMethod());
     do {
       if (!deadline.sleep(backoff.next(failure.retryAfter()))) {
         throw givenUp(failure);

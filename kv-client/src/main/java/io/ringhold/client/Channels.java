@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -52,12 +53,24 @@ final class Channels implements AutoCloseable {
 
   // A connection, how it is used, and the same with the header that forbids to forward.
   private record Link(
-      ManagedChannel connection, Pipeline way, Pipeline direct, Deadline toConnect) {
+      ManagedChannel connection,
+      Pipeline way,
+      Pipeline direct,
+      AtomicReference<@Nullable Deadline> toSend) {
     /// A request can be left unsent on a good connection, while a slow node takes no more calls.
-    boolean isWorthKeeping() {
+    /// But a channel can also call itself ready for ever without a connection (grpc-java 12958).
+    boolean isWorthKeeping(Duration patience) {
+      toSend.compareAndSet(null, Deadline.in(patience));
+      Deadline end = toSend.get();
       ConnectivityState state = connection.getState(false);
-      return state == ConnectivityState.READY
-          || (state == ConnectivityState.CONNECTING && !toConnect.remaining().isZero());
+      return (state == ConnectivityState.READY || state == ConnectivityState.CONNECTING)
+          && (end == null || !end.remaining().isZero());
+    }
+
+    void sent() {
+      if (toSend.get() != null) {
+        toSend.set(null);
+      }
     }
 
     Pipeline to(Target target) {
@@ -79,7 +92,9 @@ final class Channels implements AutoCloseable {
       throws FailedException {
     var link = link(target.address());
     try {
-      return link.to(target).call(method, request, timeout);
+      R answer = link.to(target).call(method, request, timeout);
+      link.sent();
+      return answer;
     } catch (FailedException e) {
       throw failed(e, target.address(), link);
     }
@@ -160,15 +175,17 @@ final class Channels implements AutoCloseable {
             ClientInterceptors.intercept(
                 channel, MetadataUtils.newAttachHeadersInterceptor(forbidding)),
             attemptTimeout),
-        Deadline.in(connectTimeout));
+        new AtomicReference<>(Deadline.in(connectTimeout)));
   }
 
   private FailedException failed(FailedException e, String address, Link link) {
+    if (e.failure().verdict() != Verdict.UNREACHABLE) {
+      link.sent();
+      return e;
+    }
     // gRPC would wait longer and longer before it connects again; a new channel tries at once, when
     // we decide to.
-    if (e.failure().verdict() == Verdict.UNREACHABLE
-        && !link.isWorthKeeping()
-        && links.remove(address, link)) {
+    if (!link.isWorthKeeping(connectTimeout) && links.remove(address, link)) {
       link.connection().shutdown();
     }
     return e;

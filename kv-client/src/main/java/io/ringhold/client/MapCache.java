@@ -31,6 +31,8 @@ final class MapCache {
   private final List<String> endpoints;
   private final ReentrantLock fetching = new ReentrantLock();
   private final Map<String, Long> restingUntil = new ConcurrentHashMap<>();
+  private final Map<String, Long> heardAt = new ConcurrentHashMap<>();
+  private final Set<String> asked = ConcurrentHashMap.newKeySet();
   private final AtomicLong nextRefresh = new AtomicLong(System.nanoTime());
   private final Set<String> deserted = ConcurrentHashMap.newKeySet();
   private volatile boolean reached;
@@ -128,6 +130,7 @@ final class MapCache {
     var there = map.nodes().stream().map(ClusterMap.Node::address).collect(Collectors.toSet());
     channels.retain(there);
     restingUntil.keySet().retainAll(there);
+    heardAt.keySet().retainAll(there);
   }
 
   // Null: it has become doubtful who leads.
@@ -152,10 +155,17 @@ final class MapCache {
     }
   }
 
+  // A node that has not answered the last question yet gets no further one.
   private void refreshOnce() {
     for (String address : addresses()) {
-      if (refreshFrom(address)) {
-        return;
+      if (asked.add(address)) {
+        try {
+          if (refreshFrom(address)) {
+            return;
+          }
+        } finally {
+          asked.remove(address);
+        }
       }
     }
   }
@@ -262,13 +272,19 @@ final class MapCache {
     refresh();
   }
 
+  /// Whether a node has answered a call since then, or refused one for being busy.
+  boolean hasAnsweredSince(String address, long nanos) {
+    Long at = heardAt.get(address);
+    return at != null && at - nanos > 0;
+  }
+
   /// A node cannot answer for a shard now.
   void notNow(Target target, int shard, Failure failure) {
     switch (failure.reason()) {
       case "NOT_LEADER" -> leaderIs(shard, elsewhere(target, failure.metadata().get("leader")));
       case "NO_LEADER", "SHARD_UNAVAILABLE" -> leaderIs(shard, null);
       case "NOT_READY" -> silent(target.address());
-      default -> {} // it leads and is well, only busy
+      default -> answered(target.address()); // it leads and is well, only busy
     }
   }
 
@@ -321,6 +337,7 @@ final class MapCache {
     if (!reached) { // this runs for every answer
       reached = true;
     }
+    heardAt.put(address, System.nanoTime());
     // Looked up first: nearly always there is nothing to remove.
     if (!restingUntil.isEmpty()) {
       restingUntil.remove(address);

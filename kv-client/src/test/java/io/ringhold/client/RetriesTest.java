@@ -175,6 +175,20 @@ class RetriesTest {
     }
   }
 
+  @Test
+  void aLeaderThatAnswersOthersMeanwhileIsAskedAgain() {
+    try (var client = cluster.client(LONG, LONG)) {
+      cluster
+          .node("a")
+          .next((_, observer) -> {
+            put(client);
+            observer.onError(Status.DEADLINE_EXCEEDED.asRuntimeException());
+          });
+      put(client);
+      assertThat(cluster.seen).hasSize(3).allMatch(seen -> seen.node().equals("a"));
+    }
+  }
+
   static List<StatusRuntimeException> doubtful() {
     return List.of(
         Errors.indeterminate(),

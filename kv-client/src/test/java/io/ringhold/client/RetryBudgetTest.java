@@ -12,13 +12,13 @@ class RetryBudgetTest {
   private final RetryBudget budget = new RetryBudget(nanos::get);
 
   private long retries() {
-    return IntStream.range(0, 10_000).filter(unused -> budget.take()).count();
+    return IntStream.range(0, 10_000).filter(_ -> budget.take()).count();
   }
 
   @Test
   void afterABurstOnlyAnswersAndTimeAllowMore() {
     assertThat(retries()).isEqualTo(RetryBudget.BURST);
-    IntStream.rangeClosed(0, 10 * RetryBudget.ANSWERS_PER_RETRY).forEach(i -> budget.answered());
+    IntStream.rangeClosed(0, 10 * RetryBudget.ANSWERS_PER_RETRY).forEach(_ -> budget.answered());
     assertThat(retries()).isEqualTo(10);
     nanos.addAndGet(Duration.ofSeconds(1).toNanos());
     assertThat(retries()).isEqualTo(RetryBudget.PER_SECOND);
@@ -27,7 +27,7 @@ class RetryBudgetTest {
   @Test
   void goodTimesSaveUpNoMoreThanABurst() {
     nanos.addAndGet(Duration.ofDays(1).toNanos());
-    IntStream.range(0, 100_000).forEach(i -> budget.answered());
+    IntStream.range(0, 100_000).forEach(_ -> budget.answered());
     assertThat(retries()).isEqualTo(RetryBudget.BURST);
   }
 }

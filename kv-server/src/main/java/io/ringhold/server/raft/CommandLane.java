@@ -129,9 +129,11 @@ final class CommandLane implements AutoCloseable {
 
   /// Else each write would get its turn just when its client gives up. Only a lane that has applied
   /// an entry while its first command waited is overloaded: another may have lost its majority.
+  /// Only writes are refused: a lease that is not renewed costs its holder the lock.
   private boolean wouldBeLate(Waiting next) {
     Waiting first = queue.peekFirst();
     return first != null
+        && next.command() instanceof Command.Write
         && isBusy
         && appliedAtNanos - first.sinceNanos() > 0
         && 2 * (next.sinceNanos() - first.sinceNanos()) > next.deadline().remainingNanos();

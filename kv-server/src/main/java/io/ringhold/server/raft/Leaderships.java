@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftServer;
@@ -51,29 +52,33 @@ final class Leaderships {
 
   /// To a follower that is alive, if this node leads the shard; to a fit one if there is any.
   void handOver(Replica replica) {
-    List<String> alive = alive(replica);
-    fit(replica, alive).or(() -> alive.stream().findFirst()).ifPresent(to -> give(replica, to));
+    fit(replica)
+        .or(() -> alive(replica, Long.MAX_VALUE).stream().findFirst())
+        .ifPresent(to -> give(replica, to));
   }
 
   /// Only to a follower that is fit.
   ///
-  /// @return the node that was asked to take over
+  /// @return the node that took over
   Optional<String> handOverToFit(Replica replica) {
-    return fit(replica, alive(replica)).filter(to -> give(replica, to)).map(ShardGroup::nodeOf);
+    return fit(replica).filter(to -> give(replica, to)).map(ShardGroup::nodeOf);
   }
 
-  private Optional<String> fit(Replica replica, List<String> followers) {
-    return peers.candidates(followers, replica.shard()).stream()
+  /// It must be near, too: nobody takes writes until it has the whole log.
+  private Optional<String> fit(Replica replica) {
+    return peers.candidates(alive(replica, Replica.NEAR), replica.shard()).stream()
         .filter(Candidate::isFit)
         .map(Candidate::peerId)
         .findFirst();
   }
 
   /// The followers with a vote, those that have most of the log first; none unless this node leads.
-  private List<String> alive(Replica replica) {
+  private List<String> alive(Replica replica, long entriesBehindMax) {
     try {
       List<String> voters = replica.voters();
+      long committed = replica.division().getRaftLog().getLastCommittedIndex();
       return PeerProgress.of(replica.division().getInfo()).stream()
+          .filter(follower -> committed - follower.matchIndex() <= entriesBehindMax)
           .filter(follower -> follower.lastResponseMs() < timing.prompt().toMillis())
           .sorted(
               Comparator.comparingLong(PeerProgress::matchIndex)
@@ -89,12 +94,15 @@ final class Leaderships {
 
   private boolean give(Replica replica, String peerId) {
     try {
-      transfer(replica, RaftPeerId.valueOf(peerId));
+      RaftClientReply reply = transfer(replica, RaftPeerId.valueOf(peerId));
+      if (!reply.isSuccess()) {
+        throw new IOException(String.valueOf(reply.getException()));
+      }
       return true;
     } catch (IOException | RuntimeException e) {
       LOG.log(
           Level.WARNING,
-          "shard={0} its leadership was not handed over, the others will elect: {1}",
+          "shard={0} its leadership was not handed over: {1}",
           replica.shard(),
           e.getMessage());
       return false;
@@ -106,8 +114,9 @@ final class Leaderships {
     transfer(replica, null);
   }
 
-  void transfer(Replica replica, @Nullable RaftPeerId successor) throws IOException {
-    server.transferLeadership(
+  /// A refusal or a timeout is in the reply.
+  RaftClientReply transfer(Replica replica, @Nullable RaftPeerId successor) throws IOException {
+    return server.transferLeadership(
         new TransferLeadershipRequest(
             CLIENT,
             server.getId(),

@@ -208,6 +208,9 @@ class CommandLaneTest {
     var _ = log.next();
     assertRefused(
         lane.submit(write, Deadline.in(Duration.ofMillis(50))), Refusal.Reason.OVERLOADED);
+    var renewal = new Command.Renew(Bytes.utf8("lease"), 1);
+    assertRefused(
+        lane.submit(renewal, Deadline.in(Duration.ofMillis(50))), Refusal.Reason.DEADLINE);
   }
 
   private List<Proposed> fillTheLane() throws InterruptedException {

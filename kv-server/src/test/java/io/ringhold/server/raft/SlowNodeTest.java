@@ -12,7 +12,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A node replicates the log in time, but misses the question for its clock that comes each second.
+/// A node replicates the log in time, but does not get to its clients, and misses the question for
+/// its clock that comes each second.
 @SideBySide
 class SlowNodeTest {
   /// The preferred leader.
@@ -42,6 +43,11 @@ class SlowNodeTest {
   private static void awaitQuestions(
       TestCluster cluster, String leader, int count, boolean areAnswered) {
     var asked = new AtomicInteger();
+    if (areAnswered) {
+      cluster.stuck.remove(SLOW);
+    } else {
+      cluster.stuck.add(SLOW);
+    }
     cluster.answersTime =
         (from, to) -> {
           if (from.equals(leader) && to.equals(SLOW)) {
