@@ -6,7 +6,6 @@ import io.ringhold.cli.console.Failure;
 import io.ringhold.cli.console.Json;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Supplier;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.jline.utils.Signals;
@@ -25,7 +24,8 @@ public final class Main {
   public static void main(String[] arguments) {
     // Libraries log what they then also throw.
     Logger.getLogger("").setLevel(Level.OFF);
-    System.exit(run(Console.ofProcess(), Main::bySignals, arguments));
+    Console console = Console.ofProcess();
+    System.exit(run(console, new VerifyCommand(console, Main::bySignals), arguments));
   }
 
   /// Not by a shutdown hook, beside which those run that kill the servers. A second signal leaves
@@ -44,14 +44,13 @@ public final class Main {
   }
 
   static int run(Console console, String... arguments) {
-    return run(console, Halt::new, arguments);
+    return run(console, new VerifyCommand(console), arguments);
   }
 
-  /// @param halts is asked when a run begins
-  static int run(Console console, Supplier<Halt> halts, String... arguments) {
+  static int run(Console console, VerifyCommand command, String... arguments) {
     boolean json = List.of(arguments).contains("--json");
     int exitCode =
-        new CommandLine(new VerifyCommand(console, halts))
+        new CommandLine(command)
             .setUsageHelpWidth(100)
             .setParameterExceptionHandler((e, _) ->
                 report(console, json, ExitCode.USAGE, e.getMessage() + " (see: kv verify --help)"))

@@ -134,6 +134,12 @@ final class VerifyCommand implements Callable<Integer> {
 
   @Mixin private final CredentialOptions credentials;
 
+  /// Its runs take no notice of signals.
+  VerifyCommand(Console console) {
+    this(console, Halt::new);
+  }
+
+  /// @param halts is asked when a run begins
   VerifyCommand(Console console, Supplier<Halt> halts) {
     this.halts = halts;
     this.credentials = new CredentialOptions(console);

@@ -94,6 +94,8 @@ public final class Nodes implements AutoCloseable {
         // would wait longer and longer before it connects again.
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS));
         node.resetConnectBackoff();
+      } else if (e.getStatus().getCode() == Status.Code.RESOURCE_EXHAUSTED) {
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS));
       }
       throw failure(e, mark.sent());
     }

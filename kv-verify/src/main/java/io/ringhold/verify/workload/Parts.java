@@ -1,5 +1,6 @@
 package io.ringhold.verify.workload;
 
+import static io.ringhold.verify.history.Outcome.Failed.SAYS_NOTHING;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 
@@ -41,7 +42,8 @@ record Parts(List<Action.Put> puts, SortedMap<Integer, List<Action.Put>> byShard
   }
 
   /// Unless all parts were surely not applied, nobody is told which of them were. A condition that
-  /// did not hold belongs to the part of the shard that is named.
+  /// did not hold belongs to the part of the shard that is named. The error counts the operations
+  /// of the whole batch.
   Map<Action.Batch, Outcome> failed(KvException e) {
     Outcome whole = Recorder.failure(e);
     Map<Action.Batch, Outcome> outcomes = new LinkedHashMap<>();
@@ -49,9 +51,13 @@ record Parts(List<Action.Put> puts, SortedMap<Integer, List<Action.Put>> byShard
       boolean isNamed = shard.toString().equals(e.metadata().get("shard"));
       outcomes.put(
           new Action.Batch(part),
-          whole instanceof Outcome.Failed && !isNamed
-              ? new Outcome.Failed(e.reason(), Outcome.Failed.SAYS_NOTHING)
-              : whole);
+          switch (whole) {
+            case Outcome.Failed(var reason, int inWhole, long current)
+                when isNamed && current != SAYS_NOTHING ->
+                new Outcome.Failed(reason, part.indexOf(puts.get(inWhole)), current);
+            case Outcome.Failed _ -> new Outcome.Failed(e.reason(), SAYS_NOTHING);
+            case Outcome.Ok _, Outcome.Unknown _ -> whole;
+          });
     });
     return outcomes;
   }

@@ -56,7 +56,7 @@ class PartsTest {
                 failure(
                     Kind.REFUSED,
                     "CONDITION_FAILED",
-                    Map.of("shard", "1", "operation", "1", "current_version", "7"))))
+                    Map.of("shard", "1", "operation", "2", "current_version", "7"))))
         .isEqualTo(
             Map.of(
                 SHARD_1, new Outcome.Failed("CONDITION_FAILED", 1, 7),
