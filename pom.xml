@@ -36,8 +36,9 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- The same sources make the same jars. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
-    <!-- Flags for the test JVM; other plugins (coverage) may add theirs to @{argLine}. Short tests end before the full compiler pays. -->
-    <test.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm>
+    <!-- Flags for the test JVM; other plugins (coverage) may add theirs to @{argLine}. Short tests end before the full compiler pays.
+         The number of compiler threads is explained in ServerProcess. -->
+    <test.jvm>-XX:TieredStopAtLevel=1 -XX:CICompilerCount=6 -XX:-UseDynamicNumberOfCompilerThreads -XX:+UseSerialGC</test.jvm>
     <argLine>${test.jvm}</argLine>
     <test.access>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED --add-opens=java.base/java.lang=ALL-UNNAMED -XX:+EnableDynamicAgentLoading</test.access>
     <!-- Of one test. A test that hangs fails by its name, with a dump of all threads. -->

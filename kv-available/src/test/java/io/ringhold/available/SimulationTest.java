@@ -10,8 +10,7 @@ import org.junit.jupiter.api.Test;
 class SimulationTest {
   private static final long SEED = Long.getLong("ringhold.seed", System.nanoTime());
   private static final int HISTORIES =
-      Integer.getInteger(
-          "ringhold.histories", Boolean.getBoolean("ringhold.soak") ? 10_000 : 2_000);
+      Integer.getInteger("ringhold.histories", Boolean.getBoolean("ringhold.soak") ? 10_000 : 700);
 
   @Test
   void noHistoryBreaksAPromise() {

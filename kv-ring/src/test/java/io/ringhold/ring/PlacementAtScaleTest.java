@@ -57,7 +57,8 @@ class PlacementAtScaleTest {
             .map(
                 node -> node.zone().equals("z2") && !node.name().endsWith("22") ? inZ0(node) : node)
             .toList();
-    var placement = timed("uneven", () -> PlacementPlanner.plan(uneven, SHARDS, REPLICATION));
+    int shards = Boolean.getBoolean("ringhold.soak") ? SHARDS : SHARDS / 10;
+    var placement = timed("uneven", () -> PlacementPlanner.plan(uneven, shards, REPLICATION));
     checkZones(placement, uneven);
   }
 

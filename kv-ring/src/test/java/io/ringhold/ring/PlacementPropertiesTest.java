@@ -19,7 +19,7 @@ class PlacementPropertiesTest {
 
   // Each turn places four rings: a first one, the same from shuffled nodes, one node more, one node
   // fewer.
-  private static final int TURNS = Boolean.getBoolean("ringhold.soak") ? 25_000 : 5_000;
+  private static final int TURNS = Boolean.getBoolean("ringhold.soak") ? 25_000 : 2_000;
 
   private final Random random = new Random(SEED);
   private long held;

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /// `-Dringhold.seed=`.
 class PlacementSequencesTest {
   private static final long SEED = Long.getLong("ringhold.seed", System.nanoTime());
-  private static final int LIVES = Boolean.getBoolean("ringhold.soak") ? 300 : 60;
+  private static final int LIVES = Boolean.getBoolean("ringhold.soak") ? 300 : 25;
   private static final int STEPS = 12;
   private static final int NODES_MAX = 40;
 

@@ -8,11 +8,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
-import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -33,11 +34,10 @@ class DamageTest {
   @ValueSource(strings = {".sst", "MANIFEST-", "CURRENT"})
   void noFlippedByteGivesAWrongAnswer(String kind) throws IOException {
     writeShard();
-    var random = new Random(1);
     int detected = 0;
     for (var path : filesOf(kind)) {
-      for (int at = 0; at < bytes(path).length; at++) {
-        for (int bits : new int[] {1 << random.nextInt(8), 0xff}) {
+      for (int at : places(path)) {
+        for (int bits : new int[] {1 << (at % 8), 0xff}) {
           var flipped = bytes(path).clone();
           flipped[at] ^= (byte) bits;
           var answer = answerWith(path, flipped);
@@ -54,7 +54,7 @@ class DamageTest {
   void aShortenedFileIsAlwaysNoticed(String kind) throws IOException {
     writeShard();
     for (var path : filesOf(kind)) {
-      for (int length = 0; length < bytes(path).length; length++) {
+      for (int length : places(path)) {
         var answer = answerWith(path, Arrays.copyOf(bytes(path), length));
         assertThat(answer).as("%s, %d bytes", path, length).isEqualTo(DAMAGED);
       }
@@ -82,6 +82,15 @@ class DamageTest {
     assertThat(answer()).isEqualTo(DAMAGED);
     restore();
     assertThat(answer()).isEqualTo(answers.getLast());
+  }
+
+  /// Of a table a sample, unless this is a soak. A failure names its place.
+  private List<Integer> places(Path path) throws IOException {
+    List<Integer> all = new ArrayList<>(IntStream.range(0, bytes(path).length).boxed().toList());
+    Collections.shuffle(all);
+    return path.toString().endsWith(".sst")
+        ? all.subList(0, Math.min(all.size(), Seeds.sample("ringhold.places", all.size())))
+        : all;
   }
 
   private String answerWith(Path path, byte[] damaged) throws IOException {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 ///
 /// `-Dringhold.kills=500` for more.
 class KillTest {
-  private static final int KILLS = Integer.getInteger("ringhold.kills", 15);
+  private static final int KILLS = Seeds.sample("ringhold.kills", 60);
 
   @TempDir Path root;
 

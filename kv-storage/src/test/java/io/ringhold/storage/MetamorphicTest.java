@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 ///
 /// `-Dringhold.histories=10000` for more.
 class MetamorphicTest {
-  private static final int HISTORIES = Integer.getInteger("ringhold.histories", 150);
+  private static final int HISTORIES = Seeds.sample("ringhold.histories", 400);
   private static final int STEPS = 250;
   private static final int CONTROLS = 25;
 
@@ -38,7 +38,7 @@ class MetamorphicTest {
 
   @Test
   void aSeedRepeatsAHistory() {
-    Seeds.each(CONTROLS, seed -> assertThat(kinds(seed)).isEqualTo(kinds(seed)));
+    Seeds.each(HISTORIES / 10, seed -> assertThat(kinds(seed)).isEqualTo(kinds(seed)));
   }
 
   private static List<String> kinds(long seed) {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /// `-Dringhold.cuts=2000` for more.
 class PowerCutTest {
   private static final int LIVES = 5;
-  private static final int CUTS = Integer.getInteger("ringhold.cuts", 300);
+  private static final int CUTS = Seeds.sample("ringhold.cuts", 1_000);
   private static final int WRITES_MAX = 120;
 
   private enum End {

@@ -9,7 +9,10 @@ public final class Seeds {
   private static final int MILLION = 1_000_000;
 
   /// `make soak` runs all trials, any other run a sample of them.
-  private static final int ONE_IN = Boolean.getBoolean("ringhold.soak") ? 1 : 10;
+  private static final boolean ALL = Boolean.getBoolean("ringhold.soak");
+
+  private static final int ONE_IN = 10;
+  private static final int NUMBERS_MAX = 30;
 
   private Seeds() {}
 
@@ -19,8 +22,8 @@ public final class Seeds {
   }
 
   /// How many trials to run of those of a soak, unless the property names a number.
-  static int sample(String property, int inSoak) {
-    return Integer.getInteger(property, inSoak / ONE_IN);
+  public static int sample(String property, int inSoak) {
+    return Integer.getInteger(property, ALL ? inSoak : inSoak / ONE_IN);
   }
 
   /// Runs a row of trials that have nothing to do with each other.
@@ -32,7 +35,8 @@ public final class Seeds {
   /// Runs a trial for the numbers below `end`, which are its seeds. The sample begins at another
   /// one each time.
   static void eachBelow(long end, Trial trial) {
-    each(new Random().nextInt(ONE_IN), end, ONE_IN, trial);
+    int step = ALL ? 1 : Math.max(ONE_IN, (int) (end / NUMBERS_MAX));
+    each(new Random().nextInt(step), end, step, trial);
   }
 
   private static void each(long from, long to, int step, Trial trial) {

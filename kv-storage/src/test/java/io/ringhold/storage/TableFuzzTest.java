@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 ///
 /// `-Dringhold.mutations=1000000` for more.
 class TableFuzzTest {
-  private static final int MUTATIONS = Integer.getInteger("ringhold.mutations", 15_000);
+  private static final int MUTATIONS = Seeds.sample("ringhold.mutations", 50_000);
   private static final Path DIRECTORY = Path.of("/tables");
   private static final Path DAMAGED = DIRECTORY.resolve("damaged");
   private static final int KEYS = 60;

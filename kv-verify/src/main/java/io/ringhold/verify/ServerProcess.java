@@ -27,6 +27,16 @@ public final class ServerProcess {
   private static final Duration END_TIMEOUT = Duration.ofSeconds(45);
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
+  /// For a life of seconds, compiling well costs more than it brings. Measurements need it. On busy
+  /// processors each thread gets an equal share, so one compiler thread among dozens of others
+  /// would leave the server interpreted for a minute.
+  private static final List<String> SHORT_LIFE =
+      List.of(
+          "-XX:TieredStopAtLevel=1",
+          "-XX:CICompilerCount=8",
+          "-XX:-UseDynamicNumberOfCompilerThreads",
+          "-XX:+UseSerialGC");
+
   private final String name;
   private volatile Map<String, String> environment;
   private final List<String> launcher;
@@ -109,14 +119,11 @@ public final class ServerProcess {
           "there is no packaged server in " + app + "; run `make test`");
     }
     var command = new ArrayList<>(launcher);
-    // For a life of seconds, compiling well costs more than it brings. Measurements need it.
     command.addAll(
         ServerCommand.of(
             server.toAbsolutePath().normalize(),
             app,
-            Boolean.getBoolean("ringhold.measure")
-                ? List.of()
-                : List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")));
+            Boolean.getBoolean("ringhold.measure") ? List.of() : SHORT_LIFE));
     var builder =
         new ProcessBuilder(command)
             .directory(app.toFile())

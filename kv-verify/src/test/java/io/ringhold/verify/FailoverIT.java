@@ -7,8 +7,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.ringhold.client.Condition;
 import io.ringhold.client.KvClient;
-import io.ringhold.client.ReadLevel;
 import io.ringhold.client.KvException;
+import io.ringhold.client.ReadLevel;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

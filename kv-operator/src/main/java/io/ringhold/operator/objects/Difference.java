@@ -22,7 +22,7 @@ public final class Difference {
   private Difference() {}
 
   public static boolean isNone(HasMetadata wanted, HasMetadata actual) {
-    return holds(tree(actual), tree(wanted), false);
+    return wanted.equals(actual) || holds(tree(actual), tree(wanted), false);
   }
 
   private static JsonNode tree(HasMetadata object) {

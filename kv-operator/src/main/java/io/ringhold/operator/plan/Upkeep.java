@@ -115,12 +115,16 @@ public final class Upkeep {
 
   /// Whether a rollout waits for the user's word, because only the operator itself has changed.
   public static boolean isDeferred(Observed seen) {
+    return isDeferred(seen, wanted(seen, 0));
+  }
+
+  private static boolean isDeferred(Observed seen, StatefulSet wanted) {
     return seen.spec().rollout.onOperatorUpgrade == OnOperatorUpgrade.Defer
         && seen.kube()
             .set()
+            .filter(set -> !revision(set).equals(revision(wanted)))
             .filter(set -> StatefulSets.isWish(seen.cluster(), annotations(set).get(Names.WISH)))
             .filter(set -> TlsStage.of(set.getSpec().getTemplate().getSpec()) == tls(seen))
-            .filter(set -> !revision(set).equals(revision(wanted(seen, 0))))
             .isPresent();
   }
 
@@ -130,7 +134,7 @@ public final class Upkeep {
     StatefulSet actual = seen.kube().set().orElseThrow();
     StatefulSet sized = wanted(seen, replicas);
     return withVolumesOf(
-        isDeferred(seen)
+        isDeferred(seen, sized)
             ? sized.edit().editSpec().withTemplate(actual.getSpec().getTemplate()).endSpec().build()
             : sized,
         actual);

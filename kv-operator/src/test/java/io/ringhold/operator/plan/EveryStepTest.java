@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -17,6 +18,9 @@ import org.junit.jupiter.api.TestFactory;
 /// what was.
 final class EveryStepTest {
   private static final Map<String, Consumer<World>> OPERATIONS = new LinkedHashMap<>();
+
+  /// `make soak` takes every step, any other run a sample. A failure names its step.
+  private static final int STRIDE = Boolean.getBoolean("ringhold.soak") ? 1 : 4;
 
   static {
     OPERATIONS.put("create", _ -> {});
@@ -88,7 +92,7 @@ final class EveryStepTest {
 
   private static void disturbBehindEachStep(Consumer<World> operation, Disturbance how) {
     int steps = begun(operation).converge();
-    for (int step = 0; step < steps; step++) {
+    for (int step = new Random().nextInt(Math.min(steps, STRIDE)); step < steps; step += STRIDE) {
       Run run = begun(operation);
       run.looks(step);
       run.disturb(how);

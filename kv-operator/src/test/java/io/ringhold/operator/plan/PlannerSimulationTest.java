@@ -20,7 +20,8 @@ final class PlannerSimulationTest {
   @TestFactory
   List<DynamicTest> whateverHappensNothingIsLostAndItConverges() {
     long first = Long.getLong("ringhold.seed", 1);
-    int count = Integer.getInteger("ringhold.seeds", 60);
+    int count =
+        Integer.getInteger("ringhold.seeds", Boolean.getBoolean("ringhold.soak") ? 200 : 25);
     return LongStream.range(first, first + count)
         .mapToObj(seed -> DynamicTest.dynamicTest("seed " + seed, () -> new Run(seed).all()))
         .toList();

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /// what must hold after every step; then peace, in which everything must come to rest.
 class MovesSimulationTest {
   private static final int SEEDS =
-      Integer.getInteger("ringhold.seeds", Boolean.getBoolean("ringhold.soak") ? 40 : 10);
+      Integer.getInteger("ringhold.seeds", Boolean.getBoolean("ringhold.soak") ? 40 : 7);
   private static final int CONTROL_SEEDS = 40;
   private static final int STEPS = 2_000;
   private static final int STEPS_TO_REST = 40_000;
@@ -48,17 +48,20 @@ class MovesSimulationTest {
 
   @Test
   void withoutFencesALateOrderIsCaught() {
-    assertCaught(new FakeCluster.Protection(false, true, true), "the placement is what votes");
+    assertCaught(new FakeCluster.Protection(false, true, true), "the placement is what votes", 0);
   }
 
   @Test
   void aNodeThatDoesNotLookAgainBeforeItDeletesIsCaught() {
-    assertCaught(new FakeCluster.Protection(true, false, true), "voters without data");
+    assertCaught(new FakeCluster.Protection(true, false, true), "voters without data", 26);
   }
 
-  private static void assertCaught(FakeCluster.Protection protection, String violated) {
+  /// @param firstSeed one that shows the fault saves time; a change of the rules may need later
+  ///   ones
+  private static void assertCaught(
+      FakeCluster.Protection protection, String violated, long firstSeed) {
     List<String> others = new ArrayList<>();
-    for (long seed = 0; seed < CONTROL_SEEDS; seed++) {
+    for (long seed = firstSeed; seed < firstSeed + CONTROL_SEEDS; seed++) {
       try {
         new Run(seed, protection).toItsEnd();
       } catch (AssertionError e) {

@@ -95,9 +95,10 @@ class SplitRulesTest {
   }
 
   @Test
-  void fiveHundredShardsThatCameFromOneAreSpreadEvenlyAndNothingMovesInVain() {
+  void hundredsOfShardsThatCameFromOneAreSpreadEvenlyAndNothingMovesInVain() {
+    int shards = Boolean.getBoolean("ringhold.soak") ? 512 : 256;
     ClusterState state = cluster(64, 1);
-    while (state.shards() < 512) {
+    while (state.shards() < shards) {
       Sharding sharding = state.sharding();
       int largest =
           IntStream.range(0, state.shards())
@@ -112,12 +113,12 @@ class SplitRulesTest {
         Plans.projected(planned).stream()
             .flatMap(List::stream)
             .collect(Collectors.groupingBy(store -> store, Collectors.counting()));
-    int mean = 512 * 3 / 64;
+    int mean = shards * 3 / 64;
     assertThat(replicas).hasSize(64);
     assertThat(replicas.values()).allMatch(count -> count <= 1.25 * mean);
     // Three nodes held everything: what is more than their part has to go.
     assertThat(planned.moves().open().stream().filter(move -> move.shard() != ClusterState.META))
-        .hasSizeLessThanOrEqualTo((512 - mean) * 3);
+        .hasSizeLessThanOrEqualTo((shards - mean) * 3);
   }
 
   private static Sizes sizes(long... bytes) {

@@ -2,6 +2,7 @@ package io.ringhold.storage.memtable;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringhold.storage.Seeds;
 import io.ringhold.storage.entry.Entry;
 import io.ringhold.storage.entry.EntryCursor;
 import io.ringhold.storage.entry.Span;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class MemtableTest {
   private static final byte[] DELETED = new byte[0];
+  private static final int COMPARISONS = Seeds.sample("ringhold.comparisons", 30);
 
   private final long seed = Long.getLong("ringhold.seed", System.nanoTime());
   private final Random random = new Random(seed);
@@ -47,7 +49,7 @@ class MemtableTest {
         memtable.put(key, sequence, value);
       }
       model.computeIfAbsent(key, _ -> new TreeMap<>()).put(sequence, value);
-      if (random.nextInt(writes / 20) == 0) {
+      if (sequence % (writes / COMPARISONS) == 0) {
         compare(memtable, model, 1 + random.nextLong(sequence), alphabet, lengthMax);
       }
     }

@@ -3,6 +3,7 @@ package io.ringhold.verify.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringhold.verify.Seeds;
+import io.ringhold.verify.Soak;
 import io.ringhold.verify.history.Operation;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /// A checker that passes everything is worth nothing, and neither is one that cries wolf.
 class CheckOfTheCheckerTest {
-  private static final int HISTORIES = 50;
+  private static final int HISTORIES = Soak.or(8, 50);
   private static final int CLIENTS = 10;
   private static final int OPERATIONS = 400;
   private static final double UNKNOWN_SHARE = 0.03;
@@ -28,7 +29,7 @@ class CheckOfTheCheckerTest {
   }
 
   @Test
-  void passesFiftyOfFiftyGoodHistories() {
+  void passesAllGoodHistories() {
     for (int i = 0; i < HISTORIES; i++) {
       Judgement judgement = Judgement.of(good());
       assertThat(judgement.violations()).isEmpty();
@@ -53,17 +54,17 @@ class CheckOfTheCheckerTest {
   }
 
   @Test
-  void flagsFiftyOfFiftyPlantedStaleReads() {
+  void flagsAllPlantedStaleReads() {
     flagged(() -> Lies.staleRead(good(), random));
   }
 
   @Test
-  void flagsFiftyOfFiftyLostUpdates() {
+  void flagsAllLostUpdates() {
     flagged(() -> Optional.of(forgetful()).filter(Lies::missesAnAcknowledgedPut));
   }
 
   @Test
-  void flagsFiftyOfFiftyPhantomReads() {
+  void flagsAllPhantomReads() {
     flagged(() -> Lies.phantomRead(good(), random));
   }
 
