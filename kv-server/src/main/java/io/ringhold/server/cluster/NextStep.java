@@ -80,7 +80,10 @@ public sealed interface NextStep {
       ClusterState state, Move move, Observed observed, Set<String> silent, long nowMs) {
     return switch (move.phase()) {
       case PLANNED -> begin(state, move, silent, nowMs);
-      case COPYING -> copy(state, move, observed);
+      case COPYING ->
+          !state.moves().paused() && Rebuilding.isHeldUp(state, move, silent)
+              ? new Write(Rebuilding.insteadOf(state, move, nowMs))
+              : copy(state, move, observed);
       case SWAPPING -> swap(state, move, observed, nowMs);
       case CLEANING -> clean(state, move, observed, nowMs);
       case DONE, CANCELLED -> new Wait("it has ended");
@@ -117,6 +120,9 @@ public sealed interface NextStep {
     if (!makesSense(state, move)) {
       return calledOff(state, move, nowMs);
     }
+    if (Rebuilding.isHeldUp(state, move, silent)) {
+      return new Write(Rebuilding.insteadOf(state, move, nowMs));
+    }
     if (isTo(silent, move)) {
       return new Wait("node %s does not answer".formatted(name(state, move.to())));
     }
@@ -147,9 +153,14 @@ public sealed interface NextStep {
               || move.shard() == ClusterState.META
               || stores.size() > state.replicasWanted());
     }
+    // Even a disk that drains takes back what it gave up for a rebuild: nobody else would.
+    boolean back = move.from() == null && Rebuilding.isRebuild(move);
     return gives
         && !stores.contains(move.to())
-        && state.store(move.to()).filter(Member::takesReplicas).isPresent();
+        && state
+            .store(move.to())
+            .filter(back ? Member::belongs : Member::takesReplicas)
+            .isPresent();
   }
 
   /// One that only takes a replica away lets those go first that bring one; but not those that wait

@@ -1,9 +1,11 @@
 package io.ringhold.server.cluster;
 
 import static io.ringhold.server.cluster.Decision.refused;
+import static java.util.Objects.requireNonNull;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /// What follows when a node says that a replica on its disk is damaged.
 ///
@@ -33,7 +35,7 @@ public final class Rebuilding {
           Verbs.name(shard),
           state.nameOf(storeId));
     }
-    // A disk that drains would give the replica up, and not take it back.
+    // A disk that drains would only have to pass the new replica on.
     boolean leaves =
         state.store(storeId).filter(disk -> disk.state() == Member.State.DRAINING).isPresent()
             && Plans.projectedShardsOf(state, storeId).contains(shard);
@@ -66,6 +68,30 @@ public final class Rebuilding {
       }
     }
     return state.withPlanned(first).withMoves(state.moves().withOpen(open));
+  }
+
+  /// Whether the move makes the sound replica on another disk than the damaged one.
+  public static boolean goesElsewhere(Move move) {
+    return isRebuild(move) && move.from() != null && move.to() != null;
+  }
+
+  /// Whether the disk that it goes to is silent, while the one that it comes from could take the
+  /// replica back.
+  static boolean isHeldUp(ClusterState state, Move move, Set<String> silent) {
+    return goesElsewhere(move)
+        && silent.contains(move.to())
+        && state
+            .store(requireNonNull(move.from()))
+            .filter(disk -> disk.belongs() && !silent.contains(disk.storeId()))
+            .isPresent();
+  }
+
+  /// The replica is made anew where it is. The move is cancelled: if it only stepped back, it could
+  /// still overtake the rebuild, which would then bring a replica too many.
+  static ClusterState insteadOf(ClusterState state, Move heldUp, long nowMs) {
+    Moves others = state.moves().with(heldUp.ended(Move.Phase.CANCELLED, nowMs));
+    return inFront(state.withMoves(others), requireNonNull(heldUp.from()), heldUp.shard(), nowMs)
+        .asOneChangeOf(state);
   }
 
   public static boolean isUnderWay(ClusterState state, int shard) {

@@ -7,6 +7,7 @@ import io.ringhold.server.cluster.Joining;
 import io.ringhold.server.cluster.Member;
 import io.ringhold.server.cluster.Move;
 import io.ringhold.server.cluster.NextStep;
+import io.ringhold.server.cluster.Rebuilding;
 import io.ringhold.server.cluster.Sizes;
 import io.ringhold.server.cluster.Split;
 import io.ringhold.server.raft.Deadline;
@@ -174,15 +175,19 @@ public final class Mover implements AutoCloseable {
     }
   }
 
-  /// Disks that running moves bring a replica to, and that do not answer.
+  /// Disks that do not answer, of those that running moves bring a replica to, and those that may
+  /// have to take a damaged one back.
   private Set<String> silentTakers(ClusterState state) {
     Set<String> takers = new HashSet<>();
     for (Move move : state.moves().open()) {
-      if (move.brings() && move.to() != null) {
-        takers.add(move.to());
-        member(state, move.to())
-            .ifPresent(at -> silences.askAside(at, move.shard(), state.epoch()));
-      }
+      Stream.concat(
+              Stream.ofNullable(move.brings() ? move.to() : null),
+              Stream.ofNullable(Rebuilding.goesElsewhere(move) ? move.from() : null))
+          .forEach(store -> {
+            takers.add(store);
+            member(state, store)
+                .ifPresent(at -> silences.askAside(at, move.shard(), state.epoch()));
+          });
     }
     return silences.among(takers);
   }
