@@ -94,10 +94,7 @@ final class Leaderships {
 
   private boolean give(Replica replica, String peerId) {
     try {
-      RaftClientReply reply = transfer(replica, RaftPeerId.valueOf(peerId));
-      if (!reply.isSuccess()) {
-        throw new IOException(String.valueOf(reply.getException()));
-      }
+      transfer(replica, RaftPeerId.valueOf(peerId));
       return true;
     } catch (IOException | RuntimeException e) {
       LOG.log(
@@ -114,15 +111,19 @@ final class Leaderships {
     transfer(replica, null);
   }
 
-  /// A refusal or a timeout is in the reply.
-  RaftClientReply transfer(Replica replica, @Nullable RaftPeerId successor) throws IOException {
-    return server.transferLeadership(
-        new TransferLeadershipRequest(
-            CLIENT,
-            server.getId(),
-            replica.groupId(),
-            CALL_IDS.incrementAndGet(),
-            successor,
-            timing.handover().toMillis()));
+  /// @throws IOException also for a refusal or a timeout, which Ratis only puts into its reply
+  void transfer(Replica replica, @Nullable RaftPeerId successor) throws IOException {
+    RaftClientReply reply =
+        server.transferLeadership(
+            new TransferLeadershipRequest(
+                CLIENT,
+                server.getId(),
+                replica.groupId(),
+                CALL_IDS.incrementAndGet(),
+                successor,
+                timing.handover().toMillis()));
+    if (!reply.isSuccess()) {
+      throw new IOException(String.valueOf(reply.getException()), reply.getException());
+    }
   }
 }

@@ -65,6 +65,7 @@ import io.ringhold.server.wire.Errors;
 import io.ringhold.server.wire.Requests;
 import io.ringhold.server.wire.Responses;
 import io.ringhold.server.wire.ShardPages;
+import java.io.IOException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
@@ -334,7 +335,12 @@ public class PeerService extends PeerGrpc.PeerImplBase {
     Calls.unary(
         answer,
         () -> {
-          nodes.serving().raft().passLeadership(request.getShard(), request.getToVoter());
+          try {
+            nodes.serving().raft().passLeadership(request.getShard(), request.getToVoter());
+          } catch (IOException e) {
+            // Foreseen, so no error for the log. After a timeout the other may still take over.
+            throw Errors.indeterminate("the leadership was not handed over: " + e.getMessage());
+          }
           return PassLeadershipResponse.getDefaultInstance();
         });
   }
