@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /// Keeps the objects as they should be. How many members there are is decided elsewhere; here it
@@ -115,14 +116,14 @@ public final class Upkeep {
 
   /// Whether a rollout waits for the user's word, because only the operator itself has changed.
   public static boolean isDeferred(Observed seen) {
-    return isDeferred(seen, wanted(seen, 0));
+    return isDeferred(seen, () -> wanted(seen, 0));
   }
 
-  private static boolean isDeferred(Observed seen, StatefulSet wanted) {
+  private static boolean isDeferred(Observed seen, Supplier<StatefulSet> wanted) {
     return seen.spec().rollout.onOperatorUpgrade == OnOperatorUpgrade.Defer
         && seen.kube()
             .set()
-            .filter(set -> !revision(set).equals(revision(wanted)))
+            .filter(set -> !revision(set).equals(revision(wanted.get())))
             .filter(set -> StatefulSets.isWish(seen.cluster(), annotations(set).get(Names.WISH)))
             .filter(set -> TlsStage.of(set.getSpec().getTemplate().getSpec()) == tls(seen))
             .isPresent();
@@ -134,7 +135,7 @@ public final class Upkeep {
     StatefulSet actual = seen.kube().set().orElseThrow();
     StatefulSet sized = wanted(seen, replicas);
     return withVolumesOf(
-        isDeferred(seen, sized)
+        isDeferred(seen, () -> sized)
             ? sized.edit().editSpec().withTemplate(actual.getSpec().getTemplate()).endSpec().build()
             : sized,
         actual);
