@@ -33,6 +33,7 @@ import io.ringhold.api.v1.PipelineRequest;
 import io.ringhold.api.v1.PipelineResponse;
 import io.ringhold.api.v1.PutRequest;
 import io.ringhold.api.v1.PutResponse;
+import io.ringhold.api.v1.RenewLeaseRequest;
 import io.ringhold.api.v1.ScanPage;
 import io.ringhold.api.v1.ScanRequest;
 import java.io.IOException;
@@ -200,6 +201,11 @@ final class FakeNode extends KvGrpc.KvImplBase {
         request.getKey().toByteArray(),
         observer,
         () -> PutResponse.newBuilder().setVersion(1).build());
+  }
+
+  @Override
+  public void renewLease(RenewLeaseRequest request, StreamObserver<PutResponse> observer) {
+    answer(request, null, observer, PutResponse::getDefaultInstance);
   }
 
   @Override

@@ -2,7 +2,11 @@ package io.ringhold.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringhold.api.v1.KvGrpc;
+import io.ringhold.api.v1.RenewLeaseRequest;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -22,6 +26,22 @@ class RetryBudgetTest {
     assertThat(retries()).isEqualTo(10);
     nanos.addAndGet(Duration.ofSeconds(1).toNanos());
     assertThat(retries()).isEqualTo(RetryBudget.PER_SECOND);
+  }
+
+  @Test
+  void aLeaseIsRenewedWhenTheBudgetIsSpent() throws Exception {
+    assertThat(retries()).isPositive();
+    Duration time = Duration.ofSeconds(20);
+    var epochs = new Epochs();
+    try (var cluster = new FakeCluster();
+        var channels = new Channels(FakeCluster::connecting, epochs, time, time)) {
+      var leader = cluster.node("a").next(FakeNode.error(Errors.retry("OVERLOADED", 0, Map.of())));
+      var map = new MapCache(channels, epochs, List.of(leader.address()));
+      var _ =
+          new Attempts(channels, map, budget, _ -> 0, true, Deadline.in(time), time)
+              .run(KvGrpc.getRenewLeaseMethod(), RenewLeaseRequest.getDefaultInstance());
+      assertThat(cluster.seen).hasSize(2);
+    }
   }
 
   @Test

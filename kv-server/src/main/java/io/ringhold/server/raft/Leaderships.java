@@ -5,11 +5,13 @@ import io.ringhold.server.time.Timing;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -77,19 +79,25 @@ final class Leaderships {
     try {
       List<String> voters = replica.voters();
       long committed = replica.division().getRaftLog().getLastCommittedIndex();
-      return PeerProgress.of(replica.division().getInfo()).stream()
-          .filter(follower -> committed - follower.matchIndex() <= entriesBehindMax)
-          .filter(follower -> follower.lastResponseMs() < timing.prompt().toMillis())
-          .sorted(
-              Comparator.comparingLong(PeerProgress::matchIndex)
-                  .reversed()
-                  .thenComparingLong(PeerProgress::lastResponseMs))
-          .map(PeerProgress::peerId)
+      List<PeerProgress> followers = PeerProgress.of(replica.division().getInfo());
+      return successors(followers, committed, entriesBehindMax, timing.prompt())
           .filter(voters::contains)
           .toList();
     } catch (IOException | RuntimeException _) {
       return List.of(); // closed or deposed, now or while we looked
     }
+  }
+
+  static Stream<String> successors(
+      List<PeerProgress> followers, long committed, long entriesBehindMax, Duration prompt) {
+    return followers.stream()
+        .filter(follower -> committed - follower.matchIndex() <= entriesBehindMax)
+        .filter(follower -> follower.lastResponseMs() < prompt.toMillis())
+        .sorted(
+            Comparator.comparingLong(PeerProgress::matchIndex)
+                .reversed()
+                .thenComparingLong(PeerProgress::lastResponseMs))
+        .map(PeerProgress::peerId);
   }
 
   private boolean give(Replica replica, String peerId) {
