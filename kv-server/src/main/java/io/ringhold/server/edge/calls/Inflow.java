@@ -13,8 +13,9 @@ final class Inflow {
   /// collector.
   static final Duration WAIT_MAX = Duration.ofMillis(200);
 
-  /// Enough to fill log entries, however slow the machine is.
-  static final int LIMIT_MIN = 128;
+  /// A client with 256 calls under way is never refused, however slow the machine is. It takes some
+  /// more than that, because a call leaves only after its answer, when the next may be here.
+  static final int LIMIT_MIN = 320;
 
   private static final int LIMIT_MAX = 1 << 16;
   private static final double GROWTH = 1.1;

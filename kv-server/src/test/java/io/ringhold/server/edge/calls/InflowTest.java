@@ -46,6 +46,6 @@ class InflowTest {
   @Test
   void howeverLongTheWaitsSomeWorkGoesOn() {
     measure(100, LONG);
-    assertThat(enter(1_000)).isEqualTo(Inflow.LIMIT_MIN);
+    assertThat(enter(1_000)).isEqualTo(Inflow.LIMIT_MIN).isGreaterThan(256);
   }
 }
