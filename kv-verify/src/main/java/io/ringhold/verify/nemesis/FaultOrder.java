@@ -32,7 +32,14 @@ final class FaultOrder {
       // Also while one is missing for long the others go on.
       next.add(any());
     }
-    return next.removeFirst();
+    // One fault may bring another about, as a move does a join: then the turn is some other kind's.
+    Fault drawn = next.stream().filter(this::isOfNewKind).findFirst().orElse(next.getFirst());
+    next.remove(drawn);
+    return drawn;
+  }
+
+  private boolean isOfNewKind(Fault fault) {
+    return faults.stream().filter(took).noneMatch(other -> other.kind() == fault.kind());
   }
 
   private List<Fault> missing() {

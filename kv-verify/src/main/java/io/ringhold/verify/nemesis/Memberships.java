@@ -57,10 +57,10 @@ final class Memberships {
   List<Fault> faults() {
     return List.of(
         join,
-        new Fault(Kind.MEMBERSHIP, "leave", 1, this::leave),
-        new Fault(Kind.MEMBERSHIP, "drain and undrain", 3, this::drain),
-        new Fault(Kind.MEMBERSHIP, "move", 3, this::move),
-        new Fault(Kind.MEMBERSHIP, "pause and resume", 3, this::pause),
+        new Fault(Kind.MEMBERSHIP, "leave", 1, orJoin(this::leave)),
+        new Fault(Kind.MEMBERSHIP, "drain and undrain", 3, orJoin(this::drain)),
+        new Fault(Kind.MEMBERSHIP, "move", 3, orJoin(this::move)),
+        new Fault(Kind.MEMBERSHIP, "pause and resume", 3, orJoin(this::pause)),
         new Fault(Kind.SPLIT, "split", 4, this::split),
         new Fault(Kind.GROW, "twice the nodes", 1, this::grow),
         new Fault(Kind.WIPE, "disk", 3, this::wipe),
@@ -142,7 +142,6 @@ final class Memberships {
   }
 
   private void drain(Fault fault, Random random) throws IOException, InterruptedException {
-    makeRoom();
     String name = shuffled(random).getFirst().name();
     try (var _ = log.begin(fault, name, Outage.NONE, Set.of(name))) {
       operator.change("the drain of " + name, epoch -> operator.admin().drainNode(name, epoch));
@@ -153,15 +152,27 @@ final class Memberships {
   }
 
   /// Where every node has a replica of every shard, none can go anywhere.
-  private void makeRoom() throws IOException, InterruptedException {
+  ///
+  /// @return whether a node had to join
+  private boolean makeRoom() throws IOException, InterruptedException {
     operator.awaitSettled();
-    if (cluster.nodes().size() <= operator.awaitState().replication()) {
+    boolean full = cluster.nodes().size() <= operator.awaitState().replication();
+    if (full) {
       join(join);
     }
+    return full;
+  }
+
+  /// A join is of the same kind and can take minutes, so after one the other kinds have their turn.
+  private Fault.Course orJoin(Fault.Course course) {
+    return (fault, random) -> {
+      if (!makeRoom()) {
+        course.run(fault, random);
+      }
+    };
   }
 
   private void move(Fault fault, Random random) throws IOException, InterruptedException {
-    makeRoom();
     Shift shift = anyShift(random);
     try (var _ = log.begin(fault, shift.toString(), Outage.NONE)) {
       order(shift);
@@ -172,7 +183,6 @@ final class Memberships {
   /// Pauses the moves and orders one, which has to wait. It orders none when the shard has an open
   /// move: the cluster refuses a second one until that has ended, and it may be waiting, too.
   private void pause(Fault fault, Random random) throws IOException, InterruptedException {
-    makeRoom();
     Shift shift = anyShift(random);
     try (var _ = log.begin(fault, shift.toString(), Outage.NONE)) {
       operator.change("a pause of the moves", operator.admin()::pauseMoves);

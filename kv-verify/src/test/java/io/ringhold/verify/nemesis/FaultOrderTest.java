@@ -42,6 +42,19 @@ class FaultOrderTest {
   }
 
   @Test
+  void aKindThatCameAboutByAnotherFaultLeavesItsTurnToTheOthers() {
+    Fault join = fault(Kind.MEMBERSHIP, "join", 1);
+    Fault drain = fault(Kind.MEMBERSHIP, "drain", 1);
+    for (int seed = 0; seed < 20; seed++) {
+      took.clear();
+      var lane = new FaultOrder(List.of(join, drain, ALL, PAUSE), took::contains, new Random(seed));
+      Fault first = lane.draw();
+      took.addAll(List.of(join, first.kind() == Kind.MEMBERSHIP ? join : first));
+      assertThat(lane.draw().kind()).isNotIn(Kind.MEMBERSHIP, first.kind());
+    }
+  }
+
+  @Test
   void thenTheyComeAsOftenAsTheirWeightsSay() {
     draw(3);
     assertThat(draw(1_000).stream().filter(LEADER::equals).count()).isBetween(700L, 950L);
