@@ -1,7 +1,7 @@
 # Bare `make` prints the menu. Every target finds a JDK 25 or newer and Maven by itself, or fetches them, or says how to get them.
 MVN := tools/mvn -T 2
 .DEFAULT_GOAL := menu
-.PHONY: menu run test test-processes soak quick verify check fmt bench bench-storage image manifests alerts crds e2e sbom fuzz interfaces
+.PHONY: menu run test test-nodes test-rules test-processes soak quick verify check fmt bench bench-storage image manifests alerts crds e2e sbom fuzz interfaces
 
 menu:
 	@echo "make run     3 nodes on this machine in the foreground, data in data/local, with commands to try"
@@ -34,7 +34,17 @@ FAILSAFE := failsafe:integration-test failsafe:verify $(FLAGS) $(if $(ITS),-Dit.
 
 test:
 	@tools/build kv-verify
-	@$(MVN) test $(FAILSAFE) -Dit.tags=main
+	@$(MVN) -q test-compile
+	@$(MAKE) --no-print-directory -j2 test-nodes test-rules
+	@echo "test: all tests have passed"
+
+# The tests of nodes mostly wait, and the others mostly compute. One Maven would not run them together: it begins with a module when the
+# tests of those below it have ended. Both only read the classes, and they must not share a download.
+BESIDE := -Dmaven.main.skip -Dmaven.resources.skip -Dprotobuf.skip -Daether.connector.resumeDownloads=false -Dsurefire.failIfNoSpecifiedTests=false compile
+test-nodes:
+	@$(MVN) $(BESIDE) -pl kv-verify -am surefire:test@side-by-side surefire:test@default-test -Dtest='io/ringhold/server/**/*Test' $(FAILSAFE) -Dit.tags=main
+test-rules:
+	@$(MVN) $(BESIDE) surefire:test -Dtest='*Test,!io/ringhold/server/**/*' $(FLAGS)
 
 test-processes:
 	@tools/build kv-verify
