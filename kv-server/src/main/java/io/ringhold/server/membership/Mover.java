@@ -352,8 +352,9 @@ public final class Mover implements AutoCloseable {
 
   private void passLeadership(ClusterState state, NextStep.PassLeadership pass) {
     member(state, pass.leader())
-        .ifPresent(
-            at -> peerCalls.passLeadership(at, pass.shard(), Groups.peerId(state, pass.to())));
+        .map(at -> peerCalls.passLeadership(at, pass.shard(), Groups.peerId(state, pass.to())))
+        .ifPresent(problem ->
+            LOG.log(Level.INFO, "shard={0} not handed over: {1}", pass.shard(), problem));
   }
 
   /// Blocks until the new replica has caught up, so not on the thread that looks after the others.

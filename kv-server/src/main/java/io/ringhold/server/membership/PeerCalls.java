@@ -64,5 +64,8 @@ public interface PeerCalls {
   /// @return what is in the way; null when it is done, now or before
   @Nullable String split(Member leader, int shard, Command.Split order);
 
-  void passLeadership(Member leader, int shard, String toPeerId);
+  /// Asks the leader of a shard to hand it over.
+  ///
+  /// @return what is in the way; null when it is done
+  @Nullable String passLeadership(Member leader, int shard, String toPeerId);
 }

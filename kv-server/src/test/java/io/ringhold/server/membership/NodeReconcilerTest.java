@@ -245,6 +245,8 @@ class NodeReconcilerTest {
     }
 
     @Override
-    public void passLeadership(Member leader, int shard, String toPeerId) {}
+    public @Nullable String passLeadership(Member leader, int shard, String toPeerId) {
+      return "nobody is there";
+    }
   }
 }

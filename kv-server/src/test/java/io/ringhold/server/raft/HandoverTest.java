@@ -1,6 +1,7 @@
 package io.ringhold.server.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.awaitility.Awaitility.await;
 
 import io.ringhold.server.shard.Outcome;
@@ -32,6 +33,15 @@ class HandoverTest {
       await()
           .atMost(TestCluster.TIMEOUT)
           .until(() -> writeToLeader(cluster) instanceof Outcome.Written);
+    }
+  }
+
+  @Test
+  void whoeverAsksForAHandoverHearsThatItFailed() throws Exception {
+    try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
+      assertThat(writeToLeader(cluster)).isInstanceOf(Outcome.Written.class);
+      RaftNode leader = cluster.raft(cluster.awaitLeader());
+      assertThatIOException().isThrownBy(() -> leader.passLeadership(TestCluster.SHARD, "gone"));
     }
   }
 

@@ -134,14 +134,16 @@ final class InProcess {
     }
 
     @Override
-    public void passLeadership(Member leader, int shard, String toPeerId) {
+    public @Nullable String passLeadership(Member leader, int shard, String toPeerId) {
       ElasticCluster.Node node = cluster.withDisk(leader.storeId());
+      if (node == null) {
+        return "down";
+      }
       try {
-        if (node != null) {
-          node.raft().passLeadership(shard, toPeerId);
-        }
-      } catch (IOException _) {
-        // Whoever asked looks again who leads.
+        node.raft().passLeadership(shard, toPeerId);
+        return null;
+      } catch (IOException e) {
+        return e.toString();
       }
     }
   }

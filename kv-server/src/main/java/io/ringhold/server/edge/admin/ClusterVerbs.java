@@ -201,9 +201,15 @@ final class ClusterVerbs {
             "the replica of shard %s on node %s does not answer or is far behind"
                 .formatted(Verbs.name(shard), to.name()));
       }
-      node.peerCalls()
-          .passLeadership(
-              state.store(led.leader()).orElseThrow(), shard, Groups.peerId(state, to.storeId()));
+      Member from = state.store(led.leader()).orElseThrow();
+      String problem =
+          node.peerCalls().passLeadership(from, shard, Groups.peerId(state, to.storeId()));
+      if (problem != null) {
+        throw Errors.verbRefused(
+            "NOT_HANDED_OVER",
+            "node %s has not taken shard %s over so far (%s). kv shards shows who leads; try again if need be"
+                .formatted(to.name(), Verbs.name(shard), problem));
+      }
     }
     return TransferLeaderResponse.newBuilder().setLeader(to.name()).build();
   }

@@ -242,14 +242,14 @@ public final class GrpcPeerCalls implements PeerCalls {
   }
 
   @Override
-  public void passLeadership(Member leader, int shard, String toPeerId) {
-    try {
-      peers
-          .peerOfStore(leader.storeId(), Deadline.in(SHORT.multipliedBy(3)))
-          .passLeadership(
-              PassLeadershipRequest.newBuilder().setShard(shard).setToVoter(toPeerId).build());
-    } catch (StatusRuntimeException _) {
-      // Whoever asked looks again who leads.
-    }
+  public @Nullable String passLeadership(Member leader, int shard, String toPeerId) {
+    var request = PassLeadershipRequest.newBuilder().setShard(shard).setToVoter(toPeerId).build();
+    return order(
+        leader,
+        SHORT.multipliedBy(3),
+        peer -> {
+          var _ = peer.passLeadership(request);
+          return "";
+        });
   }
 }

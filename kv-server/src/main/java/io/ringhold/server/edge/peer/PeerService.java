@@ -338,8 +338,7 @@ public class PeerService extends PeerGrpc.PeerImplBase {
           try {
             nodes.serving().raft().passLeadership(request.getShard(), request.getToVoter());
           } catch (IOException e) {
-            // Foreseen, so no error for the log. After a timeout the other may still take over.
-            throw Errors.indeterminate("the leadership was not handed over: " + e.getMessage());
+            throw Errors.verbRefused("NOT_HANDED_OVER", String.valueOf(e.getMessage()));
           }
           return PassLeadershipResponse.getDefaultInstance();
         });
