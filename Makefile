@@ -38,13 +38,13 @@ test:
 	@$(MAKE) --no-print-directory -j2 test-nodes test-rules
 	@echo "test: all tests have passed"
 
-# The tests of nodes mostly wait, and the others mostly compute. One Maven would not run them together: it begins with a module when the
-# tests of those below it have ended. Both only read the classes, and they must not share a download.
+# The tests of nodes often wait, and the others compute in that time: with `nice`, or leaders would miss their heartbeats. It takes two
+# Mavens, because one begins with a module only when the tests below it have ended. Both only read the classes, and share no download.
 BESIDE := -Dmaven.main.skip -Dmaven.resources.skip -Dprotobuf.skip -Daether.connector.resumeDownloads=false -Dsurefire.failIfNoSpecifiedTests=false compile
 test-nodes:
 	@$(MVN) $(BESIDE) -pl kv-verify -am surefire:test@side-by-side surefire:test@default-test -Dtest='io/ringhold/server/**/*Test' $(FAILSAFE) -Dit.tags=main
 test-rules:
-	@$(MVN) $(BESIDE) surefire:test -Dtest='*Test,!io/ringhold/server/**/*' $(FLAGS)
+	@nice $(MVN) $(BESIDE) surefire:test -Dtest='*Test,!io/ringhold/server/**/*' $(FLAGS)
 
 test-processes:
 	@tools/build kv-verify

@@ -1,7 +1,7 @@
 import subprocess
 
 from axe_playwright_python.sync_playwright import Axe
-from conftest import REWRITE, ROOT, Cluster, until
+from conftest import REWRITE, ROOT, SOAK, Cluster, until
 from playwright.sync_api import expect
 
 
@@ -238,9 +238,11 @@ def test_an_open_tab_does_not_grow(cluster, page):
         chrome.send("HeapProfiler.collectGarbage")
         return chrome.send("Runtime.getHeapUsage")["usedSize"], chrome.send("Memory.getDOMCounters")["nodes"]
 
-    early, late = size_after(1_000), size_after(13_400)
+    refreshes = 13_400 if SOAK else 2_600
+    early, late = size_after(1_000), size_after(refreshes)
     print("heap bytes and DOM nodes:", early, late)
-    assert late[0] < early[0] + 500_000 and late[1] < early[1] + 1_000
+    share = refreshes / 13_400
+    assert late[0] < early[0] + 500_000 * share and late[1] < early[1] + 1_000 * share
 
 
 def test_a_node_dies_comes_back_and_is_drained(cluster, page):

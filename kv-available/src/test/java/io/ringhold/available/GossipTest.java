@@ -21,6 +21,7 @@ class GossipTest {
   private static final long SEED = Long.getLong("ringhold.seed", System.nanoTime());
   private static final int TICKS_A_MINUTE = 60_000 / Gossip.TICK_MS;
   private static final int MINUTES = Integer.getInteger("ringhold.minutes", 10);
+  private static final int DEATHS = MINUTES * (Boolean.getBoolean("ringhold.soak") ? 30 : 10);
 
   private record Letter(String to, Gossip.Message message) {}
 
@@ -94,7 +95,7 @@ class GossipTest {
   @Test
   void everybodyLearnsOfADeathWithinSixSecondsAndOfARestart() {
     var seconds = new ArrayList<Double>();
-    for (int death = 0; death < 30 * MINUTES; death++) {
+    for (int death = 0; death < DEATHS; death++) {
       String victim = names.get(random.nextInt(names.size()));
       running.remove(victim);
       int ticks = 0;

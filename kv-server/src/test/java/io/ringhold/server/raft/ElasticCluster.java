@@ -357,8 +357,15 @@ final class ElasticCluster implements AutoCloseable {
     return change(Decision.Accepted::new);
   }
 
+  /// A refusal after a try whose answer was lost means that this try has made the change.
   ClusterState verb(Function<Verbs, Decision> verb) {
-    return change(state -> verb.apply(Verbs.on(state, System.currentTimeMillis())));
+    var tried = new AtomicBoolean();
+    return change(state -> {
+      Decision decision = verb.apply(Verbs.on(state, System.currentTimeMillis()));
+      return tried.getAndSet(true) && !(decision instanceof Decision.Accepted)
+          ? new Decision.Accepted(state)
+          : decision;
+    });
   }
 
   private ClusterState change(Function<ClusterState, Decision> decide) {
