@@ -4,6 +4,7 @@ import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Member;
 import io.ringhold.server.cluster.Move;
 import io.ringhold.server.cluster.NextStep;
+import io.ringhold.server.cluster.PreferredLeaders;
 import io.ringhold.server.cluster.Rebuilding;
 import io.ringhold.server.raft.RaftNode;
 import io.ringhold.server.raft.Replica;
@@ -20,7 +21,6 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Makes this node hold what the cluster's document says that it should: copies a replica that is
@@ -162,33 +162,14 @@ public final class NodeReconciler implements AutoCloseable {
     }
   }
 
-  /// A node to which shards are still being moved is busy with those, and a new one is cold: it
-  /// leads when they are there.
   private static Map<Integer, String> preferredLeaders(ClusterState state) {
-    Set<String> busy =
-        state.moves().open().stream()
-            .flatMap(move -> Stream.ofNullable(move.to()))
-            .collect(Collectors.toSet());
     Map<Integer, String> preferred = new HashMap<>();
     for (int shard = 0; shard < state.shards(); shard++) {
       int at = shard;
-      state.storesOf(shard).stream()
-          .filter(
-              store -> state.store(store).filter(m -> m.state() == Member.State.ACTIVE).isPresent())
-          .filter(store -> !isSwappedOut(state, at, store) && !busy.contains(store))
-          .findFirst()
+      PreferredLeaders.of(state, at)
           .ifPresent(store -> preferred.put(at, Groups.peerId(state, store)));
     }
     return preferred;
-  }
-
-  /// It passes its leadership on for the swap, and must not get it back before that.
-  private static boolean isSwappedOut(ClusterState state, int shard, String store) {
-    return state.moves().open().stream()
-        .anyMatch(move ->
-            move.shard() == shard
-                && move.phase() == Move.Phase.SWAPPING
-                && store.equals(move.from()));
   }
 
   /// When a shard is split, each of its replicas makes one of the new shard, which is written down

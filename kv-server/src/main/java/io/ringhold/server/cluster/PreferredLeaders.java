@@ -1,0 +1,40 @@
+package io.ringhold.server.cluster;
+
+import java.util.List;
+import java.util.Optional;
+
+/// Which disk should lead a shard.
+public final class PreferredLeaders {
+  private PreferredLeaders() {}
+
+  /// The first one of the placement that stays and is in service. While replicas are moved to that
+  /// one it is busy, and cold if it is new; then the shard stays with whoever leads it. To prefer
+  /// the next one would pile all shards on the few nodes that get no replicas.
+  public static Optional<String> of(ClusterState state, int shard) {
+    List<String> stores = state.storesOf(shard);
+    boolean mayHaveToLeave =
+        stores.stream().anyMatch(store -> is(Member.State.MAINTENANCE, state, store));
+    return stores.stream()
+        .filter(store -> is(Member.State.ACTIVE, state, store))
+        .filter(store -> !isSwappedOut(state, shard, store))
+        .findFirst()
+        .filter(store -> mayHaveToLeave || !isBusy(state, store));
+  }
+
+  private static boolean is(Member.State wanted, ClusterState state, String store) {
+    return state.store(store).filter(member -> member.state() == wanted).isPresent();
+  }
+
+  private static boolean isBusy(ClusterState state, String store) {
+    return state.moves().open().stream().anyMatch(move -> store.equals(move.to()));
+  }
+
+  /// It passes its leadership on for the swap, and must not get it back before that.
+  private static boolean isSwappedOut(ClusterState state, int shard, String store) {
+    return state.moves().open().stream()
+        .anyMatch(move ->
+            move.shard() == shard
+                && move.phase() == Move.Phase.SWAPPING
+                && store.equals(move.from()));
+  }
+}
