@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// Lets go wrong what can, until it is stopped; then nothing is wrong any more.
 public final class Nemesis implements AutoCloseable {
   private static final Duration DEADLINE = Duration.ofSeconds(2);
+  private static final Duration CHANGE_DEADLINE = Duration.ofSeconds(10);
   private static final Duration LONG_RUN = Duration.ofMinutes(15);
   private static final int REST_MILLIS_MAX = 800;
   private static final int LONG_REST_MILLIS_MAX = 60_000;
@@ -66,6 +67,7 @@ public final class Nemesis implements AutoCloseable {
   private final @Nullable Namespaces network;
   private final @Nullable Clocks clocks;
   private final KvClient client;
+  private final KvClient patient;
   private final List<Thread> lanes = new ArrayList<>();
   private final long createdAtNanos = System.nanoTime();
 
@@ -107,8 +109,9 @@ public final class Nemesis implements AutoCloseable {
     this.network = network;
     this.clocks = clocks;
     this.client = KvClient.connect(cluster.options().withDeadline(DEADLINE));
+    this.patient = KvClient.connect(cluster.options().withDeadline(CHANGE_DEADLINE));
     this.patience = new Patience(System::nanoTime, Thread::sleep, progress);
-    this.operator = new Operator(client.admin(), patience);
+    this.operator = new Operator(client.admin(), patient.admin(), patience);
     this.victims = new Victims(cluster, client);
     var freezes = new Freezes(victims, log);
     List<Fault> processes = new ArrayList<>(Kills.bySignal(victims, log).faults());
@@ -335,5 +338,6 @@ public final class Nemesis implements AutoCloseable {
     uninterruptedLanes.forEach(Thread::interrupt);
     placements.close();
     client.close();
+    patient.close();
   }
 }

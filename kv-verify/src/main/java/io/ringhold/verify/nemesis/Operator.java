@@ -38,15 +38,19 @@ final class Operator {
           "SPLIT_RUNNING");
 
   private final KvAdmin admin;
+  private final KvAdmin forChanges;
   private final Patience patience;
 
-  Operator(KvAdmin admin, Patience patience) {
+  /// @param admin gives up soon, so that a look meets the next node
+  /// @param forChanges waits as long as the command line: a change takes several rounds
+  Operator(KvAdmin admin, KvAdmin forChanges, Patience patience) {
+    this.forChanges = forChanges;
     this.admin = admin;
     this.patience = patience;
   }
 
   KvAdmin admin() {
-    return admin;
+    return forChanges;
   }
 
   /// For a fault that has not begun. Waits its turn: the other lanes leave a node free for moments

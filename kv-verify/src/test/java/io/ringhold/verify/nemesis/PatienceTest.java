@@ -86,7 +86,8 @@ class PatienceTest {
     atSecond.put(5L, patience::healed);
     try (var cluster = new ProcessCluster(root, 3, 1);
         var client = cluster.client()) {
-      assertThatThrownBy(() -> new Operator(client.admin(), patience).pick(Optional::empty))
+      assertThatThrownBy(
+              () -> new Operator(client.admin(), client.admin(), patience).pick(Optional::empty))
           .isInstanceOf(InterruptedException.class);
     }
     assertThat(now.toSeconds()).isEqualTo(5);
@@ -103,7 +104,7 @@ class PatienceTest {
         assertThat(victims.of(node)).isEmpty();
         wipe.lose();
       }
-      new Operator(client.admin(), patience).claim(victims, node).close();
+      new Operator(client.admin(), client.admin(), patience).claim(victims, node).close();
       assertThat(now).isZero();
       assertThat(victims.of(cluster.variant("no member", node, _ -> {}))).isEmpty();
     }

@@ -24,14 +24,18 @@ import io.ringhold.server.membership.Groups;
 import io.ringhold.server.membership.ShardLeader;
 import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.wire.Errors;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The verbs that change the cluster, on the node that leads the meta group: gather the facts,
 /// decide, write.
 final class ClusterVerbs {
+  private static final int GROUPS_AT_ONCE = 32;
+
   private ClusterVerbs() {}
 
   static ChangeResponse drain(ServingNode node, NodeRequest request) throws InterruptedException {
@@ -76,16 +80,20 @@ final class ClusterVerbs {
         });
   }
 
+  /// Each answer takes a round of its group, so one after the other would outlast the caller.
   private static List<Integer> groupsThatName(ServingNode node, ClusterState state, Member member) {
-    List<Integer> named = new ArrayList<>();
-    for (int shard = ClusterState.META; shard < state.shards(); shard++) {
-      if (!(ShardLeader.of(state, shard, node.peerCalls()) instanceof NextStep.Group.Led led)
-          || led.changing()
-          || led.voters().contains(member.storeId())) {
-        named.add(shard);
-      }
-    }
-    return named;
+    return IntStream.range(ClusterState.META, state.shards())
+        .boxed()
+        .gather(
+            Gatherers.mapConcurrent(
+                GROUPS_AT_ONCE,
+                shard -> Map.entry(shard, ShardLeader.of(state, shard, node.peerCalls()))))
+        .filter(group ->
+            !(group.getValue() instanceof NextStep.Group.Led led)
+                || led.changing()
+                || led.voters().contains(member.storeId()))
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   static ChangeResponse replace(ServingNode node, ReplaceNodeRequest request)
