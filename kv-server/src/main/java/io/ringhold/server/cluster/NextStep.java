@@ -153,14 +153,9 @@ public sealed interface NextStep {
               || move.shard() == ClusterState.META
               || stores.size() > state.replicasWanted());
     }
-    // Even a disk that drains takes back what it gave up for a rebuild: nobody else would.
-    boolean back = move.from() == null && Rebuilding.isRebuild(move);
     return gives
         && !stores.contains(move.to())
-        && state
-            .store(move.to())
-            .filter(back ? Member::belongs : Member::takesReplicas)
-            .isPresent();
+        && state.store(move.to()).filter(Member::takesReplicas).isPresent();
   }
 
   /// One that only takes a replica away lets those go first that bring one; but not those that wait

@@ -35,7 +35,7 @@ public final class Rebuilding {
           Verbs.name(shard),
           state.nameOf(storeId));
     }
-    // A disk that drains would only have to pass the new replica on.
+    // A disk that drains would give the replica up, and not take it back.
     boolean leaves =
         state.store(storeId).filter(disk -> disk.state() == Member.State.DRAINING).isPresent()
             && Plans.projectedShardsOf(state, storeId).contains(shard);
@@ -82,7 +82,7 @@ public final class Rebuilding {
         && silent.contains(move.to())
         && state
             .store(requireNonNull(move.from()))
-            .filter(disk -> disk.belongs() && !silent.contains(disk.storeId()))
+            .filter(disk -> disk.takesReplicas() && !silent.contains(disk.storeId()))
             .isPresent();
   }
 

@@ -70,6 +70,7 @@ public final class Mover implements AutoCloseable {
   private final KeyspaceQuotas quotas;
   private final Laggards laggards;
   private final Silences silences;
+  private final Duration patience;
   private final Waits waits = new Waits(line -> LOG.log(Level.INFO, "{0}", line));
 
   /// Orders from here to change the voters, which have not been answered.
@@ -92,7 +93,8 @@ public final class Mover implements AutoCloseable {
     this.clock = clock;
     this.seam = seam;
     this.laggards = new Laggards(timing.mendPeriod());
-    this.silences = new Silences(peerCalls, Thread::startVirtualThread);
+    this.silences = new Silences(peerCalls, Thread::startVirtualThread, System::nanoTime);
+    this.patience = timing.mendPeriod();
     this.quotas = new KeyspaceQuotas(meta, peerCalls);
     this.threads =
         List.of(
@@ -189,7 +191,16 @@ public final class Mover implements AutoCloseable {
                 .ifPresent(at -> silences.askAside(at, move.shard(), state.epoch()));
           });
     }
-    return silences.among(takers);
+    Set<String> silent = new HashSet<>(silences.among(takers));
+    // A rebuild gives up a silent disk for good, so one missed answer or a restart must not count.
+    for (Move move : state.moves().open()) {
+      if (move.to() instanceof String to
+          && Rebuilding.goesElsewhere(move)
+          && !silences.hasLasted(to, patience)) {
+        silent.remove(to);
+      }
+    }
+    return silent;
   }
 
   private void forgetEndedWaits(ClusterState state) {

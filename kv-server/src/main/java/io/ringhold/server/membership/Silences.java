@@ -2,31 +2,37 @@ package io.ringhold.server.membership;
 
 import io.ringhold.server.cluster.Member;
 import io.ringhold.server.cluster.NextStep.Replica;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 
 /// Asks nodes about their replicas. One that has not answered is asked aside until it does, so that
 /// its timeouts do not hold up the moves of other nodes.
 final class Silences {
+  private record Silence(Replica answer, long sinceNanos) {}
+
   private final PeerCalls peerCalls;
+  private final LongSupplier nanos;
   private final Executor aside;
-  private final Map<String, Replica> silent = new ConcurrentHashMap<>();
+  private final Map<String, Silence> silent = new ConcurrentHashMap<>();
   private final Set<String> beingAsked = ConcurrentHashMap.newKeySet();
 
-  Silences(PeerCalls peerCalls, Executor aside) {
+  Silences(PeerCalls peerCalls, Executor aside, LongSupplier nanos) {
+    this.nanos = nanos;
     this.peerCalls = peerCalls;
     this.aside = aside;
   }
 
   Replica replica(Member at, int shard, long epoch) {
-    Replica last = silent.get(at.storeId());
+    Silence last = silent.get(at.storeId());
     if (last == null) {
       return ask(at, shard, epoch);
     }
     askAside(at, shard, epoch);
-    return last;
+    return last.answer();
   }
 
   void askAside(Member at, int shard, long epoch) {
@@ -43,8 +49,18 @@ final class Silences {
 
   private Replica ask(Member at, int shard, long epoch) {
     Replica answer = peerCalls.replica(at, shard, epoch);
-    silent.compute(at.storeId(), (_, _) -> answer instanceof Replica.Unknown ? answer : null);
+    silent.compute(
+        at.storeId(),
+        (_, last) ->
+            answer instanceof Replica.Unknown
+                ? new Silence(answer, last == null ? nanos.getAsLong() : last.sinceNanos())
+                : null);
     return answer;
+  }
+
+  boolean hasLasted(String store, Duration time) {
+    return silent.get(store) instanceof Silence(var _, long since)
+        && nanos.getAsLong() - since >= time.toNanos();
   }
 
   /// Those of these disks that did not answer last. The others are forgotten: nobody asks them.
