@@ -1,7 +1,7 @@
 import subprocess
 
 from axe_playwright_python.sync_playwright import Axe
-from conftest import REWRITE, ROOT, SOAK, Cluster, until
+from conftest import REWRITE, ROOT, Cluster, until
 from playwright.sync_api import expect
 
 
@@ -218,7 +218,7 @@ def test_traffic(cluster, page):
 
 
 def test_an_open_tab_does_not_grow(cluster, page):
-    """Refreshes as often as in two hours; in a soak, as in eight."""
+    """Refreshes as often as in eight hours."""
     page.goto(cluster.url + "/#traffic")
     page.evaluate("""async () => {
         const stats = await (await fetch("api/v1/stats")).json();
@@ -238,11 +238,9 @@ def test_an_open_tab_does_not_grow(cluster, page):
         chrome.send("HeapProfiler.collectGarbage")
         return chrome.send("Runtime.getHeapUsage")["usedSize"], chrome.send("Memory.getDOMCounters")["nodes"]
 
-    refreshes = 13_400 if SOAK else 2_600
-    early, late = size_after(1_000), size_after(refreshes)
+    early, late = size_after(1_000), size_after(13_400)
     print("heap bytes and DOM nodes:", early, late)
-    share = refreshes / 13_400
-    assert late[0] < early[0] + 500_000 * share and late[1] < early[1] + 1_000 * share
+    assert late[0] < early[0] + 500_000 and late[1] < early[1] + 1_000
 
 
 def test_a_node_dies_comes_back_and_is_drained(cluster, page):
