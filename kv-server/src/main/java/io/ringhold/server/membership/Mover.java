@@ -133,6 +133,7 @@ public final class Mover implements AutoCloseable {
     try {
       if (!meta.isLedHere()) {
         waits.keepOnly(Set.of());
+        silences.forget();
         return;
       }
       if (meta.own().filter(due.negate()).isPresent()) {
@@ -171,6 +172,8 @@ public final class Mover implements AutoCloseable {
       if (meta.confirmed(Deadline.in(TIMEOUT)) instanceof MetaGroup.Result.Done(var now)) {
         now.moves().open().stream()
             .filter(m -> m.id() == move.id())
+            // If it has just become a rebuild, `silent` lacks the longer wait that a rebuild needs.
+            .filter(m -> Rebuilding.goesElsewhere(m) == Rebuilding.goesElsewhere(move))
             .findFirst()
             .ifPresent(m -> step(now, m, silent));
       }

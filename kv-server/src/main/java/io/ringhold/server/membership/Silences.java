@@ -63,6 +63,11 @@ final class Silences {
         && nanos.getAsLong() - since >= time.toNanos();
   }
 
+  /// For a node that stops asking: it would not notice that a silence has ended.
+  void forget() {
+    silent.clear();
+  }
+
   /// Those of these disks that did not answer last. The others are forgotten: nobody asks them.
   Set<String> among(Set<String> stores) {
     silent.keySet().retainAll(stores);

@@ -50,6 +50,7 @@ final class LeaderBalancer implements AutoCloseable {
       Map<Integer, String> wishes = node.preferredLeaders();
       String preferred = wishes.get(replica.shard());
       if (preferred == null || ShardGroup.nodeOf(preferred).equals(replica.leader())) {
+        goodChecks.remove(replica.shard());
         return;
       }
       ReplicaReport report = replica.report();

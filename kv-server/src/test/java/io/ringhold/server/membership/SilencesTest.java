@@ -47,6 +47,12 @@ class SilencesTest {
     silences.askAside(node, 0, 1);
     assertThat(silences.hasLasted(node.storeId(), patience)).isTrue();
 
+    silences.forget();
+    silences.askAside(node, 0, 1);
+    assertThat(silences.hasLasted(node.storeId(), patience)).isFalse();
+    now.addAndGet(patience.toNanos());
+    assertThat(silences.hasLasted(node.storeId(), patience)).isTrue();
+
     asked.replica = Replica.Open::new;
     silences.askAside(node, 0, 1);
     assertThat(silences.hasLasted(node.storeId(), patience)).isFalse();
