@@ -127,6 +127,8 @@
           <plugin>
             <artifactId>maven-failsafe-plugin</artifactId>
             <configuration>
+              <!-- A name of its own: `make soak` runs no integration tests here, so it would verify the old summary of a failed run. -->
+              <summaryFile>${project.build.directory}/failsafe-reports/e2e-summary.xml</summaryFile>
               <includes>
                 <include>**/*E2E.java</include>
               </includes>
