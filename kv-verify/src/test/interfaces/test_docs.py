@@ -49,7 +49,8 @@ def test_the_recording_of_the_shell(cluster):
 
 
 def test_the_table_for_users_of_other_stores(cluster):
-    rows = re.findall(r"^\|.*\| `(.+)` \| `(.+)` \|$", (ROOT / "docs/migration.md").read_text(), re.MULTILINE)
+    table = (Path(__file__).parent / "resources/typical-commands.md").read_text()
+    rows = re.findall(r"^\|.*\| `(.+)` \| `(.+)` \|$", table, re.MULTILINE)
     assert len(rows) > 20
     places = f"api={cluster.url}/api/v1 management=127.0.0.1:{cluster.port + 300} grpc=127.0.0.1:{cluster.port}"
     wrong = []
