@@ -1,7 +1,7 @@
 package io.ringhold.server.cluster;
 
 import java.util.List;
-import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Which disk should lead a shard.
 public final class PreferredLeaders {
@@ -10,15 +10,18 @@ public final class PreferredLeaders {
   /// The first one of the placement that stays and is in service. While replicas are moved to that
   /// one it is busy, and cold if it is new; then the shard stays with whoever leads it. To prefer
   /// the next one would pile all shards on the few nodes that get no replicas.
-  public static Optional<String> of(ClusterState state, int shard) {
+  ///
+  /// A node in maintenance must lead nothing, even if that first one is down. So while one of the
+  /// shard's nodes is in maintenance, the list names all that are in service, the best first.
+  public static List<String> of(ClusterState state, int shard) {
     List<String> stores = state.storesOf(shard);
-    boolean mayHaveToLeave =
-        stores.stream().anyMatch(store -> is(Member.State.MAINTENANCE, state, store));
-    return stores.stream()
-        .filter(store -> is(Member.State.ACTIVE, state, store))
-        .filter(store -> !isSwappedOut(state, shard, store))
-        .findFirst()
-        .filter(store -> mayHaveToLeave || !isBusy(state, store));
+    Stream<String> inService =
+        stores.stream()
+            .filter(store -> is(Member.State.ACTIVE, state, store))
+            .filter(store -> !isSwappedOut(state, shard, store));
+    return stores.stream().anyMatch(store -> is(Member.State.MAINTENANCE, state, store))
+        ? inService.toList()
+        : inService.limit(1).filter(store -> !isBusy(state, store)).toList();
   }
 
   private static boolean is(Member.State wanted, ClusterState state, String store) {

@@ -162,12 +162,14 @@ public final class NodeReconciler implements AutoCloseable {
     }
   }
 
-  private static Map<Integer, String> preferredLeaders(ClusterState state) {
-    Map<Integer, String> preferred = new HashMap<>();
+  private static Map<Integer, List<String>> preferredLeaders(ClusterState state) {
+    Map<Integer, List<String>> preferred = new HashMap<>();
     for (int shard = 0; shard < state.shards(); shard++) {
-      int at = shard;
-      PreferredLeaders.of(state, at)
-          .ifPresent(store -> preferred.put(at, Groups.peerId(state, store)));
+      preferred.put(
+          shard,
+          PreferredLeaders.of(state, shard).stream()
+              .map(store -> Groups.peerId(state, store))
+              .toList());
     }
     return preferred;
   }

@@ -4,6 +4,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -25,9 +26,16 @@ final class LeaderBalancer implements AutoCloseable {
   private static final int CHECKS_MORE_A_TURN = 3;
   private static final int TURNS = 8;
 
+  /// How many checks in a row have found the same peer.
+  private record Streak(String peerId, int checks) {
+    Streak then(Streak next) {
+      return peerId.equals(next.peerId) ? new Streak(peerId, checks + next.checks) : next;
+    }
+  }
+
   private final RaftNode node;
   private final Peers peers;
-  private final Map<Integer, Integer> goodChecks = new ConcurrentHashMap<>();
+  private final Map<Integer, Streak> goodChecks = new ConcurrentHashMap<>();
   private final Map<Integer, Long> givenAtNanos = new ConcurrentHashMap<>();
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(
@@ -47,23 +55,16 @@ final class LeaderBalancer implements AutoCloseable {
 
   private void check(Replica replica) {
     try {
-      Map<Integer, String> wishes = node.preferredLeaders();
-      String preferred = wishes.get(replica.shard());
-      if (preferred == null || ShardGroup.nodeOf(preferred).equals(replica.leader())) {
+      Map<Integer, List<String>> wishes = node.preferredLeaders();
+      String preferred =
+          wishes.getOrDefault(replica.shard(), List.of()).stream()
+              .takeWhile(peerId -> !ShardGroup.nodeOf(peerId).equals(replica.leader()))
+              .filter(peerId -> couldTakeOver(peerId, replica))
+              .findFirst()
+              .orElse(null);
+      if (preferred == null) {
         goodChecks.remove(replica.shard());
-        return;
-      }
-      ReplicaReport report = replica.report();
-      boolean couldTakeOver =
-          report.peers().stream()
-              .anyMatch(peer ->
-                  peer.peerId().equals(preferred)
-                      && report.voters().contains(preferred)
-                      && peer.lastResponseMs() <= node.timing().prompt().toMillis()
-                      && report.committedIndex() - peer.matchIndex() <= Replica.NEAR);
-      if (!couldTakeOver || hasJustComeBack(replica.shard()) || !isFit(preferred, replica)) {
-        goodChecks.remove(replica.shard());
-      } else if (goodChecks.merge(replica.shard(), 1, Integer::sum)
+      } else if (goodChecks.merge(replica.shard(), new Streak(preferred, 1), Streak::then).checks()
           >= checksBefore(replica.shard(), wishes)) {
         goodChecks.remove(replica.shard());
         givenAtNanos.put(replica.shard(), System.nanoTime());
@@ -75,6 +76,18 @@ final class LeaderBalancer implements AutoCloseable {
     }
   }
 
+  private boolean couldTakeOver(String peerId, Replica replica) {
+    ReplicaReport report = replica.report();
+    return report.voters().contains(peerId)
+        && report.peers().stream()
+            .anyMatch(peer ->
+                peer.peerId().equals(peerId)
+                    && peer.lastResponseMs() <= node.timing().prompt().toMillis()
+                    && report.committedIndex() - peer.matchIndex() <= Replica.NEAR)
+        && !hasJustComeBack(replica.shard())
+        && isFit(peerId, replica);
+  }
+
   /// An overloaded node may replicate the log in time and still get to its clients too late.
   private boolean isFit(String peerId, Replica replica) {
     return peers.candidates(List.of(peerId), replica.shard()).stream().anyMatch(Candidate::isFit);
@@ -83,11 +96,12 @@ final class LeaderBalancer implements AutoCloseable {
   /// Leading for the first time is slow in a new process. The leaders of the shards that go to one
   /// node do not know of each other, so each shard has a turn: else all of them would stand still
   /// together, and for longer.
-  static int checksBefore(int shard, Map<Integer, String> wishes) {
-    String to = wishes.get(shard);
+  static int checksBefore(int shard, Map<Integer, List<String>> wishes) {
+    Optional<String> to = wishes.getOrDefault(shard, List.of()).stream().findFirst();
     long earlier =
         wishes.entrySet().stream()
-            .filter(wish -> wish.getKey() < shard && wish.getValue().equals(to))
+            .filter(
+                wish -> wish.getKey() < shard && wish.getValue().stream().findFirst().equals(to))
             .count();
     return CHECKS_IN_A_ROW + CHECKS_MORE_A_TURN * (int) (earlier % TURNS);
   }

@@ -74,7 +74,7 @@ public final class RaftNode implements AutoCloseable {
       Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("replica-", 0).factory());
   private final ReplicaWork work;
   private final LocalReplicas locals;
-  private volatile Map<Integer, String> preferredLeaders = Map.of();
+  private volatile Map<Integer, List<String>> preferredLeaders = Map.of();
   private volatile int featureLevel;
 
   public RaftNode(
@@ -315,12 +315,12 @@ public final class RaftNode implements AutoCloseable {
     featureLevel = clusterFeatureLevel;
   }
 
-  /// Which peer shall lead each shard, when it can.
-  public void preferLeaders(Map<Integer, String> peerIds) {
+  /// Which peers shall lead each shard: the first of them that can.
+  public void preferLeaders(Map<Integer, List<String>> peerIds) {
     preferredLeaders = Map.copyOf(peerIds);
   }
 
-  Map<Integer, String> preferredLeaders() {
+  Map<Integer, List<String>> preferredLeaders() {
     return preferredLeaders;
   }
 

@@ -19,18 +19,20 @@ class PreferredLeadersTest {
 
   @Test
   void theFirstNodeInServiceIsPreferred() {
-    assertThat(PreferredLeaders.of(FOUR, 1)).contains(disk("d"));
-    assertThat(PreferredLeaders.of(inMaintenance(FOUR, "d"), 1)).contains(disk("b"));
+    assertThat(PreferredLeaders.of(FOUR, 1)).containsExactly(disk("d"));
+    assertThat(PreferredLeaders.of(inMaintenance(FOUR, "d"), 1))
+        .containsExactly(disk("b"), disk("c"));
   }
 
   @Test
   void theShardsOfANodeThatGetsReplicasAreNotPiledOnAnother() {
     assertThat(PreferredLeaders.of(MOVING_TO_D, 1)).isEmpty();
-    assertThat(PreferredLeaders.of(MOVING_TO_D, 0)).contains(disk("a"));
+    assertThat(PreferredLeaders.of(MOVING_TO_D, 0)).containsExactly(disk("a"));
   }
 
   @Test
   void aNodeInMaintenanceGetsRidOfItsShardsWhileOthersAreBusy() {
-    assertThat(PreferredLeaders.of(inMaintenance(MOVING_TO_D, "b"), 1)).contains(disk("d"));
+    assertThat(PreferredLeaders.of(inMaintenance(MOVING_TO_D, "b"), 1))
+        .containsExactly(disk("d"), disk("c"));
   }
 }

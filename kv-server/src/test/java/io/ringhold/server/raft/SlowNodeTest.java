@@ -26,13 +26,16 @@ class SlowNodeTest {
         new TestCluster(root, TestCluster.Weakness.none(), TestCluster.othersThan(SLOW))) {
       String leader = cluster.awaitLeader();
       cluster.start(SLOW);
-      cluster.raft(leader).preferLeaders(Map.of(TestCluster.SHARD, cluster.replica(SLOW).peerId()));
+      cluster
+          .raft(leader)
+          .preferLeaders(Map.of(TestCluster.SHARD, List.of(cluster.replica(SLOW).peerId())));
       cluster.awaitFirstEntries();
       awaitQuestions(cluster, leader, 3, true);
       List<Socket> sockets =
           await().until(() -> cluster.firewall().sockets(leader, SLOW), open -> !open.isEmpty());
 
-      awaitQuestions(cluster, leader, LeaderBalancer.checksBefore(0, Map.of(0, SLOW)) + 2, false);
+      awaitQuestions(
+          cluster, leader, LeaderBalancer.checksBefore(0, Map.of(0, List.of(SLOW))) + 2, false);
       awaitQuestions(cluster, leader, 3, true);
 
       assertThat(cluster.awaitLeader()).isEqualTo(leader);
