@@ -131,9 +131,12 @@ public final class Mover implements AutoCloseable {
 
   private void look(Round round, Predicate<ClusterState> due) throws InterruptedException {
     try {
-      if (!meta.isLedHere()) {
-        waits.keepOnly(Set.of());
+      boolean leads = meta.isLedHere();
+      if (!leads || meta.own().filter(state -> state.moves().open().isEmpty()).isPresent()) {
         silences.forget();
+      }
+      if (!leads) {
+        waits.keepOnly(Set.of());
         return;
       }
       if (meta.own().filter(due.negate()).isPresent()) {
@@ -172,7 +175,7 @@ public final class Mover implements AutoCloseable {
       if (meta.confirmed(Deadline.in(TIMEOUT)) instanceof MetaGroup.Result.Done(var now)) {
         now.moves().open().stream()
             .filter(m -> m.id() == move.id())
-            // If it has just become a rebuild, `silent` lacks the longer wait that a rebuild needs.
+            // Skip a move that has just become a rebuild: `silent` was not worked out for one.
             .filter(m -> Rebuilding.goesElsewhere(m) == Rebuilding.goesElsewhere(move))
             .findFirst()
             .ifPresent(m -> step(now, m, silent));

@@ -63,7 +63,7 @@ final class Silences {
         && nanos.getAsLong() - since >= time.toNanos();
   }
 
-  /// For a node that stops asking: it would not notice that a silence has ended.
+  /// Call it when the asking stops. A disk could come back unnoticed, and still count as silent.
   void forget() {
     silent.clear();
   }
