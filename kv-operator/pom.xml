@@ -127,7 +127,7 @@
           <plugin>
             <artifactId>maven-failsafe-plugin</artifactId>
             <configuration>
-              <!-- A name of its own: `make soak` runs no integration tests here, so it would verify the old summary of a failed run. -->
+              <!-- Not the default name: `failsafe:verify` in a later `make soak` would read that file and report these failures again. -->
               <summaryFile>${project.build.directory}/failsafe-reports/e2e-summary.xml</summaryFile>
               <includes>
                 <include>**/*E2E.java</include>

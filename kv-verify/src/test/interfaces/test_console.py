@@ -218,7 +218,7 @@ def test_traffic(cluster, page):
 
 
 def test_an_open_tab_does_not_grow(cluster, page):
-    """Refreshes as often as in eight hours."""
+    """Refreshes as many times as an open tab does in eight hours."""
     page.goto(cluster.url + "/#traffic")
     page.evaluate("""async () => {
         const stats = await (await fetch("api/v1/stats")).json();
