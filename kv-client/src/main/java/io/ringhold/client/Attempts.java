@@ -31,13 +31,14 @@ final class Attempts {
   private final Calls.Routing routing;
   private final boolean changes;
   private final Deadline deadline;
-  private final Duration attemptTimeout;
+  private final Patience patience;
   private final Backoff backoff = new Backoff();
 
   private @Nullable Failure doubt;
   private @Nullable String avoid;
   private int shard;
   private int hops;
+  private boolean hasTimedOut;
   private long beganAtNanos;
 
   /// The attempts of a call.
@@ -51,14 +52,14 @@ final class Attempts {
       Calls.Routing routing,
       boolean changes,
       Deadline deadline,
-      Duration attemptTimeout) {
+      Patience patience) {
     this.channels = channels;
     this.mapCache = mapCache;
     this.budget = budget;
     this.routing = routing;
     this.changes = changes;
     this.deadline = deadline;
-    this.attemptTimeout = attemptTimeout;
+    this.patience = patience;
   }
 
   <Q, R> R run(MethodDescriptor<Q, R> method, Q request) throws InterruptedException {
@@ -67,9 +68,10 @@ final class Attempts {
       Target target = mapCache.target(shard, avoid);
       beganAtNanos = System.nanoTime();
       try {
-        R answer = channels.call(target, method, request, deadline.remaining(attemptTimeout));
+        R answer = channels.call(target, method, request, timeout(method));
         mapCache.answered(target);
         budget.answered();
+        patience.answeredAfter(System.nanoTime() - beganAtNanos);
         return answer;
       } catch (FailedException e) {
         try {
@@ -81,6 +83,13 @@ final class Attempts {
         }
       }
     }
+  }
+
+  /// A renewal that waited longer for a dead node would cost its holder the lock.
+  private Duration timeout(MethodDescriptor<?, ?> method) {
+    return method.equals(KvGrpc.getRenewLeaseMethod())
+        ? deadline.remaining(patience.usual())
+        : patience.next(deadline.remaining(), hasTimedOut);
   }
 
   /// One attempt at a follower, for a read. Null when it has no answer: the leader will say why.
@@ -116,6 +125,10 @@ final class Attempts {
       case UNREACHABLE, STRANGER -> mapCache.silent(target.address());
       case LOST -> {
         doubt = changes ? failure : null;
+        if (failure.reason().equals("TIMEOUT")) {
+          hasTimedOut = true;
+          patience.timedOut();
+        }
         if (isOnlySlow(target.address())) {
           mapCache.refresh();
         } else {
@@ -133,7 +146,7 @@ final class Attempts {
   /// would cost it more.
   private boolean isOnlySlow(String address) {
     return mapCache.hasAnsweredSince(address, beganAtNanos)
-        && mapCache.hasAnsweredSince(address, System.nanoTime() - attemptTimeout.toNanos() / 2);
+        && mapCache.hasAnsweredSince(address, System.nanoTime() - patience.usual().toNanos() / 2);
   }
 
   private void pause(Target target, Failure failure, MethodDescriptor<?, ?> method)

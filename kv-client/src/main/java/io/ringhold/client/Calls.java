@@ -18,6 +18,7 @@ final class Calls {
   private final MapCache mapCache;
   private final KvClientOptions options;
   private final Semaphore places;
+  private final Patience patience;
   private final RetryBudget budget = new RetryBudget(System::nanoTime);
   private final Speeds speeds = new Speeds(ThreadLocalRandom::current);
   private final Map<Integer, RequestIds> requestIds = new ConcurrentHashMap<>();
@@ -27,6 +28,7 @@ final class Calls {
     this.mapCache = mapCache;
     this.options = options;
     this.places = new Semaphore(options.maxOutstanding());
+    this.patience = new Patience(options.attemptTimeout());
   }
 
   /// Which shard a call is for.
@@ -107,8 +109,7 @@ final class Calls {
   }
 
   private Attempts attempts(Routing routing, boolean changes, Deadline deadline) {
-    return new Attempts(
-        channels, mapCache, budget, routing, changes, deadline, options.attemptTimeout());
+    return new Attempts(channels, mapCache, budget, routing, changes, deadline, patience);
   }
 
   private interface Body<R> {

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// @param endpoints host:port of one or more nodes; the client learns the others from them
 /// @param deadline how long one call may take, all its retries included
 /// @param attemptTimeout how long one attempt of a call may take, so that one dead node does not
-///   eat the whole deadline
+///   eat the whole deadline. After a timeout, attempts take up to three times as long, as far as
+///   that leaves time for one more, until answers are quick again
 /// @param maxOutstanding how many calls may be under way at once; further ones wait for a place,
 ///   inside their deadline
 /// @param connectTo replaces addresses of nodes, host:port by host:port, as for port-forwards; like

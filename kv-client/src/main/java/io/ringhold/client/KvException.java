@@ -40,7 +40,7 @@ public final class KvException extends RuntimeException {
   }
 
   /// The reason in capitals, for programs: that of the server's `ErrorInfo`, or one of the client's
-  /// own (`DEADLINE`, `UNREACHABLE`, ...).
+  /// own (`TIMEOUT`, `UNREACHABLE`, ...).
   public String reason() {
     return reason;
   }

@@ -18,6 +18,8 @@ import io.ringhold.api.v1.PutRequest;
 import io.ringhold.api.v1.UpdateRequest;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -47,14 +49,18 @@ final class Pipeline {
   private final Channel channel;
   private final Duration timeout;
   private final AtomicInteger underWay = new AtomicInteger();
-  private final Queue<Waiting> queue = new ArrayDeque<>();
+  private final Queue<Waiting> usual = new ArrayDeque<>();
+
+  /// Those that wait longer than usual share calls of their own, which would hold up the others.
+  private final Queue<Waiting> patient = new ArrayDeque<>();
 
   /// Older nodes do not know shared calls.
   private volatile boolean isUnknown;
 
-  private record Waiting(PipelineRequest.One request, CompletableFuture<Object> answer) {}
+  private record Waiting(
+      PipelineRequest.One request, Duration timeout, CompletableFuture<Object> answer) {}
 
-  /// @param timeout of a shared call
+  /// @param timeout that most requests have
   Pipeline(String address, Channel channel, Duration timeout) {
     this.address = address;
     this.channel = channel;
@@ -113,23 +119,24 @@ final class Pipeline {
       "ThreadPriorityCheck") // whatever yield does, only the groups are of other sizes
   private @Nullable Object together(PipelineRequest.One request, Duration timeout)
       throws FailedException {
-    var waiting = new Waiting(request, new CompletableFuture<>());
-    if (isFirst(waiting)) {
+    var waiting = new Waiting(request, timeout, new CompletableFuture<>());
+    Queue<Waiting> queue = timeout.compareTo(this.timeout) > 0 ? patient : usual;
+    if (isFirst(queue, waiting)) {
       // Lets those come that are about to make a request, too.
       Thread.yield();
       LockSupport.parkNanos(
           Math.min(
               LINGER_NANOS_MAX, (openCalls.get() - CALLS_WITHOUT_LINGER) * LINGER_NANOS_PER_CALL));
-      var all = all();
+      var all = all(queue);
       for (int i = 0; i < all.size(); i += REQUESTS_MAX) {
         send(all.subList(i, Math.min(i + REQUESTS_MAX, all.size())));
       }
     }
     try {
       // The call ends in time for most; a timer for each request would cost as much as the rest.
-      return timeout.compareTo(this.timeout) < 0
-          ? waiting.answer().get(timeout.toNanos(), TimeUnit.NANOSECONDS)
-          : waiting.answer().get();
+      return timeout.equals(this.timeout)
+          ? waiting.answer().get()
+          : waiting.answer().get(timeout.toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
       throw failed(Status.DEADLINE_EXCEEDED.withCause(e).asRuntimeException(), true);
     } catch (ExecutionException e) {
@@ -144,7 +151,7 @@ final class Pipeline {
   }
 
   /// Whoever comes first sends for all that come meanwhile.
-  private boolean isFirst(Waiting waiting) {
+  private static boolean isFirst(Queue<Waiting> queue, Waiting waiting) {
     synchronized (queue) {
       queue.add(waiting);
       return queue.size() == 1;
@@ -153,7 +160,7 @@ final class Pipeline {
 
   /// Leaves nothing behind: whoever comes next is the first again, so nobody sends for others for
   /// long.
-  private List<Waiting> all() {
+  private static List<Waiting> all(Queue<Waiting> queue) {
     synchronized (queue) {
       var all = List.copyOf(queue);
       queue.clear();
@@ -164,13 +171,14 @@ final class Pipeline {
   private void send(List<Waiting> group) {
     var request = PipelineRequest.newBuilder();
     group.forEach(waiting -> request.addRequests(waiting.request()));
+    Duration longest = Collections.max(group, Comparator.comparing(Waiting::timeout)).timeout();
     var mark = new SendTracker();
     var answers = new Answers(group, mark);
     openCalls.incrementAndGet();
     try {
       ClientCalls.asyncServerStreamingCall(
           channel.newCall(
-              KvGrpc.getPipelineMethod(), mark.options(timeout).withExecutor(Runnable::run)),
+              KvGrpc.getPipelineMethod(), mark.options(longest).withExecutor(Runnable::run)),
           request.build(),
           answers);
     } catch (RuntimeException

@@ -4,9 +4,11 @@ import static io.ringhold.client.FakeNode.doneButError;
 import static io.ringhold.client.FakeNode.doneButSilent;
 import static io.ringhold.client.FakeNode.error;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.ringhold.api.v1.GetRequest;
@@ -67,6 +69,20 @@ class RetriesTest {
       put(client);
       put(client);
       assertThat(cluster.seen).extracting(FakeCluster.Seen::node).containsExactly("b", "b");
+    }
+  }
+
+  @Test
+  void aClusterThatIsSlowerThanAnAttemptIsHeardInTheEnd() {
+    FakeNode.Fault slow =
+        (_, observer) -> {
+          if (Context.current().getDeadline().timeRemaining(MILLISECONDS) > SHORT.toMillis()) {
+            observer.onError(Status.NOT_FOUND.asRuntimeException());
+          }
+        };
+    cluster.nodes.forEach(node -> node.always(slow));
+    try (var client = cluster.client(LONG, SHORT)) {
+      assertThat(failure(client).reason()).isEqualTo("NOT_FOUND");
     }
   }
 

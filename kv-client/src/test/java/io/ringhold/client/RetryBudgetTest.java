@@ -38,7 +38,7 @@ class RetryBudgetTest {
       var leader = cluster.node("a").next(FakeNode.error(Errors.retry("OVERLOADED", 0, Map.of())));
       var map = new MapCache(channels, epochs, List.of(leader.address()));
       var _ =
-          new Attempts(channels, map, budget, _ -> 0, true, Deadline.in(time), time)
+          new Attempts(channels, map, budget, _ -> 0, true, Deadline.in(time), new Patience(time))
               .run(KvGrpc.getRenewLeaseMethod(), RenewLeaseRequest.getDefaultInstance());
       assertThat(cluster.seen).hasSize(2);
     }
