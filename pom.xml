@@ -17,6 +17,7 @@
   </licenses>
 
   <modules>
+    <module>kv-bytes</module>
     <module>kv-storage</module>
     <module>kv-ring</module>
     <module>kv-available</module>
@@ -115,6 +116,11 @@
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit-junit5</artifactId>
         <version>${archunit.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.ringhold</groupId>
+        <artifactId>kv-bytes</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.ringhold</groupId>

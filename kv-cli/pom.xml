@@ -21,6 +21,10 @@
     </dependency>
     <dependency>
       <groupId>io.ringhold</groupId>
+      <artifactId>kv-bytes</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.ringhold</groupId>
       <artifactId>kv-storage</artifactId>
     </dependency>
     <dependency>

@@ -38,6 +38,10 @@
   <dependencies>
     <dependency>
       <groupId>io.ringhold</groupId>
+      <artifactId>kv-bytes</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.ringhold</groupId>
       <artifactId>kv-storage</artifactId>
     </dependency>
     <dependency>

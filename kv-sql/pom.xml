@@ -13,7 +13,7 @@
   <dependencies>
     <dependency>
       <groupId>io.ringhold</groupId>
-      <artifactId>kv-storage</artifactId>
+      <artifactId>kv-bytes</artifactId>
     </dependency>
     <dependency>
       <groupId>com.github.jsqlparser</groupId>

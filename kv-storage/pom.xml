@@ -8,6 +8,12 @@
   </parent>
 
   <artifactId>kv-storage</artifactId>
-  <description>The LSM storage engine: JDK only.</description>
+  <description>The LSM storage engine. It needs no library.</description>
 
+  <dependencies>
+    <dependency>
+      <groupId>io.ringhold</groupId>
+      <artifactId>kv-bytes</artifactId>
+    </dependency>
+  </dependencies>
 </project>

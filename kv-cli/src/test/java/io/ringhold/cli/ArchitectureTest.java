@@ -25,6 +25,7 @@ class ArchitectureTest {
               "io.ringhold.cli..",
               "io.ringhold.client",
               "io.ringhold.backup",
+              "io.ringhold.bytes",
               "io.ringhold.storage..");
 
   @ArchTest

@@ -1,6 +1,6 @@
 package io.ringhold.sql;
 
-import io.ringhold.storage.Bytes;
+import io.ringhold.bytes.Bytes;
 import java.time.Duration;
 import java.util.List;
 

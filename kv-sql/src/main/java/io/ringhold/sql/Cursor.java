@@ -1,7 +1,7 @@
 package io.ringhold.sql;
 
+import io.ringhold.bytes.Bytes;
 import io.ringhold.json.JsonText;
-import io.ringhold.storage.Bytes;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;

@@ -1,6 +1,6 @@
 package io.ringhold.sql;
 
-import io.ringhold.storage.Bytes;
+import io.ringhold.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.ringhold.sql;
 
-import io.ringhold.storage.Bytes;
-import io.ringhold.storage.KeyRange;
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.ringhold.sql;
 
+import io.ringhold.bytes.Bytes;
 import io.ringhold.json.JsonText;
-import io.ringhold.storage.Bytes;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.util.Base64;

@@ -3,8 +3,8 @@ package io.ringhold.sql;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import io.ringhold.bytes.Bytes;
 import io.ringhold.json.JsonText;
-import io.ringhold.storage.Bytes;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.ringhold.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringhold.storage.Bytes;
+import io.ringhold.bytes.Bytes;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -3,8 +3,8 @@ package io.ringhold.sql;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringhold.storage.Bytes;
-import io.ringhold.storage.KeyRange;
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;

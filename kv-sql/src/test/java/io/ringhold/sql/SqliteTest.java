@@ -3,8 +3,8 @@ package io.ringhold.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringhold.bytes.KeyRange;
 import io.ringhold.json.JsonText;
-import io.ringhold.storage.KeyRange;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;

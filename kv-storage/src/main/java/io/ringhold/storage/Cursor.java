@@ -1,5 +1,6 @@
 package io.ringhold.storage;
 
+import io.ringhold.bytes.Bytes;
 import io.ringhold.storage.entry.Entry;
 
 /// A walk over the live keys of a snapshot. For one thread at a time.

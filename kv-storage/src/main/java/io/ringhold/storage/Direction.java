@@ -1,5 +1,7 @@
 package io.ringhold.storage;
 
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
 import io.ringhold.storage.entry.Span;
 
 /// Which way a scan goes.
@@ -13,7 +15,8 @@ public enum Direction {
     this.way = way;
   }
 
-  Span.Way way() {
-    return way;
+  Span span(KeyRange range) {
+    Bytes to = range.to();
+    return new Span(range.from().array(), to == null ? null : to.array(), way);
   }
 }

@@ -1,5 +1,6 @@
 package io.ringhold.storage;
 
+import io.ringhold.bytes.Bytes;
 import io.ringhold.storage.entry.Entry;
 import java.util.function.Predicate;
 

@@ -1,5 +1,6 @@
 package io.ringhold.storage;
 
+import io.ringhold.bytes.Bytes;
 import io.ringhold.storage.io.CorruptFileException;
 import io.ringhold.storage.io.FileSystem;
 import io.ringhold.storage.io.NoSpaceException;

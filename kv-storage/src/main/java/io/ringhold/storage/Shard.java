@@ -1,5 +1,6 @@
 package io.ringhold.storage;
 
+import io.ringhold.bytes.Bytes;
 import io.ringhold.storage.entry.Entry;
 import io.ringhold.storage.manifest.DurableState;
 import io.ringhold.storage.manifest.LiveTables;

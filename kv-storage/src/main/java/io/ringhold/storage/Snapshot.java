@@ -1,5 +1,7 @@
 package io.ringhold.storage;
 
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
 import io.ringhold.storage.entry.Entry;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -44,7 +46,7 @@ public final class Snapshot implements AutoCloseable {
       throw new StorageException.Closed("the snapshot");
     }
     try {
-      return new SnapshotCursor(view, view.cursor(range.span(direction), sequence), nowMs);
+      return new SnapshotCursor(view, view.cursor(direction.span(range), sequence), nowMs);
     } catch (IOException e) {
       view.release();
       throw StorageException.of(e, "scanning");

@@ -1,5 +1,6 @@
 package io.ringhold.storage;
 
+import io.ringhold.bytes.Bytes;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

@@ -1,5 +1,6 @@
 package io.ringhold.storage;
 
+import io.ringhold.bytes.Bytes;
 import io.ringhold.storage.io.ByteReader;
 import io.ringhold.storage.io.ByteWriter;
 import io.ringhold.storage.io.CorruptFileException;

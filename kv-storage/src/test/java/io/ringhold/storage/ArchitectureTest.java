@@ -17,7 +17,8 @@ class ArchitectureTest {
       classes()
           .should()
           .onlyDependOnClassesThat()
-          .resideInAnyPackage("java..", "org.jspecify.annotations", "io.ringhold.storage..");
+          .resideInAnyPackage(
+              "java..", "org.jspecify.annotations", "io.ringhold.bytes", "io.ringhold.storage..");
 
   @ArchTest
   static final ArchRule thereAreNoCyclesBetweenPackages =

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.ringhold.bytes.Bytes;
 import io.ringhold.storage.io.AppendFile;
 import io.ringhold.storage.io.FileSystem;
 import io.ringhold.storage.io.MemoryFileSystem;

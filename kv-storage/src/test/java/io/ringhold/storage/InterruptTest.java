@@ -2,6 +2,7 @@ package io.ringhold.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringhold.bytes.Bytes;
 import io.ringhold.storage.io.DiskFileSystem;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,6 +3,8 @@ package io.ringhold.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -1,5 +1,6 @@
 package io.ringhold.storage;
 
+import io.ringhold.bytes.Bytes;
 import io.ringhold.storage.io.DiskFileSystem;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

@@ -3,6 +3,7 @@ package io.ringhold.storage;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringhold.bytes.Bytes;
 import io.ringhold.storage.io.MemoryFileSystem;
 import java.time.Duration;
 import java.util.HashMap;

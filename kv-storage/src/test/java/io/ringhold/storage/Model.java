@@ -2,6 +2,8 @@ package io.ringhold.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
 import io.ringhold.storage.io.MemoryFileSystem;
 import java.nio.file.Path;
 import java.time.Duration;

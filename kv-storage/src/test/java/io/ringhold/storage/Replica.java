@@ -3,6 +3,8 @@ package io.ringhold.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

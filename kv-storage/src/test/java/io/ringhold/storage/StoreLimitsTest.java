@@ -3,6 +3,7 @@ package io.ringhold.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.ringhold.bytes.Bytes;
 import io.ringhold.storage.io.MemoryFileSystem;
 import java.time.Duration;
 import java.time.InstantSource;

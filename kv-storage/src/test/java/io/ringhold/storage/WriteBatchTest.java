@@ -3,6 +3,7 @@ package io.ringhold.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.ringhold.bytes.Bytes;
 import io.ringhold.storage.io.ByteWriter;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

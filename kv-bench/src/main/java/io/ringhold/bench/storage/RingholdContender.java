@@ -1,12 +1,12 @@
 package io.ringhold.bench.storage;
 
-import io.ringhold.storage.Bytes;
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
 import io.ringhold.storage.Cursor;
 import io.ringhold.storage.Direction;
 import io.ringhold.storage.Engine;
 import io.ringhold.storage.EngineListener;
 import io.ringhold.storage.EngineOptions;
-import io.ringhold.storage.KeyRange;
 import io.ringhold.storage.LogPosition;
 import io.ringhold.storage.Shard;
 import io.ringhold.storage.ShardStats;

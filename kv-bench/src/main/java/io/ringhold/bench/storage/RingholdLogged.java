@@ -1,6 +1,6 @@
 package io.ringhold.bench.storage;
 
-import io.ringhold.storage.Bytes;
+import io.ringhold.bytes.Bytes;
 import io.ringhold.storage.Durability;
 import io.ringhold.storage.EngineListener;
 import io.ringhold.storage.LocalStore;

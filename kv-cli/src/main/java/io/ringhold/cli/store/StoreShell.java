@@ -1,14 +1,14 @@
 package io.ringhold.cli.store;
 
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
 import io.ringhold.cli.command.RecordForm;
 import io.ringhold.cli.console.Console;
 import io.ringhold.cli.console.Json;
 import io.ringhold.cli.console.Units;
 import io.ringhold.cli.console.Utf8;
-import io.ringhold.storage.Bytes;
 import io.ringhold.storage.Direction;
 import io.ringhold.storage.Durability;
-import io.ringhold.storage.KeyRange;
 import io.ringhold.storage.LocalStore;
 import io.ringhold.storage.ShardStats;
 import io.ringhold.storage.StorageException;

@@ -1,7 +1,7 @@
 package io.ringhold.server.access;
 
-import io.ringhold.storage.Bytes;
-import io.ringhold.storage.KeyRange;
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

@@ -1,7 +1,7 @@
 package io.ringhold.server.access;
 
-import io.ringhold.storage.Bytes;
-import io.ringhold.storage.KeyRange;
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
 import org.jspecify.annotations.Nullable;
 
 /// One permission of a role.

@@ -1,14 +1,14 @@
 package io.ringhold.server.available;
 
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
 import io.ringhold.server.disk.ChecksummedFile;
 import io.ringhold.server.disk.StartRefused;
-import io.ringhold.storage.Bytes;
 import io.ringhold.storage.Cursor;
 import io.ringhold.storage.Direction;
 import io.ringhold.storage.Durability;
 import io.ringhold.storage.EngineListener;
 import io.ringhold.storage.EngineOptions;
-import io.ringhold.storage.KeyRange;
 import io.ringhold.storage.LocalStore;
 import io.ringhold.storage.LocalStoreOptions;
 import io.ringhold.storage.Snapshot;

@@ -2,9 +2,9 @@ package io.ringhold.server.cluster;
 
 import io.ringhold.available.Mode;
 import io.ringhold.available.Verb;
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
 import io.ringhold.server.shard.StorageKeys;
-import io.ringhold.storage.Bytes;
-import io.ringhold.storage.KeyRange;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,6 @@
 package io.ringhold.server.membership;
 
+import io.ringhold.bytes.KeyRange;
 import io.ringhold.ring.Arc;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Keyspace;
@@ -14,7 +15,6 @@ import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.StorageKeys;
 import io.ringhold.storage.Direction;
-import io.ringhold.storage.KeyRange;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package io.ringhold.server.membership;
 
+import io.ringhold.bytes.Bytes;
 import io.ringhold.server.cluster.AvailablePlans;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.ClusterStateCodec;
@@ -15,7 +16,6 @@ import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.ReadLevel;
-import io.ringhold.storage.Bytes;
 import io.ringhold.storage.Versioned;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.ringhold.server.raft;
 
+import io.ringhold.bytes.Bytes;
 import io.ringhold.ring.Arc;
 import io.ringhold.server.shard.StorageKeys;
-import io.ringhold.storage.Bytes;
 import io.ringhold.storage.Cursor;
 import io.ringhold.storage.Direction;
 import io.ringhold.storage.Snapshot;

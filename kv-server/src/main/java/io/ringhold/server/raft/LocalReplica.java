@@ -1,10 +1,10 @@
 package io.ringhold.server.raft;
 
+import io.ringhold.bytes.Bytes;
 import io.ringhold.server.raft.ReplicaLife.Event;
 import io.ringhold.server.raft.ReplicaLife.Next;
 import io.ringhold.server.raft.ReplicaLife.Work;
 import io.ringhold.server.shard.Command;
-import io.ringhold.storage.Bytes;
 import io.ringhold.storage.Shard;
 import io.ringhold.storage.StorageException;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.ringhold.server.raft;
 
+import io.ringhold.bytes.Bytes;
 import io.ringhold.server.shard.Command;
-import io.ringhold.storage.Bytes;
 import io.ringhold.storage.Shard;
 import java.io.IOException;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.ringhold.server.raft;
 
+import io.ringhold.bytes.Bytes;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.time.Timing;
 import io.ringhold.server.tls.Certificates;
 import io.ringhold.server.transfer.Checkpoints;
-import io.ringhold.storage.Bytes;
 import io.ringhold.storage.Engine;
 import io.ringhold.storage.Shard;
 import java.io.IOException;

@@ -1,11 +1,11 @@
 package io.ringhold.server.raft;
 
+import io.ringhold.bytes.Bytes;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.ShardMachine;
 import io.ringhold.server.time.Timing;
 import io.ringhold.server.transfer.Staging;
 import io.ringhold.server.transfer.TransferProgress;
-import io.ringhold.storage.Bytes;
 import io.ringhold.storage.Engine;
 import io.ringhold.storage.LogPosition;
 import io.ringhold.storage.Shard;

@@ -1,11 +1,11 @@
 package io.ringhold.server.raft;
 
+import io.ringhold.bytes.Bytes;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.LogEntry;
 import io.ringhold.server.shard.LogEntryCodec;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.ShardMachine;
-import io.ringhold.storage.Bytes;
 import io.ringhold.storage.LogPosition;
 import io.ringhold.storage.Shard;
 import io.ringhold.storage.StorageException;

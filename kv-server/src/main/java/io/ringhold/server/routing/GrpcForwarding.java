@@ -2,6 +2,7 @@ package io.ringhold.server.routing;
 
 import io.grpc.StatusRuntimeException;
 import io.ringhold.api.v1.KvGrpc;
+import io.ringhold.bytes.Bytes;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.raft.Deadline;
 import io.ringhold.server.shard.Answer;
@@ -14,7 +15,6 @@ import io.ringhold.server.wire.ErrorReader;
 import io.ringhold.server.wire.ForwardedRequests;
 import io.ringhold.server.wire.Responses;
 import io.ringhold.server.wire.ShardPages;
-import io.ringhold.storage.Bytes;
 import java.util.Optional;
 
 /// Passes requests on through the other nodes' gRPC services, and reads their responses and errors

@@ -1,5 +1,7 @@
 package io.ringhold.server.routing;
 
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
 import io.ringhold.server.access.Access;
 import io.ringhold.server.access.Denied;
 import io.ringhold.server.access.Identity;
@@ -9,8 +11,6 @@ import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.StorageKeys;
-import io.ringhold.storage.Bytes;
-import io.ringhold.storage.KeyRange;
 import java.util.List;
 import java.util.function.Supplier;
 

@@ -1,5 +1,7 @@
 package io.ringhold.server.routing;
 
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
 import io.ringhold.server.access.AuditLog;
 import io.ringhold.server.access.Identity;
 import io.ringhold.server.cluster.ClusterState;
@@ -8,8 +10,6 @@ import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
-import io.ringhold.storage.Bytes;
-import io.ringhold.storage.KeyRange;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

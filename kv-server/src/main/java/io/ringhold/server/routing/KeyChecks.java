@@ -1,13 +1,13 @@
 package io.ringhold.server.routing;
 
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
 import io.ringhold.server.access.Identity;
 import io.ringhold.server.access.Permission;
 import io.ringhold.server.access.Usage;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.Operation;
-import io.ringhold.storage.Bytes;
-import io.ringhold.storage.KeyRange;
 import java.util.List;
 
 /// Permissions, quota and audit for one caller's requests to an AVAILABLE keyspace. All keys are

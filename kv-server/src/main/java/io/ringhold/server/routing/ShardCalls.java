@@ -1,5 +1,7 @@
 package io.ringhold.server.routing;
 
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
 import io.ringhold.ring.Sharding;
 import io.ringhold.server.access.Usage;
 import io.ringhold.server.cluster.Keyspace;
@@ -14,8 +16,6 @@ import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Refusal;
-import io.ringhold.storage.Bytes;
-import io.ringhold.storage.KeyRange;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.IntSupplier;

@@ -1,6 +1,6 @@
 package io.ringhold.server.shard;
 
-import io.ringhold.storage.Bytes;
+import io.ringhold.bytes.Bytes;
 import io.ringhold.storage.Versioned;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

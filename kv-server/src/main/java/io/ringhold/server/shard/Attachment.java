@@ -1,7 +1,7 @@
 package io.ringhold.server.shard;
 
+import io.ringhold.bytes.Bytes;
 import io.ringhold.ring.Arc;
-import io.ringhold.storage.Bytes;
 import io.ringhold.storage.entry.Entry;
 import java.nio.ByteBuffer;
 import java.util.function.Predicate;

@@ -2,7 +2,7 @@ package io.ringhold.server.shard;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.ringhold.storage.Bytes;
+import io.ringhold.bytes.Bytes;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

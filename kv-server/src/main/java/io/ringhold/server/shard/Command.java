@@ -1,6 +1,6 @@
 package io.ringhold.server.shard;
 
-import io.ringhold.storage.Bytes;
+import io.ringhold.bytes.Bytes;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.ringhold.server.shard;
 
-import io.ringhold.storage.Bytes;
+import io.ringhold.bytes.Bytes;
 
 /// What must hold for an operation's key, or the whole write is refused.
 public sealed interface Condition {

@@ -1,10 +1,10 @@
 package io.ringhold.server.shard;
 
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
 import io.ringhold.ring.Arc;
-import io.ringhold.storage.Bytes;
 import io.ringhold.storage.Cursor;
 import io.ringhold.storage.Direction;
-import io.ringhold.storage.KeyRange;
 import io.ringhold.storage.Shard;
 import io.ringhold.storage.Snapshot;
 import io.ringhold.storage.Versioned;

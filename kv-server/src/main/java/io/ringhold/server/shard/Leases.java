@@ -2,9 +2,9 @@ package io.ringhold.server.shard;
 
 import static java.util.Objects.requireNonNull;
 
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
 import io.ringhold.ring.Arc;
-import io.ringhold.storage.Bytes;
-import io.ringhold.storage.KeyRange;
 import io.ringhold.storage.WriteBatch;
 import java.nio.ByteBuffer;
 import java.util.Comparator;

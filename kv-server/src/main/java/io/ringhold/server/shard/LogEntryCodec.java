@@ -1,6 +1,6 @@
 package io.ringhold.server.shard;
 
-import io.ringhold.storage.Bytes;
+import io.ringhold.bytes.Bytes;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package io.ringhold.server.shard;
 
-import io.ringhold.storage.Bytes;
+import io.ringhold.bytes.Bytes;
 
 /// One change of one key. Keys are storage keys: keyspace prefix and user key.
 public sealed interface Operation {

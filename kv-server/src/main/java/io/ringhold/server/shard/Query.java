@@ -1,9 +1,9 @@
 package io.ringhold.server.shard;
 
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
 import io.ringhold.ring.Arc;
-import io.ringhold.storage.Bytes;
 import io.ringhold.storage.Direction;
-import io.ringhold.storage.KeyRange;
 
 /// What may be read of a shard.
 public sealed interface Query {

@@ -1,6 +1,6 @@
 package io.ringhold.server.shard;
 
-import io.ringhold.storage.Bytes;
+import io.ringhold.bytes.Bytes;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

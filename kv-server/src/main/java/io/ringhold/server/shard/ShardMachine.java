@@ -1,7 +1,7 @@
 package io.ringhold.server.shard;
 
+import io.ringhold.bytes.Bytes;
 import io.ringhold.ring.Arc;
-import io.ringhold.storage.Bytes;
 import io.ringhold.storage.Cursor;
 import io.ringhold.storage.LogPosition;
 import io.ringhold.storage.Shard;

@@ -1,9 +1,9 @@
 package io.ringhold.server.shard;
 
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
 import io.ringhold.ring.Arc;
 import io.ringhold.ring.KeyHash;
-import io.ringhold.storage.Bytes;
-import io.ringhold.storage.KeyRange;
 import java.nio.ByteBuffer;
 
 /// Keys as a shard stores them: the id of the keyspace, in 4 bytes, and the user's key.

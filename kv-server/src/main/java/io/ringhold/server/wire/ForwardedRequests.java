@@ -6,13 +6,13 @@ import io.ringhold.api.v1.DeleteRequest;
 import io.ringhold.api.v1.Fence;
 import io.ringhold.api.v1.GetRequest;
 import io.ringhold.api.v1.PutRequest;
+import io.ringhold.bytes.Bytes;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.RequestIdentity;
-import io.ringhold.storage.Bytes;
 
 /// Writes and reads as a client sends them, for the node that leads their shard: what [Requests]
 /// makes of them there is what they were here.

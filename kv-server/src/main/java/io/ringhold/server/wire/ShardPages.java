@@ -3,13 +3,13 @@ package io.ringhold.server.wire;
 import io.ringhold.api.peer.v1.ScanShardRequest;
 import io.ringhold.api.peer.v1.ScanShardResponse;
 import io.ringhold.api.v1.Entry;
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
 import io.ringhold.ring.Arc;
 import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.ReadLevel;
-import io.ringhold.storage.Bytes;
 import io.ringhold.storage.Direction;
-import io.ringhold.storage.KeyRange;
 
 /// One node's question to another for a page of one shard, and the page. All keys are storage keys.
 public final class ShardPages {

@@ -2,12 +2,12 @@ package io.ringhold.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
 import io.ringhold.server.access.Access;
 import io.ringhold.server.access.Grant;
 import io.ringhold.server.access.Identity;
 import io.ringhold.server.access.Permission;
-import io.ringhold.storage.Bytes;
-import io.ringhold.storage.KeyRange;
 import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;

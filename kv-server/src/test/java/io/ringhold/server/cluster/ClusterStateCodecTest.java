@@ -4,14 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
 import io.ringhold.ring.Sharding;
 import io.ringhold.server.Golden;
 import io.ringhold.server.access.Access;
 import io.ringhold.server.access.Grant;
 import io.ringhold.server.access.Permission;
 import io.ringhold.server.access.Quota;
-import io.ringhold.storage.Bytes;
-import io.ringhold.storage.KeyRange;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

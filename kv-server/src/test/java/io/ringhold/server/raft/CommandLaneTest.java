@@ -2,6 +2,7 @@ package io.ringhold.server.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringhold.bytes.Bytes;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.LogEntry;
@@ -9,7 +10,6 @@ import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Receipt;
 import io.ringhold.server.shard.Refusal;
-import io.ringhold.storage.Bytes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@ package io.ringhold.server.raft;
 
 import static org.awaitility.Awaitility.await;
 
+import io.ringhold.bytes.Bytes;
 import io.ringhold.ring.Sharding;
 import io.ringhold.server.access.Access;
 import io.ringhold.server.cluster.ClusterState;
@@ -28,7 +29,6 @@ import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.transfer.Checkpoints;
-import io.ringhold.storage.Bytes;
 import io.ringhold.storage.Engine;
 import io.ringhold.storage.EngineListener;
 import io.ringhold.storage.EngineOptions;

@@ -2,12 +2,12 @@ package io.ringhold.server.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringhold.bytes.Bytes;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.LogEntry;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.RequestIdentity;
-import io.ringhold.storage.Bytes;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.ringhold.server.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ringhold.bytes.Bytes;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.LogEntry;
@@ -10,7 +11,6 @@ import io.ringhold.server.shard.LogEntryCodec;
 import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.ReadLevel;
-import io.ringhold.storage.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ringhold.bytes.Bytes;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Decision;
 import io.ringhold.server.cluster.Feature;
@@ -16,7 +17,6 @@ import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Refusal;
-import io.ringhold.storage.Bytes;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@ package io.ringhold.server.raft;
 
 import static org.awaitility.Awaitility.await;
 
+import io.ringhold.bytes.Bytes;
 import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
@@ -15,7 +16,6 @@ import io.ringhold.server.transfer.CheckpointFile;
 import io.ringhold.server.transfer.CheckpointList;
 import io.ringhold.server.transfer.CheckpointSource;
 import io.ringhold.server.transfer.Checkpoints;
-import io.ringhold.storage.Bytes;
 import io.ringhold.storage.Checkpoint;
 import io.ringhold.storage.Engine;
 import io.ringhold.storage.EngineListener;

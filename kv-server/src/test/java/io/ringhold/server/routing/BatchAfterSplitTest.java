@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringhold.api.v1.BatchResponse;
+import io.ringhold.bytes.Bytes;
 import io.ringhold.ring.Sharding;
 import io.ringhold.server.access.Identity;
 import io.ringhold.server.cluster.Keyspace;
@@ -21,7 +22,6 @@ import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Receipt;
 import io.ringhold.server.shard.Refusal;
-import io.ringhold.storage.Bytes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

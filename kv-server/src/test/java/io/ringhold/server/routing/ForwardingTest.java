@@ -2,6 +2,7 @@ package io.ringhold.server.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringhold.bytes.Bytes;
 import io.ringhold.server.access.Identity;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.disk.DiskGuard;
@@ -15,7 +16,6 @@ import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Receipt;
 import io.ringhold.server.shard.Refusal;
-import io.ringhold.storage.Bytes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
 import io.ringhold.server.access.Access;
 import io.ringhold.server.access.Denied;
 import io.ringhold.server.access.Grant;
@@ -15,8 +17,6 @@ import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.cluster.States;
 import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.Operation;
-import io.ringhold.storage.Bytes;
-import io.ringhold.storage.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

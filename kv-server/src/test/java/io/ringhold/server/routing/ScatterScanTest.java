@@ -3,14 +3,14 @@ package io.ringhold.server.routing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
 import io.ringhold.ring.Sharding;
 import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.Receipt;
 import io.ringhold.server.shard.Refusal;
-import io.ringhold.storage.Bytes;
 import io.ringhold.storage.Direction;
-import io.ringhold.storage.KeyRange;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

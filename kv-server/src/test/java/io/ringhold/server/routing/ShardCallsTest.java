@@ -3,6 +3,8 @@ package io.ringhold.server.routing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
 import io.ringhold.ring.Sharding;
 import io.ringhold.server.access.Identity;
 import io.ringhold.server.cluster.Keyspace;
@@ -20,9 +22,7 @@ import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Receipt;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.shard.RequestIdentity;
-import io.ringhold.storage.Bytes;
 import io.ringhold.storage.Direction;
-import io.ringhold.storage.KeyRange;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,14 +3,14 @@ package io.ringhold.server.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
 import io.ringhold.server.wire.ShardPages;
-import io.ringhold.storage.Bytes;
 import io.ringhold.storage.Cursor;
 import io.ringhold.storage.Direction;
 import io.ringhold.storage.Engine;
 import io.ringhold.storage.EngineListener;
 import io.ringhold.storage.EngineOptions;
-import io.ringhold.storage.KeyRange;
 import io.ringhold.storage.Shard;
 import io.ringhold.storage.Snapshot;
 import io.ringhold.storage.io.DiskFileSystem;

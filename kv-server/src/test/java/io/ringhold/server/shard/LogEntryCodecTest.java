@@ -3,8 +3,8 @@ package io.ringhold.server.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.ringhold.bytes.Bytes;
 import io.ringhold.server.Golden;
-import io.ringhold.storage.Bytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

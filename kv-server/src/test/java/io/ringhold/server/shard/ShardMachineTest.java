@@ -2,12 +2,12 @@ package io.ringhold.server.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringhold.storage.Bytes;
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
 import io.ringhold.storage.Direction;
 import io.ringhold.storage.Engine;
 import io.ringhold.storage.EngineListener;
 import io.ringhold.storage.EngineOptions;
-import io.ringhold.storage.KeyRange;
 import io.ringhold.storage.Shard;
 import io.ringhold.storage.io.DiskFileSystem;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.ringhold.server.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ringhold.storage.Bytes;
+import io.ringhold.bytes.Bytes;
 import io.ringhold.storage.Checkpoint;
 import io.ringhold.storage.Engine;
 import io.ringhold.storage.EngineListener;

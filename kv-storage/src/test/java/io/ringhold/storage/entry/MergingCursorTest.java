@@ -2,7 +2,7 @@ package io.ringhold.storage.entry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringhold.storage.Bytes;
+import io.ringhold.bytes.Bytes;
 import io.ringhold.storage.Seeds;
 import java.io.IOException;
 import java.util.ArrayList;

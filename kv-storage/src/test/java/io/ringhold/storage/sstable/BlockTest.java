@@ -2,7 +2,7 @@ package io.ringhold.storage.sstable;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringhold.storage.Bytes;
+import io.ringhold.bytes.Bytes;
 import io.ringhold.storage.entry.Entry;
 import io.ringhold.storage.entry.Keys;
 import io.ringhold.storage.io.ByteWriter;

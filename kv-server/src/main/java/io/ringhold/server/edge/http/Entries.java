@@ -2,8 +2,8 @@ package io.ringhold.server.edge.http;
 
 import com.google.protobuf.ByteString;
 import io.ringhold.api.v1.Entry;
+import io.ringhold.bytes.Bytes;
 import io.ringhold.json.JsonText;
-import io.ringhold.storage.Bytes;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;

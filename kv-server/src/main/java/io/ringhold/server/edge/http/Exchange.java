@@ -4,10 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.ringhold.bytes.Bytes;
 import io.ringhold.json.JsonText;
 import io.ringhold.server.edge.calls.HttpCalls;
 import io.ringhold.server.wire.Errors;
-import io.ringhold.storage.Bytes;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;

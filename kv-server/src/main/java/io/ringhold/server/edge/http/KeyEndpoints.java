@@ -10,6 +10,7 @@ import io.ringhold.api.v1.GetRequest;
 import io.ringhold.api.v1.GetResponse;
 import io.ringhold.api.v1.PutRequest;
 import io.ringhold.api.v1.PutResponse;
+import io.ringhold.bytes.Bytes;
 import io.ringhold.json.JsonText;
 import io.ringhold.json.MergePatch;
 import io.ringhold.server.edge.calls.CallMemory;
@@ -21,7 +22,6 @@ import io.ringhold.server.raft.Deadline;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.wire.Errors;
 import io.ringhold.server.wire.Responses;
-import io.ringhold.storage.Bytes;
 import java.util.Locale;
 import java.util.Map;
 

@@ -4,10 +4,10 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.ringhold.api.v1.ScanPage;
 import io.ringhold.api.v1.ScanRequest;
+import io.ringhold.bytes.Bytes;
 import io.ringhold.server.edge.kv.Scan;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.wire.Responses;
-import io.ringhold.storage.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.util.Base64;
 import java.util.Collections;

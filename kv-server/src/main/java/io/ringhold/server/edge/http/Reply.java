@@ -1,8 +1,8 @@
 package io.ringhold.server.edge.http;
 
 import io.ringhold.api.v1.Receipt;
+import io.ringhold.bytes.Bytes;
 import io.ringhold.json.JsonText;
-import io.ringhold.storage.Bytes;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;

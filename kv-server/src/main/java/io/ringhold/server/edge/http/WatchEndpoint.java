@@ -6,6 +6,7 @@ import io.ringhold.api.v1.Entry;
 import io.ringhold.api.v1.ScanRequest;
 import io.ringhold.api.v1.WatchRequest;
 import io.ringhold.api.v1.WatchResponse;
+import io.ringhold.bytes.Bytes;
 import io.ringhold.server.access.OverQuota;
 import io.ringhold.server.edge.calls.Calls;
 import io.ringhold.server.edge.history.Histories;
@@ -15,7 +16,6 @@ import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.node.NotServing;
 import io.ringhold.server.routing.BuildTooOld;
 import io.ringhold.server.wire.ErrorReader;
-import io.ringhold.storage.Bytes;
 import java.util.Map;
 
 /// Changes as server-sent events. An event has a list of changes, and its id is the position after

@@ -5,6 +5,8 @@ import io.ringhold.api.v1.ScanPage;
 import io.ringhold.api.v1.ScanRequest;
 import io.ringhold.available.Mode;
 import io.ringhold.available.Verb;
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
 import io.ringhold.server.cluster.Available;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.edge.calls.AnswerStream;
@@ -20,9 +22,7 @@ import io.ringhold.server.wire.Errors;
 import io.ringhold.server.wire.Limits;
 import io.ringhold.server.wire.Requests;
 import io.ringhold.server.wire.Responses;
-import io.ringhold.storage.Bytes;
 import io.ringhold.storage.Direction;
-import io.ringhold.storage.KeyRange;
 import java.time.Duration;
 
 /// Reads the pages of one scan, within the memory of its call.

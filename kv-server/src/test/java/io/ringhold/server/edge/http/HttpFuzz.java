@@ -3,7 +3,7 @@ package io.ringhold.server.edge.http;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.ringhold.api.v1.BatchRequest;
-import io.ringhold.storage.Bytes;
+import io.ringhold.bytes.Bytes;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpServerRequest;
 import java.lang.reflect.Proxy;

@@ -1,4 +1,4 @@
-package io.ringhold.storage;
+package io.ringhold.bytes;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

@@ -1,6 +1,5 @@
-package io.ringhold.storage;
+package io.ringhold.bytes;
 
-import io.ringhold.storage.entry.Span;
 import org.jspecify.annotations.Nullable;
 
 /// Keys from `from` up to, not including, `to`; a null `to` means no end.
@@ -18,9 +17,5 @@ public record KeyRange(Bytes from, @Nullable Bytes to) {
 
   public static KeyRange prefix(Bytes prefix) {
     return new KeyRange(prefix, prefix.successorOfPrefix());
-  }
-
-  Span span(Direction direction) {
-    return new Span(from.array(), to == null ? null : to.array(), direction.way());
   }
 }

@@ -1,4 +1,4 @@
-package io.ringhold.storage;
+package io.ringhold.bytes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
