@@ -13,6 +13,10 @@
   <dependencies>
     <dependency>
       <groupId>io.ringhold</groupId>
+      <artifactId>kv-bytes</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.ringhold</groupId>
       <artifactId>kv-ring</artifactId>
     </dependency>
   </dependencies>

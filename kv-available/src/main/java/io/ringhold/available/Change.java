@@ -1,5 +1,7 @@
 package io.ringhold.available;
 
+import io.ringhold.bytes.Bytes;
+
 /// What a client wants to do to a key.
 public sealed interface Change {
   /// What the client had read, from [Contexts#open].
@@ -7,15 +9,15 @@ public sealed interface Change {
     return VersionVector.EMPTY;
   }
 
-  record Put(Blob value, VersionVector context) implements Change {}
+  record Put(Bytes value, VersionVector context) implements Change {}
 
   record Delete(VersionVector context) implements Change {}
 
   record Increment(long by) implements Change {}
 
-  record Add(Blob element) implements Change {}
+  record Add(Bytes element) implements Change {}
 
-  record Remove(Blob element, VersionVector context) implements Change {}
+  record Remove(Bytes element, VersionVector context) implements Change {}
 
   /// Of its value or element.
   default int bytes() {

@@ -2,6 +2,7 @@ package io.ringhold.available;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ringhold.bytes.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -29,7 +30,7 @@ public final class Codec {
 
   private Codec() {}
 
-  public static byte[] encode(Blob key, Siblings siblings) {
+  public static byte[] encode(Bytes key, Siblings siblings) {
     var out = new ByteArrayOutputStream();
     out.write(FORMAT);
     write(out, siblings.vector());
@@ -41,17 +42,17 @@ public final class Codec {
 
   /// As siblings without any, of the empty key.
   public static byte[] encode(VersionVector vector) {
-    return encode(Blob.EMPTY, new Siblings(vector, List.of()));
+    return encode(Bytes.EMPTY, new Siblings(vector, List.of()));
   }
 
   public static VersionVector decodeVector(byte[] bytes) {
-    return decode(Blob.EMPTY, bytes).vector();
+    return decode(Bytes.EMPTY, bytes).vector();
   }
 
   /// Allocates no more than a small multiple of what it is given.
   ///
   /// @throws IllegalArgumentException when the bytes are damaged, or belong to another key
-  public static Siblings decode(Blob key, byte[] bytes) {
+  public static Siblings decode(Bytes key, byte[] bytes) {
     int end = bytes.length - Integer.BYTES;
     require(end > 0 && ByteBuffer.wrap(bytes).getInt(end) == checksum(key, bytes, end), "checksum");
     var in = ByteBuffer.wrap(bytes, 0, end);
@@ -112,9 +113,9 @@ public final class Codec {
     var dot = dot(in);
     long time = in.getLong();
     return switch (in.get()) {
-      case VALUE -> new Sibling.Value(dot, time, Blob.wrap(bytes(in)));
+      case VALUE -> new Sibling.Value(dot, time, Bytes.wrap(bytes(in)));
       case DELETE -> new Sibling.Tombstone(dot, time, null, vector(in));
-      case REMOVE -> new Sibling.Tombstone(dot, time, Blob.wrap(bytes(in)), vector(in));
+      case REMOVE -> new Sibling.Tombstone(dot, time, Bytes.wrap(bytes(in)), vector(in));
       default -> throw new IllegalArgumentException("a sibling of an unknown kind");
     };
   }
@@ -144,7 +145,7 @@ public final class Codec {
     return count;
   }
 
-  private static int checksum(Blob key, byte[] bytes, int length) {
+  private static int checksum(Bytes key, byte[] bytes, int length) {
     var crc = new CRC32C();
     crc.update(key.array());
     crc.update(bytes, 0, length);

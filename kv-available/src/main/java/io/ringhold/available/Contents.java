@@ -1,5 +1,6 @@
 package io.ringhold.available;
 
+import io.ringhold.bytes.Bytes;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashMap;
@@ -83,7 +84,7 @@ final class Contents {
     }
   }
 
-  Siblings get(Blob key) {
+  Siblings get(Bytes key) {
     return withSeen(Objects.requireNonNullElse(store.get(key), Siblings.NONE));
   }
 
@@ -97,12 +98,12 @@ final class Contents {
     return new Dot(self, counter);
   }
 
-  void merge(Blob key, Siblings theirs) {
+  void merge(Bytes key, Siblings theirs) {
     var mine = get(key);
     replace(key, mine, policy.merge(mine, theirs));
   }
 
-  void replace(Blob key, Siblings before, Siblings after) {
+  void replace(Bytes key, Siblings before, Siblings after) {
     if (!after.equals(before)) {
       skipTo(after.vector().listed(self));
       int leaf = tree.leafOf(key);
@@ -118,8 +119,8 @@ final class Contents {
     }
   }
 
-  Request.GetPage askForPage(int leaf, Blob from) {
-    var digests = new HashMap<Blob, Long>();
+  Request.GetPage askForPage(int leaf, Bytes from) {
+    var digests = new HashMap<Bytes, Long>();
     keys(leaf, from).forEach(key -> digests.put(key, get(key).digest(key)));
     return new Request.GetPage(leaf, from, digests);
   }
@@ -128,7 +129,7 @@ final class Contents {
   Reply.Page page(Request.GetPage request) {
     var keys = new TreeSet<>(keys(request.leaf(), request.from()));
     keys.addAll(request.digests().keySet());
-    var differing = new TreeMap<Blob, Siblings>();
+    var differing = new TreeMap<Bytes, Siblings>();
     long bytes = 0;
     for (var key : keys) {
       var siblings = get(key);
@@ -144,7 +145,7 @@ final class Contents {
   }
 
   Reply.Page range(Request.GetRange request) {
-    var keys = new TreeMap<Blob, Siblings>(request.range().order());
+    var keys = new TreeMap<Bytes, Siblings>(request.range().order());
     long[] bytes = {0};
     store.scan(
         request.range(),
@@ -187,11 +188,11 @@ final class Contents {
     return leavesToSweep.get(sweptLeaf) ? Math.max(cost, FRUITLESS_LEAF_COST_BYTES) : cost;
   }
 
-  private List<Blob> keys(int leaf, Blob from) {
+  private List<Bytes> keys(int leaf, Bytes from) {
     return store.keys(leaf).stream().filter(key -> key.compareTo(from) >= 0).toList();
   }
 
-  private void index(int leaf, Blob key, Siblings before, Siblings after) {
+  private void index(int leaf, Bytes key, Siblings before, Siblings after) {
     tree.toggle(leaf, before.digest(key) ^ after.digest(key));
     markForSweep(leaf, after);
   }

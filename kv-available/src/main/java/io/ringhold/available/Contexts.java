@@ -1,5 +1,6 @@
 package io.ringhold.available;
 
+import io.ringhold.bytes.Bytes;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -24,7 +25,7 @@ public final class Contexts {
     this.secret = new SecretKeySpec(secret, HMAC);
   }
 
-  public byte[] seal(Blob key, VersionVector vector) {
+  public byte[] seal(Bytes key, VersionVector vector) {
     byte[] body = Codec.encode(key, new Siblings(vector, List.of()));
     return ByteBuffer.allocate(SIGNATURE_BYTES + body.length)
         .put(sign(key, body))
@@ -33,7 +34,7 @@ public final class Contexts {
   }
 
   /// Empty unless the context was sealed for this key of this keyspace.
-  public Optional<VersionVector> open(Blob key, byte[] context) {
+  public Optional<VersionVector> open(Bytes key, byte[] context) {
     if (context.length < SIGNATURE_BYTES) {
       return Optional.empty();
     }
@@ -43,7 +44,7 @@ public final class Contexts {
         : Optional.empty();
   }
 
-  private byte[] sign(Blob key, byte[] body) {
+  private byte[] sign(Bytes key, byte[] body) {
     try {
       var mac = Mac.getInstance(HMAC);
       mac.init(secret);

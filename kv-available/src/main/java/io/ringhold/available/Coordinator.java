@@ -1,5 +1,6 @@
 package io.ringhold.available;
 
+import io.ringhold.bytes.Bytes;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -15,11 +16,11 @@ public final class Coordinator {
     this.hints = hints;
   }
 
-  public void write(Blob key, Change change, Quorums quorums, long nowMs, Consumer<Outcome> then) {
+  public void write(Bytes key, Change change, Quorums quorums, long nowMs, Consumer<Outcome> then) {
     new Write(group, hints, key, change, quorums.w(), nowMs, then).begin();
   }
 
-  public void read(Blob key, Quorums quorums, Consumer<Outcome> then) {
+  public void read(Bytes key, Quorums quorums, Consumer<Outcome> then) {
     new Read(group, key, quorums.r(), () -> repairs++, then).begin();
   }
 

@@ -1,5 +1,6 @@
 package io.ringhold.available;
 
+import io.ringhold.bytes.Bytes;
 import io.ringhold.ring.Murmur3;
 import java.util.Arrays;
 import java.util.List;
@@ -22,7 +23,7 @@ final class MerkleTree {
   }
 
   /// By the low bits of the hash: the high ones chose the shard, and are alike for all its keys.
-  int leafOf(Blob key) {
+  int leafOf(Bytes key) {
     return (int) Murmur3.hash64(key.array(), 0, key.length()) & (leaves - 1);
   }
 

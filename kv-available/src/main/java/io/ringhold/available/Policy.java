@@ -1,7 +1,6 @@
 package io.ringhold.available;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.ringhold.bytes.Bytes;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -32,14 +31,14 @@ public enum Policy {
 
   /// What a client is shown: the concurrent values, the sorted elements of a set, or the count in
   /// decimal digits. Empty if the key does not exist.
-  public List<Blob> values(Siblings siblings) {
+  public List<Bytes> values(Siblings siblings) {
     return switch (this) {
       case SIBLINGS, LAST_WRITE_WINS_MAY_LOSE_DATA -> siblings.values();
       case ADD_WINS_SET -> siblings.values().stream().sorted().toList();
       case COUNTER ->
           siblings.all().isEmpty()
               ? List.of()
-              : List.of(Blob.wrap(Long.toString(siblings.count()).getBytes(UTF_8)));
+              : List.of(Bytes.utf8(Long.toString(siblings.count())));
     };
   }
 
@@ -99,7 +98,7 @@ public enum Policy {
       case Change.Increment(long by) -> {
         long sum = before.without(old -> !old.dot().actor().equals(dot.actor())).count() + by;
         yield new Sibling.Value(
-            dot, time, Blob.wrap(ByteBuffer.allocate(Long.BYTES).putLong(sum).array()));
+            dot, time, Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(sum).array()));
       }
     };
   }

@@ -1,5 +1,6 @@
 package io.ringhold.available;
 
+import io.ringhold.bytes.Bytes;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Consumer;
@@ -15,7 +16,7 @@ final class Pull {
   private static final long BYTES_AT_ONCE = 256 << 10;
 
   /// @param from in a leaf, the first key that is still to compare
-  private record Difference(int node, Blob from) {}
+  private record Difference(int node, Bytes from) {}
 
   private final Group group;
   private final Actor peer;
@@ -132,6 +133,6 @@ final class Pull {
   }
 
   private void descend(int node) {
-    differences.push(new Difference(node, Blob.EMPTY));
+    differences.push(new Difference(node, Bytes.EMPTY));
   }
 }

@@ -1,24 +1,22 @@
 package io.ringhold.available;
 
-import java.util.Arrays;
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
 import java.util.Comparator;
-import org.jspecify.annotations.Nullable;
 
-/// The keys from `from` up to, but without, `to`.
+/// The keys of a scan, and their order.
 ///
-/// @param to null for no end
 /// @param reverse the last key comes first
-public record Range(Blob from, @Nullable Blob to, boolean reverse) {
-  static final Range ALL = new Range(Blob.EMPTY, null, false);
+public record Range(KeyRange keys, boolean reverse) {
+  static final Range ALL = new Range(KeyRange.all(), false);
 
   /// What is left of it when a key comes next.
-  public Range startingAt(Blob next) {
-    return reverse
-        ? new Range(from, Blob.wrap(Arrays.copyOf(next.array(), next.length() + 1)), true)
-        : new Range(next, to, false);
+  public Range startingAt(Bytes key) {
+    return new Range(
+        reverse ? new KeyRange(keys.from(), key.next()) : new KeyRange(key, keys.to()), reverse);
   }
 
-  Comparator<Blob> order() {
+  Comparator<Bytes> order() {
     return reverse ? Comparator.reverseOrder() : Comparator.naturalOrder();
   }
 }

@@ -1,5 +1,6 @@
 package io.ringhold.available;
 
+import io.ringhold.bytes.Bytes;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -50,7 +51,7 @@ final class RangeRead {
 
   private Reply.Page merged() {
     var order = request.range().order();
-    var keys = new TreeMap<Blob, Siblings>(order);
+    var keys = new TreeMap<Bytes, Siblings>(order);
     for (var page : pages.values()) {
       page.keys().forEach((key, siblings) -> keys.merge(key, siblings, group.policy()::merge));
     }

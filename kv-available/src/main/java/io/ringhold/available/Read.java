@@ -1,5 +1,6 @@
 package io.ringhold.available;
 
+import io.ringhold.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -11,7 +12,7 @@ import java.util.function.Consumer;
 /// they differ. The client is answered at R; replicas that are behind are repaired after that.
 final class Read {
   private final Group group;
-  private final Blob key;
+  private final Bytes key;
   private final int r;
   private final Runnable onRepair;
   private final Consumer<Outcome> then;
@@ -27,7 +28,7 @@ final class Read {
   private int awaited;
   private boolean answered;
 
-  Read(Group group, Blob key, int r, Runnable onRepair, Consumer<Outcome> then) {
+  Read(Group group, Bytes key, int r, Runnable onRepair, Consumer<Outcome> then) {
     this.group = group;
     this.key = key;
     this.r = r;

@@ -1,5 +1,6 @@
 package io.ringhold.available;
 
+import io.ringhold.bytes.Bytes;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,7 @@ public sealed interface Reply {
   record Hashes(List<Long> children) implements Reply {}
 
   /// @param next the key with which the next page begins; null on the last
-  record Page(Map<Blob, Siblings> keys, @Nullable Blob next) implements Reply {}
+  record Page(Map<Bytes, Siblings> keys, @Nullable Bytes next) implements Reply {}
 
   /// Not carried out.
   record Refused(Refusal refusal) implements Reply {}

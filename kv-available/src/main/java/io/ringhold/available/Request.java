@@ -1,5 +1,6 @@
 package io.ringhold.available;
 
+import io.ringhold.bytes.Bytes;
 import java.util.Map;
 
 /// What a [Replica] is asked. A request may be lost, come late, or come twice.
@@ -9,16 +10,16 @@ public sealed interface Request {
 
   /// Gives a change its dot. It is the only request that must not be carried out twice, so it
   /// spends a ticket. For a [Reply.State].
-  record Issue(long ticket, Blob key, Change change, long nowMs) implements Request {}
+  record Issue(long ticket, Bytes key, Change change, long nowMs) implements Request {}
 
   /// A write that has its dot, a hint, or a read repair. For a [Reply.Merged].
-  record Merge(Blob key, Siblings siblings) implements Request {}
+  record Merge(Bytes key, Siblings siblings) implements Request {}
 
   /// For a [Reply.State].
-  record Get(Blob key) implements Request {}
+  record Get(Bytes key) implements Request {}
 
   /// For a [Reply.Digest].
-  record GetDigest(Blob key) implements Request {}
+  record GetDigest(Bytes key) implements Request {}
 
   /// Begins a round of anti-entropy. For a [Reply.Status].
   record GetStatus() implements Request {}
@@ -27,7 +28,7 @@ public sealed interface Request {
   record GetHashes(int node) implements Request {}
 
   /// For a [Reply.Page] of the keys of a leaf, from one on, whose digests differ from the asker's.
-  record GetPage(int leaf, Blob from, Map<Blob, Long> digests) implements Request {}
+  record GetPage(int leaf, Bytes from, Map<Bytes, Long> digests) implements Request {}
 
   /// For a [Reply.Page] with the first keys of a range, deleted ones included.
   record GetRange(Range range, int keysMax) implements Request {}
@@ -42,7 +43,7 @@ public sealed interface Request {
           case GetDigest(var key) -> key.length();
           case GetPage page ->
               page.digests().keySet().stream().mapToLong(key -> 16L + key.length()).sum();
-          case GetRange(var range, _) -> 2L * range.from().length();
+          case GetRange(var range, _) -> 2L * range.keys().from().length();
           case Reserve _, GetStatus _, GetHashes _ -> 0;
         };
   }

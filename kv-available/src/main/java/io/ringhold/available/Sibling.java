@@ -1,5 +1,6 @@
 package io.ringhold.available;
 
+import io.ringhold.bytes.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /// A write that nothing has superseded yet.
@@ -10,13 +11,13 @@ public sealed interface Sibling {
   long timeMs();
 
   /// A value, an element of a set, or the sum of one actor's increments.
-  record Value(Dot dot, long timeMs, Blob bytes) implements Sibling {}
+  record Value(Dot dot, long timeMs, Bytes bytes) implements Sibling {}
 
   /// A delete. It has a dot like any write, so that replicas can confirm that they have it.
   ///
   /// @param element of a set; null for the whole key
   /// @param observed in a set, the adds that it removes. They may reach a replica after it
-  record Tombstone(Dot dot, long timeMs, @Nullable Blob element, VersionVector observed)
+  record Tombstone(Dot dot, long timeMs, @Nullable Bytes element, VersionVector observed)
       implements Sibling {
     boolean removes(Value value) {
       return (element == null || element.equals(value.bytes())) && observed.covers(value.dot());

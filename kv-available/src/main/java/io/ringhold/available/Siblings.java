@@ -2,6 +2,7 @@ package io.ringhold.available;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ringhold.bytes.Bytes;
 import io.ringhold.ring.Murmur3;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -31,7 +32,7 @@ public record Siblings(VersionVector vector, List<Sibling> all) {
   }
 
   /// The concurrent values, or the elements of a set. A put that a client has repeated shows once.
-  public List<Blob> values() {
+  public List<Bytes> values() {
     return live().map(Sibling.Value::bytes).distinct().toList();
   }
 
@@ -75,7 +76,7 @@ public record Siblings(VersionVector vector, List<Sibling> all) {
 
   /// A hash of the dots, which name the values; 0 for none. Vectors are left out, because those of
   /// equal replicas differ.
-  long digest(Blob key) {
+  long digest(Bytes key) {
     long hash = all.isEmpty() ? 0 : Murmur3.hash64(key.array(), 0, key.length());
     for (var sibling : all) {
       var dot = sibling.dot();

@@ -1,5 +1,6 @@
 package io.ringhold.available;
 
+import io.ringhold.bytes.Bytes;
 import java.util.List;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
@@ -7,18 +8,18 @@ import org.jspecify.annotations.Nullable;
 /// The disk of one [Replica]. Reads see all earlier writes. A crash may take away the newest
 /// writes, but none without all later ones.
 public interface Store {
-  @Nullable Siblings get(Blob key);
+  @Nullable Siblings get(Bytes key);
 
   /// @param leaf of the Merkle tree; always the same for a key
-  void put(int leaf, Blob key, Siblings siblings);
+  void put(int leaf, Bytes key, Siblings siblings);
 
-  void remove(int leaf, Blob key);
+  void remove(int leaf, Bytes key);
 
   /// A copy, in ascending order.
-  List<Blob> keys(int leaf);
+  List<Bytes> keys(int leaf);
 
   /// Shows the keys of a range in its order, until the visitor returns false.
-  void scan(Range range, BiPredicate<Blob, Siblings> visitor);
+  void scan(Range range, BiPredicate<Bytes, Siblings> visitor);
 
   /// 0 on a new disk.
   long counter();

@@ -1,5 +1,6 @@
 package io.ringhold.available;
 
+import io.ringhold.bytes.Bytes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -19,7 +20,7 @@ import java.util.function.Consumer;
 final class Write {
   private final Group group;
   private final Hints hints;
-  private final Blob key;
+  private final Bytes key;
   private final Change change;
   private final int w;
   private final long nowMs;
@@ -36,7 +37,7 @@ final class Write {
   Write(
       Group group,
       Hints hints,
-      Blob key,
+      Bytes key,
       Change change,
       int w,
       long nowMs,

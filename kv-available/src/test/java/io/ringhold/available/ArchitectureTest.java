@@ -13,7 +13,7 @@ import com.tngtech.archunit.lang.ArchRule;
     importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
   @ArchTest
-  static final ArchRule onlyTheJdkAndTheRing =
+  static final ArchRule onlyTheJdkBytesAndTheRing =
       classes()
           .should()
           .onlyDependOnClassesThat()
@@ -21,6 +21,7 @@ class ArchitectureTest {
               "java..",
               "javax.crypto..",
               "org.jspecify..",
+              "io.ringhold.bytes",
               "io.ringhold.ring",
               "io.ringhold.available");
 

@@ -1,5 +1,6 @@
 package io.ringhold.available;
 
+import io.ringhold.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -13,7 +14,7 @@ final class Clients {
 
   private static final View BLIND = new View(VersionVector.EMPTY, 0);
 
-  final Blob key;
+  final Bytes key;
   final Oracle oracle;
   private final Cluster cluster;
   private final World world;
@@ -23,7 +24,7 @@ final class Clients {
   private final List<BooleanSupplier> answeredOnce = new ArrayList<>();
   private int writes;
 
-  Clients(Cluster cluster, Policy policy, int replicasMax, Blob key) {
+  Clients(Cluster cluster, Policy policy, int replicasMax, Bytes key) {
     this.cluster = cluster;
     this.world = cluster.world;
     this.policy = policy;
@@ -146,7 +147,7 @@ final class Clients {
     };
   }
 
-  private static Blob value(int write) {
-    return Blob.wrap(new byte[] {(byte) write});
+  private static Bytes value(int write) {
+    return Bytes.wrap(new byte[] {(byte) write});
   }
 }

@@ -3,7 +3,7 @@ package io.ringhold.available;
 import static io.ringhold.available.Trio.A;
 import static io.ringhold.available.Trio.B;
 import static io.ringhold.available.Trio.KEY;
-import static io.ringhold.available.Trio.blob;
+import static io.ringhold.bytes.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -20,9 +20,9 @@ class CodecTest {
       new Siblings(
           VECTOR,
           List.of(
-              new Sibling.Value(new Dot(A, 1), 4, blob("v")),
+              new Sibling.Value(new Dot(A, 1), 4, utf8("v")),
               new Sibling.Tombstone(new Dot(B, 2), 5, null, VersionVector.EMPTY),
-              new Sibling.Tombstone(new Dot(B, 3), 6, blob("e"), VersionVector.EMPTY)));
+              new Sibling.Tombstone(new Dot(B, 3), 6, utf8("e"), VersionVector.EMPTY)));
 
   /// Written by hand from the drawing in [Codec], without the checksum.
   private static final String GOLDEN =
@@ -45,7 +45,7 @@ class CodecTest {
   @Test
   void damageAndOtherKeysAreRefused() {
     byte[] good = withChecksum(body);
-    assertThatIllegalArgumentException().isThrownBy(() -> Codec.decode(blob("other"), good));
+    assertThatIllegalArgumentException().isThrownBy(() -> Codec.decode(utf8("other"), good));
     for (int at = 0; at < good.length; at++) {
       byte[] flipped = changed(good, at, good[at] ^ 1);
       byte[] cut = Arrays.copyOf(good, at);
@@ -76,7 +76,7 @@ class CodecTest {
     var contexts = new Contexts(new byte[] {1});
     byte[] context = contexts.seal(KEY, VECTOR);
     assertThat(contexts.open(KEY, context)).contains(VECTOR);
-    assertThat(contexts.open(blob("other"), context)).isEmpty();
+    assertThat(contexts.open(utf8("other"), context)).isEmpty();
     assertThat(new Contexts(new byte[] {2}).open(KEY, context)).isEmpty();
     for (int at = 0; at < context.length; at++) {
       assertThat(contexts.open(KEY, changed(context, at, context[at] ^ 1))).isEmpty();

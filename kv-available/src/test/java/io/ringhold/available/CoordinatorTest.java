@@ -4,12 +4,14 @@ import static io.ringhold.available.Trio.A;
 import static io.ringhold.available.Trio.B;
 import static io.ringhold.available.Trio.C;
 import static io.ringhold.available.Trio.KEY;
-import static io.ringhold.available.Trio.blob;
 import static io.ringhold.available.Trio.put;
 import static io.ringhold.available.Trio.siblings;
+import static io.ringhold.bytes.Bytes.utf8;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -21,7 +23,7 @@ class CoordinatorTest {
   void withOneReplicaDownQuorumsOfTwoGoOn() {
     trio.down.add(A);
     assertThat(trio.write(put("v"), 2)).isInstanceOf(Outcome.Done.class);
-    assertThat(siblings(trio.read(2)).values()).containsExactly(blob("v"));
+    assertThat(siblings(trio.read(2)).values()).containsExactly(utf8("v"));
     assertThat(trio.read(3)).isInstanceOf(Outcome.NotApplied.class);
   }
 
@@ -30,7 +32,7 @@ class CoordinatorTest {
     trio.down.addAll(List.of(A, B));
     assertThat(trio.write(put("refused"), 2)).isInstanceOf(Outcome.NotApplied.class);
     assertThat(trio.write(put("v"), 1)).isInstanceOf(Outcome.Done.class);
-    assertThat(siblings(trio.read(1)).values()).containsExactly(blob("v"));
+    assertThat(siblings(trio.read(1)).values()).containsExactly(utf8("v"));
   }
 
   @Test
@@ -45,13 +47,13 @@ class CoordinatorTest {
     trio.down.add(C);
     var context = VersionVector.EMPTY;
     for (var value : List.of("1", "2", "3")) {
-      context = siblings(trio.write(new Change.Put(blob(value), context), 2)).vector();
+      context = siblings(trio.write(new Change.Put(utf8(value), context), 2)).vector();
     }
     assertThat(trio.hints.dropped()).isEqualTo(1);
     trio.down.clear();
     trio.coordinator.handOff(1000);
     trio.deliverAll();
-    assertThat(trio.at(C).values()).containsExactly(blob("2"));
+    assertThat(trio.at(C).values()).containsExactly(utf8("2"));
     assertThat(trio.hints.bytes()).isZero();
   }
 
@@ -79,9 +81,9 @@ class CoordinatorTest {
   void aReadRepairsAlsoTheReplicasThatItDidNotWaitFor() {
     trio.issue(A, put("a"));
     trio.issue(C, put("c"));
-    assertThat(siblings(trio.read(1)).values()).containsExactly(blob("a"));
+    assertThat(siblings(trio.read(1)).values()).containsExactly(utf8("a"));
     for (var actor : trio.set.members()) {
-      assertThat(trio.at(actor).values()).containsExactly(blob("a"), blob("c"));
+      assertThat(trio.at(actor).values()).containsExactly(utf8("a"), utf8("c"));
     }
   }
 
@@ -104,12 +106,13 @@ class CoordinatorTest {
 
   @Test
   void aScanMergesReplicasThatHaveDifferentKeysPageByPage() {
-    List.of("a", "c", "e", "f").forEach(key -> trio.issue(A, blob(key), put("of A"), 0));
-    List.of("b", "c", "d", "g").forEach(key -> trio.issue(B, blob(key), put("of B"), 0));
+    List.of("a", "c", "e", "f").forEach(key -> trio.issue(A, utf8(key), put("of A"), 0));
+    List.of("b", "c", "d", "g").forEach(key -> trio.issue(B, utf8(key), put("of B"), 0));
     List<String> all = List.of("a1", "b1", "c2", "d1", "e1", "f1", "g1");
 
-    assertThat(scan(new Range(Blob.EMPTY, null, false))).isEqualTo(all);
-    assertThat(scan(new Range(blob("b"), blob("g"), true))).isEqualTo(all.subList(1, 6).reversed());
+    assertThat(scan(Range.ALL)).isEqualTo(all);
+    assertThat(scan(new Range(new KeyRange(utf8("b"), utf8("g")), true)))
+        .isEqualTo(all.subList(1, 6).reversed());
   }
 
   /// Each key with the number of its values.
@@ -126,7 +129,7 @@ class CoordinatorTest {
         .keys()
         .forEach((key, siblings) ->
             found.add(new String(key.array(), UTF_8) + siblings.values().size()));
-    if (pages.getFirst().next() instanceof Blob next) {
+    if (pages.getFirst().next() instanceof Bytes next) {
       found.addAll(scan(range.startingAt(next)));
     }
     return found;

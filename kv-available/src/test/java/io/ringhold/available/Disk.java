@@ -1,5 +1,7 @@
 package io.ringhold.available;
 
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -13,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class Disk implements Store {
   private record Row(int leaf, Siblings siblings) {}
 
-  private final Map<Blob, Row> rows = new TreeMap<>();
+  private final Map<Bytes, Row> rows = new TreeMap<>();
   private final Deque<Runnable> undo = new ArrayDeque<>();
   private long counter;
   private VersionVector seen = VersionVector.EMPTY;
@@ -42,30 +44,30 @@ final class Disk implements Store {
     return copy;
   }
 
-  Map<Blob, List<Sibling>> contents() {
-    var contents = new TreeMap<Blob, List<Sibling>>();
+  Map<Bytes, List<Sibling>> contents() {
+    var contents = new TreeMap<Bytes, List<Sibling>>();
     rows.forEach((key, row) -> contents.put(key, row.siblings().all()));
     return contents;
   }
 
   @Override
-  public @Nullable Siblings get(Blob key) {
+  public @Nullable Siblings get(Bytes key) {
     return rows.get(key) instanceof Row row ? row.siblings() : null;
   }
 
   @Override
-  public void put(int leaf, Blob key, Siblings siblings) {
+  public void put(int leaf, Bytes key, Siblings siblings) {
     remember(key, rows.put(key, new Row(leaf, siblings)));
   }
 
   @Override
-  public void remove(int leaf, Blob key) {
+  public void remove(int leaf, Bytes key) {
     remember(key, rows.remove(key));
   }
 
   @Override
-  public List<Blob> keys(int leaf) {
-    var keys = new ArrayList<Blob>();
+  public List<Bytes> keys(int leaf) {
+    var keys = new ArrayList<Bytes>();
     rows.forEach((key, row) -> {
       if (row.leaf() == leaf) {
         keys.add(key);
@@ -75,11 +77,12 @@ final class Disk implements Store {
   }
 
   @Override
-  public void scan(Range range, BiPredicate<Blob, Siblings> visitor) {
+  public void scan(Range range, BiPredicate<Bytes, Siblings> visitor) {
+    KeyRange keys = range.keys();
     var _ =
         rows.entrySet().stream()
-            .filter(row -> row.getKey().compareTo(range.from()) >= 0)
-            .filter(row -> range.to() == null || row.getKey().compareTo(range.to()) < 0)
+            .filter(row -> row.getKey().compareTo(keys.from()) >= 0)
+            .filter(row -> keys.to() == null || row.getKey().compareTo(keys.to()) < 0)
             .sorted(Map.Entry.comparingByKey(range.order()))
             .allMatch(row -> visitor.test(row.getKey(), row.getValue().siblings()));
   }
@@ -108,7 +111,7 @@ final class Disk implements Store {
     seen = next;
   }
 
-  private void remember(Blob key, @Nullable Row before) {
+  private void remember(Bytes key, @Nullable Row before) {
     undo.push(() -> rows.compute(key, (_, _) -> before));
   }
 }

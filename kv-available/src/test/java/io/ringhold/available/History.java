@@ -2,6 +2,7 @@ package io.ringhold.available;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ringhold.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -30,7 +31,7 @@ final class History {
     replicasMax = world.chance(15) ? n + 1 : n;
     cluster = new Cluster(world, policy, n, flaw, tally);
     for (int left = world.chance(70) ? 1 : 3; left > 0; left--) {
-      var key = Blob.wrap(("key" + world.between(0, 999) + "/" + left).getBytes(UTF_8));
+      var key = Bytes.wrap(("key" + world.between(0, 999) + "/" + left).getBytes(UTF_8));
       keys.add(new Clients(cluster, policy, replicasMax, key));
     }
   }

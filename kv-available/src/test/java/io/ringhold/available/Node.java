@@ -1,5 +1,6 @@
 package io.ringhold.available;
 
+import io.ringhold.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -123,7 +124,7 @@ final class Node implements Peers {
     run(life, () -> request.accept(coordinator));
   }
 
-  Reply peek(Blob key) {
+  Reply peek(Bytes key) {
     return replica == null
         ? new Reply.Unknown()
         : replica.answer(set.epoch(), new Request.Get(key));
@@ -256,7 +257,7 @@ final class Node implements Peers {
     }
   }
 
-  private void dropIfDeleted(Blob key, List<Sibling> siblings) {
+  private void dropIfDeleted(Bytes key, List<Sibling> siblings) {
     if (siblings.stream().allMatch(Sibling.Tombstone.class::isInstance)) {
       disk.remove(0, key);
       open();

@@ -4,11 +4,12 @@ import static io.ringhold.available.Trio.A;
 import static io.ringhold.available.Trio.B;
 import static io.ringhold.available.Trio.C;
 import static io.ringhold.available.Trio.KEY;
-import static io.ringhold.available.Trio.blob;
 import static io.ringhold.available.Trio.put;
 import static io.ringhold.available.Trio.siblings;
+import static io.ringhold.bytes.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringhold.bytes.Bytes;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,7 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class PolicyTest {
-  private static final Blob X = blob("x");
+  private static final Bytes X = utf8("x");
 
   @Test
   void aRepeatedPutShowsOnce() {
@@ -31,10 +32,10 @@ class PolicyTest {
     var trio = new Trio(Policy.LAST_WRITE_WINS_MAY_LOSE_DATA);
     trio.issue(A, KEY, put("first"), 100);
     trio.issue(B, KEY, put("second"), 50);
-    assertThat(siblings(trio.read(3)).values()).containsExactly(blob("first"));
+    assertThat(siblings(trio.read(3)).values()).containsExactly(utf8("first"));
     trio.issue(B, KEY, put("after the first has arrived"), 60);
     assertThat(siblings(trio.read(3)).values())
-        .containsExactly(blob("after the first has arrived"));
+        .containsExactly(utf8("after the first has arrived"));
   }
 
   @Test
@@ -46,7 +47,7 @@ class PolicyTest {
     trio.issue(C, KEY, put("concurrent"), 70);
     trio.replica(A).answer(1, new Request.Merge(KEY, trio.at(C)));
     trio.replica(B).answer(1, new Request.Merge(KEY, trio.at(C)));
-    assertThat(siblings(trio.read(3)).values()).containsExactly(blob("second"));
+    assertThat(siblings(trio.read(3)).values()).containsExactly(utf8("second"));
   }
 
   @Test
@@ -87,9 +88,9 @@ class PolicyTest {
   void aRemoveThatOvertakesItsAddRemovesItAndNothingElse() {
     var trio = new Trio(Policy.ADD_WINS_SET);
     trio.issue(A, new Change.Add(X));
-    var seen = trio.issue(A, new Change.Add(blob("y")));
+    var seen = trio.issue(A, new Change.Add(utf8("y")));
     trio.issue(B, new Change.Remove(X, seen.vector()));
-    assertThat(siblings(trio.read(3)).values()).containsExactly(blob("y"));
+    assertThat(siblings(trio.read(3)).values()).containsExactly(utf8("y"));
   }
 
   @ParameterizedTest
@@ -97,14 +98,14 @@ class PolicyTest {
   void removesDoNotFillASetWhileAReplicaIsDown(int elements) {
     var trio = new Trio(Policy.ADD_WINS_SET);
     // B has seen more of C than A ever will, so the contexts cover writes that A does not know.
-    trio.issue(C, blob("other"), new Change.Add(X), 0);
+    trio.issue(C, utf8("other"), new Change.Add(X), 0);
     for (int step = 0; step < 2; step++) {
       trio.replica(B).heal();
       trio.deliverAll();
     }
     trio.down.add(C);
     for (int i = 0; i < 1100; i++) {
-      var element = blob("x" + i % elements);
+      var element = utf8("x" + i % elements);
       assertThat(trio.write(new Change.Add(element), 2)).isInstanceOf(Outcome.Done.class);
       trio.write(new Change.Remove(element, siblings(trio.read(2)).vector()), 2);
     }
@@ -117,10 +118,10 @@ class PolicyTest {
   @Test
   void anElementCanBeRemovedFromAFullSetAndAddedAgain() {
     var trio = new Trio(Policy.ADD_WINS_SET);
-    IntStream.range(0, 1000).forEach(i -> trio.issue(A, new Change.Add(blob("x" + i))));
-    trio.issue(A, new Change.Remove(blob("x0"), trio.at(A).vector()));
+    IntStream.range(0, 1000).forEach(i -> trio.issue(A, new Change.Add(utf8("x" + i))));
+    trio.issue(A, new Change.Remove(utf8("x0"), trio.at(A).vector()));
     assertThat(trio.write(new Change.Add(X), 1)).isInstanceOf(Outcome.Done.class);
-    assertThat(trio.write(new Change.Add(blob("y")), 1)).isInstanceOf(Outcome.NotApplied.class);
+    assertThat(trio.write(new Change.Add(utf8("y")), 1)).isInstanceOf(Outcome.NotApplied.class);
   }
 
   @ParameterizedTest

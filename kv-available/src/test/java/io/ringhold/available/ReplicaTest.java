@@ -4,13 +4,14 @@ import static io.ringhold.available.Trio.A;
 import static io.ringhold.available.Trio.B;
 import static io.ringhold.available.Trio.C;
 import static io.ringhold.available.Trio.KEY;
-import static io.ringhold.available.Trio.blob;
 import static io.ringhold.available.Trio.put;
 import static io.ringhold.available.Trio.siblings;
+import static io.ringhold.bytes.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import io.ringhold.bytes.Bytes;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -41,7 +42,7 @@ class ReplicaTest {
     assertThat(trio.at(B).all()).isEmpty();
     trio.issue(A, put("new"));
     assertThat(trio.issue(A, new Change.Delete(old.vector())).values())
-        .containsExactly(blob("new"));
+        .containsExactly(utf8("new"));
   }
 
   @Test
@@ -93,10 +94,10 @@ class ReplicaTest {
 
   @Test
   void aLargeLeafTravelsInPages() {
-    var value = new Change.Put(Blob.wrap(new byte[600_000]), VersionVector.EMPTY);
+    var value = new Change.Put(Bytes.wrap(new byte[600_000]), VersionVector.EMPTY);
     var tree = new MerkleTree(1);
     IntStream.range(0, 1000)
-        .mapToObj(i -> blob("key" + i))
+        .mapToObj(i -> utf8("key" + i))
         .filter(key -> tree.leafOf(key) == 0)
         .limit(3)
         .forEach(key -> trio.issue(A, key, value, 0));
@@ -110,7 +111,7 @@ class ReplicaTest {
   @Test
   void aRoundAsksForManyLeavesInEachRoundTrip() {
     var deep = new Trio(Policy.SIBLINGS, 3);
-    IntStream.range(0, 2000).forEach(i -> deep.issue(A, blob("key" + i), put("v"), 0));
+    IntStream.range(0, 2000).forEach(i -> deep.issue(A, utf8("key" + i), put("v"), 0));
 
     deep.replica(B).heal();
     int roundTrips = 0;
@@ -133,7 +134,7 @@ class ReplicaTest {
         .isInstanceOfSatisfying(
             Outcome.NotApplied.class,
             it -> assertThat(it.refusal().kind()).isEqualTo(Refusal.Kind.LIMIT_EXCEEDED));
-    assertThat(trio.issue(A, new Change.Put(blob("one"), trio.at(A).vector())).all()).hasSize(1);
+    assertThat(trio.issue(A, new Change.Put(utf8("one"), trio.at(A).vector())).all()).hasSize(1);
   }
 
   @Test

@@ -4,11 +4,12 @@ import static io.ringhold.available.Trio.A;
 import static io.ringhold.available.Trio.B;
 import static io.ringhold.available.Trio.C;
 import static io.ringhold.available.Trio.KEY;
-import static io.ringhold.available.Trio.blob;
 import static io.ringhold.available.Trio.put;
 import static io.ringhold.available.Trio.siblings;
+import static io.ringhold.bytes.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringhold.bytes.Bytes;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -19,7 +20,7 @@ class SetBackTest {
 
   @Test
   void aNewWriteIsKept() {
-    trio.write(blob("other"), put("old"), 3);
+    trio.write(utf8("other"), put("old"), 3);
     trio.heal();
     trio.start(A, snapshot);
     assertThat(trio.write(put("new"), 3)).isInstanceOf(Outcome.Done.class);
@@ -38,7 +39,7 @@ class SetBackTest {
 
   @Test
   void aNewWriteIsKeptThoughNoOtherReplicaCouldBeAsked() {
-    trio.write(blob("other"), put("old"), 3);
+    trio.write(utf8("other"), put("old"), 3);
     trio.heal();
     trio.start(A, snapshot);
     trio.nowMs += 1000;
@@ -55,8 +56,8 @@ class SetBackTest {
     trio.down.add(C);
     trio.start(A, snapshot);
     trio.nowMs += 1000;
-    trio.write(blob("other"), put("new"), 2);
-    trio.issue(A, blob("other"), put("newer"), trio.nowMs);
+    trio.write(utf8("other"), put("new"), 2);
+    trio.issue(A, utf8("other"), put("newer"), trio.nowMs);
     trio.write(put("new"), 2);
     trio.heal();
     assertAllHeal("old", "new");
@@ -87,7 +88,7 @@ class SetBackTest {
     trio.heal();
     for (var actor : trio.set.members()) {
       assertThat(trio.at(actor).values())
-          .containsExactlyInAnyOrderElementsOf(List.of(values).stream().map(Trio::blob).toList());
+          .containsExactlyInAnyOrderElementsOf(List.of(values).stream().map(Bytes::utf8).toList());
     }
   }
 }

@@ -1,8 +1,9 @@
 package io.ringhold.available;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static io.ringhold.bytes.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringhold.bytes.Bytes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -16,7 +17,7 @@ import java.util.function.Consumer;
 
 /// Three replicas whose requests a test delivers by hand, for orders that chance seldom finds.
 final class Trio implements Peers {
-  static final Blob KEY = blob("key");
+  static final Bytes KEY = utf8("key");
   static final Actor A = new Actor("a", 1);
   static final Actor B = new Actor("b", 1);
   static final Actor C = new Actor("c", 1);
@@ -59,12 +60,8 @@ final class Trio implements Peers {
     return Objects.requireNonNull(disks.get(actor)).copy();
   }
 
-  static Blob blob(String text) {
-    return Blob.wrap(text.getBytes(UTF_8));
-  }
-
   static Change put(String value) {
-    return new Change.Put(blob(value), VersionVector.EMPTY);
+    return new Change.Put(utf8(value), VersionVector.EMPTY);
   }
 
   static Siblings siblings(Outcome outcome) {
@@ -80,7 +77,7 @@ final class Trio implements Peers {
   }
 
   /// A write that only one replica hears of.
-  Reply issue(Actor actor, Blob key, Change change, long nowMs) {
+  Reply issue(Actor actor, Bytes key, Change change, long nowMs) {
     var ticket = (Reply.Ticket) replica(actor).answer(1, new Request.Reserve());
     return replica(actor).answer(1, new Request.Issue(ticket.number(), key, change, nowMs));
   }
@@ -93,7 +90,7 @@ final class Trio implements Peers {
     return write(KEY, change, w);
   }
 
-  Outcome write(Blob key, Change change, int w) {
+  Outcome write(Bytes key, Change change, int w) {
     return outcome(then -> coordinator.write(key, change, new Quorums(3, 1, w), nowMs, then));
   }
 

@@ -1,7 +1,6 @@
 package io.ringhold.server.available;
 
 import io.ringhold.available.Actor;
-import io.ringhold.available.Blob;
 import io.ringhold.available.Change;
 import io.ringhold.available.Coordinator;
 import io.ringhold.available.Gossip;
@@ -11,6 +10,7 @@ import io.ringhold.available.Refusal;
 import io.ringhold.available.ReplicaSet;
 import io.ringhold.available.Reply;
 import io.ringhold.available.Request;
+import io.ringhold.bytes.Bytes;
 import io.ringhold.server.cluster.Available;
 import io.ringhold.server.cluster.Member;
 import io.ringhold.server.disk.DiskGuard;
@@ -59,7 +59,8 @@ public final class AvailableNode implements AutoCloseable {
   /// What a client asks of one shard.
   public record Call(ShardId id, Available available, Quorums quorums, Deadline deadline) {}
 
-  public Outcome write(Call call, Blob key, Change change, long nowMs) throws InterruptedException {
+  public Outcome write(Call call, Bytes key, Change change, long nowMs)
+      throws InterruptedException {
     return sized(
         call,
         coordinate(
@@ -71,7 +72,7 @@ public final class AvailableNode implements AutoCloseable {
             new Outcome.Indeterminate("the replicas have not confirmed it in time")));
   }
 
-  public Outcome read(Call call, Blob key) throws InterruptedException {
+  public Outcome read(Call call, Bytes key) throws InterruptedException {
     return sized(
         call,
         coordinate(

@@ -1,7 +1,6 @@
 package io.ringhold.server.available;
 
 import io.ringhold.available.Actor;
-import io.ringhold.available.Blob;
 import io.ringhold.available.Codec;
 import io.ringhold.available.Range;
 import io.ringhold.available.Siblings;
@@ -40,7 +39,7 @@ record Rows(Disk disk, Bytes prefix, LongConsumer sizes) implements Store {
             .array());
   }
 
-  private Bytes key(byte kind, Blob key) {
+  private Bytes key(byte kind, Bytes key) {
     return Bytes.wrap(
         ByteBuffer.allocate(PREFIX_BYTES + 1 + key.length())
             .put(prefix.array())
@@ -49,29 +48,29 @@ record Rows(Disk disk, Bytes prefix, LongConsumer sizes) implements Store {
             .array());
   }
 
-  private Bytes indexKey(int leaf, Blob key) {
+  private Bytes indexKey(int leaf, Bytes key) {
     return key(
         INDEX,
-        Blob.wrap(
+        Bytes.wrap(
             ByteBuffer.allocate(Integer.BYTES + key.length())
                 .putInt(leaf)
                 .put(key.array())
                 .array()));
   }
 
-  private static Blob tail(Bytes key, int from) {
-    return Blob.wrap(key.slice(from, key.length()).array());
+  private static Bytes tail(Bytes key, int from) {
+    return key.slice(from, key.length());
   }
 
   @Override
-  public @Nullable Siblings get(Blob key) {
+  public @Nullable Siblings get(Bytes key) {
     return disk.get(key(SIBLINGS, key)) instanceof Bytes row
         ? Codec.decode(key, row.array())
         : null;
   }
 
   @Override
-  public void put(int leaf, Blob key, Siblings siblings) {
+  public void put(int leaf, Bytes key, Siblings siblings) {
     byte[] row = Codec.encode(key, siblings);
     sizes.accept(row.length);
     disk.put(key(SIBLINGS, key), Bytes.wrap(row));
@@ -79,28 +78,28 @@ record Rows(Disk disk, Bytes prefix, LongConsumer sizes) implements Store {
   }
 
   @Override
-  public void remove(int leaf, Blob key) {
+  public void remove(int leaf, Bytes key) {
     disk.delete(key(SIBLINGS, key));
     disk.delete(indexKey(leaf, key));
   }
 
   @Override
-  public List<Blob> keys(int leaf) {
-    Bytes start = indexKey(leaf, Blob.EMPTY);
-    List<Blob> keys = new ArrayList<>();
+  public List<Bytes> keys(int leaf) {
+    Bytes start = indexKey(leaf, Bytes.EMPTY);
+    List<Bytes> keys = new ArrayList<>();
     disk.scan(
         KeyRange.prefix(start), Direction.FORWARD, (key, _) -> keys.add(tail(key, start.length())));
     return keys;
   }
 
   @Override
-  public void scan(Range range, BiPredicate<Blob, Siblings> visitor) {
-    Bytes end = range.to() instanceof Blob to ? key(SIBLINGS, to) : key(INDEX, Blob.EMPTY);
+  public void scan(Range range, BiPredicate<Bytes, Siblings> visitor) {
+    Bytes end = range.keys().to() instanceof Bytes to ? key(SIBLINGS, to) : key(INDEX, Bytes.EMPTY);
     disk.scan(
-        new KeyRange(key(SIBLINGS, range.from()), end),
+        new KeyRange(key(SIBLINGS, range.keys().from()), end),
         range.reverse() ? Direction.REVERSE : Direction.FORWARD,
         (stored, row) -> {
-          Blob key = tail(stored, PREFIX_BYTES + 1);
+          Bytes key = tail(stored, PREFIX_BYTES + 1);
           sizes.accept(row.length());
           return visitor.test(key, Codec.decode(key, row.array()));
         });
@@ -108,7 +107,7 @@ record Rows(Disk disk, Bytes prefix, LongConsumer sizes) implements Store {
 
   @Override
   public long counter() {
-    return disk.get(key(COUNTER, Blob.EMPTY)) instanceof Bytes row
+    return disk.get(key(COUNTER, Bytes.EMPTY)) instanceof Bytes row
         ? ByteBuffer.wrap(row.array()).getLong()
         : 0;
   }
@@ -116,19 +115,19 @@ record Rows(Disk disk, Bytes prefix, LongConsumer sizes) implements Store {
   @Override
   public void saveCounter(long counter) {
     disk.put(
-        key(COUNTER, Blob.EMPTY),
+        key(COUNTER, Bytes.EMPTY),
         Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(counter).array()));
   }
 
   @Override
   public VersionVector seen() {
-    return disk.get(key(SEEN, Blob.EMPTY)) instanceof Bytes row
+    return disk.get(key(SEEN, Bytes.EMPTY)) instanceof Bytes row
         ? Codec.decodeVector(row.array())
         : VersionVector.EMPTY;
   }
 
   @Override
   public void saveSeen(VersionVector seen) {
-    disk.put(key(SEEN, Blob.EMPTY), Bytes.wrap(Codec.encode(seen)));
+    disk.put(key(SEEN, Bytes.EMPTY), Bytes.wrap(Codec.encode(seen)));
   }
 }

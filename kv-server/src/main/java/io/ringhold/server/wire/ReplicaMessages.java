@@ -8,7 +8,6 @@ import io.ringhold.api.peer.v1.ReplicaReply;
 import io.ringhold.api.peer.v1.ReplicaRequest;
 import io.ringhold.api.peer.v1.ShardEpoch;
 import io.ringhold.api.v1.UpdateRequest;
-import io.ringhold.available.Blob;
 import io.ringhold.available.Change;
 import io.ringhold.available.Codec;
 import io.ringhold.available.Gossip;
@@ -18,6 +17,8 @@ import io.ringhold.available.Reply;
 import io.ringhold.available.Request;
 import io.ringhold.available.Siblings;
 import io.ringhold.available.VersionVector;
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
 import io.ringhold.server.available.Ask;
 import io.ringhold.server.available.ShardId;
 import java.util.HashMap;
@@ -62,8 +63,8 @@ public final class ReplicaMessages {
       }
       case Request.GetRange(var range, int keysMax) ->
           wire.getGetRangeBuilder()
-              .setStart(bytes(range.from()))
-              .setEnd(bytes(Objects.requireNonNullElse(range.to(), Blob.EMPTY)))
+              .setStart(bytes(range.keys().from()))
+              .setEnd(bytes(Objects.requireNonNullElse(range.keys().to(), Bytes.EMPTY)))
               .setReverse(range.reverse())
               .setLimit(keysMax);
     }
@@ -78,30 +79,31 @@ public final class ReplicaMessages {
             var issue = wire.getIssue();
             yield new Request.Issue(
                 issue.getTicket(),
-                blob(issue.getUpdate().getKey()),
+                copy(issue.getUpdate().getKey()),
                 change(issue.getUpdate(), vector(issue.getContext())),
                 issue.getNowAtMs());
           }
           case MERGE ->
               new Request.Merge(
-                  blob(wire.getMerge().getKey()), siblings(wire.getMerge().getSiblings()));
-          case GET -> new Request.Get(blob(wire.getGet()));
-          case GET_DIGEST -> new Request.GetDigest(blob(wire.getGetDigest()));
+                  copy(wire.getMerge().getKey()), siblings(wire.getMerge().getSiblings()));
+          case GET -> new Request.Get(copy(wire.getGet()));
+          case GET_DIGEST -> new Request.GetDigest(copy(wire.getGetDigest()));
           case GET_STATUS -> new Request.GetStatus();
           case GET_HASHES -> new Request.GetHashes(wire.getGetHashes());
           case GET_PAGE -> {
             var page = wire.getGetPage();
-            Map<Blob, Long> digests = new HashMap<>();
+            Map<Bytes, Long> digests = new HashMap<>();
             for (int i = 0; i < page.getKeysCount(); i++) {
-              digests.put(blob(page.getKeys(i)), page.getDigests(i));
+              digests.put(copy(page.getKeys(i)), page.getDigests(i));
             }
-            yield new Request.GetPage(page.getLeaf(), blob(page.getFrom()), digests);
+            yield new Request.GetPage(page.getLeaf(), copy(page.getFrom()), digests);
           }
           case GET_RANGE -> {
             var range = wire.getGetRange();
-            Blob to = range.getEnd().isEmpty() ? null : blob(range.getEnd());
+            Bytes to = range.getEnd().isEmpty() ? null : copy(range.getEnd());
             yield new Request.GetRange(
-                new Range(blob(range.getStart()), to, range.getReverse()), (int) range.getLimit());
+                new Range(new KeyRange(copy(range.getStart()), to), range.getReverse()),
+                (int) range.getLimit());
           }
           case KIND_NOT_SET -> throw new IllegalArgumentException("a request of an unknown kind");
         };
@@ -122,11 +124,11 @@ public final class ReplicaMessages {
 
   public static Change change(UpdateRequest wire, VersionVector context) {
     return switch (wire.getChangeCase()) {
-      case PUT -> new Change.Put(blob(wire.getPut()), context);
+      case PUT -> new Change.Put(copy(wire.getPut()), context);
       case DELETE -> new Change.Delete(context);
       case INCREMENT -> new Change.Increment(wire.getIncrement());
-      case ADD -> new Change.Add(blob(wire.getAdd()));
-      case REMOVE -> new Change.Remove(blob(wire.getRemove()), context);
+      case ADD -> new Change.Add(copy(wire.getAdd()));
+      case REMOVE -> new Change.Remove(copy(wire.getRemove()), context);
       case CHANGE_NOT_SET ->
           throw Errors.invalid(
               "EMPTY_OPERATION", "the update needs one of put, delete, increment, add and remove");
@@ -174,12 +176,12 @@ public final class ReplicaMessages {
               wire.getStatus().getHash());
       case HASHES -> new Reply.Hashes(wire.getHashes().getChildrenList());
       case PAGE -> {
-        Map<Blob, Siblings> keys = new LinkedHashMap<>();
+        Map<Bytes, Siblings> keys = new LinkedHashMap<>();
         wire.getPage()
             .getKeysList()
-            .forEach(row -> keys.put(blob(row.getKey()), siblings(row.getSiblings())));
+            .forEach(row -> keys.put(copy(row.getKey()), siblings(row.getSiblings())));
         yield new Reply.Page(
-            keys, wire.getPage().hasNext() ? blob(wire.getPage().getNext()) : null);
+            keys, wire.getPage().hasNext() ? copy(wire.getPage().getNext()) : null);
       }
       case OVER_LIMIT ->
           new Reply.Refused(
@@ -217,28 +219,28 @@ public final class ReplicaMessages {
     return new Gossip.Message(from, wire.getProber(), wire.getTarget(), wire.getAck(), rumours);
   }
 
-  private static KeySiblings row(Blob key, Siblings siblings) {
+  private static KeySiblings row(Bytes key, Siblings siblings) {
     return KeySiblings.newBuilder().setKey(bytes(key)).setSiblings(bytes(siblings)).build();
   }
 
-  public static ByteString bytes(Blob blob) {
-    return UnsafeByteOperations.unsafeWrap(blob.array());
+  public static ByteString bytes(Bytes bytes) {
+    return UnsafeByteOperations.unsafeWrap(bytes.array());
   }
 
   private static ByteString bytes(Siblings siblings) {
-    return UnsafeByteOperations.unsafeWrap(Codec.encode(Blob.EMPTY, siblings));
+    return UnsafeByteOperations.unsafeWrap(Codec.encode(Bytes.EMPTY, siblings));
   }
 
   private static ByteString bytes(VersionVector vector) {
     return UnsafeByteOperations.unsafeWrap(Codec.encode(vector));
   }
 
-  private static Blob blob(ByteString bytes) {
-    return Blob.wrap(bytes.toByteArray());
+  private static Bytes copy(ByteString bytes) {
+    return Bytes.wrap(bytes.toByteArray());
   }
 
   private static Siblings siblings(ByteString bytes) {
-    return Codec.decode(Blob.EMPTY, bytes.toByteArray());
+    return Codec.decode(Bytes.EMPTY, bytes.toByteArray());
   }
 
   private static VersionVector vector(ByteString bytes) {

@@ -2,10 +2,10 @@ package io.ringhold.server.available;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringhold.available.Blob;
 import io.ringhold.available.Gossip;
 import io.ringhold.available.Reply;
 import io.ringhold.available.Request;
+import io.ringhold.bytes.Bytes;
 import io.ringhold.server.cluster.AvailablePlans;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -15,7 +15,7 @@ import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 
 class LinkTest {
-  private static final Ask ASK = new Ask(new ShardId(1, 0), 1, new Request.Get(Blob.EMPTY));
+  private static final Ask ASK = new Ask(new ShardId(1, 0), 1, new Request.Get(Bytes.EMPTY));
 
   private record Call(int asks, CompletableFuture<List<Reply>> replies) {}
 

@@ -6,7 +6,6 @@ import io.ringhold.api.v1.Entry;
 import io.ringhold.api.v1.GetSiblingsRequest;
 import io.ringhold.api.v1.Siblings;
 import io.ringhold.api.v1.UpdateRequest;
-import io.ringhold.available.Blob;
 import io.ringhold.available.Change;
 import io.ringhold.available.Contexts;
 import io.ringhold.available.Outcome;
@@ -19,6 +18,7 @@ import io.ringhold.available.Request;
 import io.ringhold.available.Verb;
 import io.ringhold.available.VersionVector;
 import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
 import io.ringhold.server.available.AvailableNode;
 import io.ringhold.server.available.ShardId;
 import io.ringhold.server.cluster.Available;
@@ -73,7 +73,7 @@ public final class AvailableCalls {
     Bytes key = Requests.key(keyspace, request.getKey());
     Quorums quorums = quorums(request.getR(), 0);
     checks.beforeRead(keyspace.storageKey(key));
-    return answer("get", key, node.available().read(call(key, quorums), blob(key)));
+    return answer("get", key, node.available().read(call(key, quorums), key));
   }
 
   public static Siblings update(ServingNode node, UpdateRequest request)
@@ -112,7 +112,7 @@ public final class AvailableCalls {
     VersionVector context =
         readsFirst ? current(key, request.getW()) : open(key, request.getContext());
     Change change = ReplicaMessages.change(request, context);
-    Outcome outcome = node.available().write(call(key, quorums), blob(key), change, node.nowMs());
+    Outcome outcome = node.available().write(call(key, quorums), key, change, node.nowMs());
     Siblings answer = answer("update", key, outcome);
     CallMemory.current().sends(answer.getSerializedSize());
     return answer;
@@ -120,7 +120,7 @@ public final class AvailableCalls {
 
   private VersionVector current(Bytes key, int w) throws InterruptedException {
     Quorums quorums = quorums(Math.min(w, available.quorums().r()), 0);
-    Outcome read = node.available().read(call(key, quorums), blob(key));
+    Outcome read = node.available().read(call(key, quorums), key);
     return done(key, read).siblings().vector();
   }
 
@@ -130,7 +130,7 @@ public final class AvailableCalls {
     }
     Optional<VersionVector> opened;
     try {
-      opened = contexts.open(blob(key), Base64.getUrlDecoder().decode(context));
+      opened = contexts.open(key, Base64.getUrlDecoder().decode(context));
     } catch (IllegalArgumentException _) {
       opened = Optional.empty();
     }
@@ -167,7 +167,7 @@ public final class AvailableCalls {
       answer.setContext(
           Base64.getUrlEncoder()
               .withoutPadding()
-              .encodeToString(contexts.seal(blob(key), siblings.vector())));
+              .encodeToString(contexts.seal(key, siblings.vector())));
     }
     String result =
         switch (outcome) {
@@ -212,8 +212,9 @@ public final class AvailableCalls {
     Bytes end = Objects.requireNonNull(query.range().to());
     var range =
         new Range(
-            blob(Keyspace.userKey(query.range().from())),
-            Objects.equals(end, keyspace.range().to()) ? null : blob(Keyspace.userKey(end)),
+            new KeyRange(
+                Keyspace.userKey(query.range().from()),
+                Objects.equals(end, keyspace.range().to()) ? null : Keyspace.userKey(end)),
             query.direction() == Direction.REVERSE);
     var call =
         new AvailableNode.Call(
@@ -228,22 +229,19 @@ public final class AvailableCalls {
                       "fewer than R = %d replicas of shard %d of keyspace %s answer; try again, or ask for a stale scan"
                           .formatted(quorums.r(), shard, keyspace.name())));
       page.keys().forEach((key, siblings) -> add(rows, key, available.policy().values(siblings)));
-      if (!rows.isEmpty() || !(page.next() instanceof Blob next)) {
+      if (!rows.isEmpty() || !(page.next() instanceof Bytes next)) {
         return new Answer.Page(NO_RECEIPT, rows, page.next() != null);
       }
       range = range.startingAt(next); // the page had only deleted keys
     }
   }
 
-  private void add(List<Answer.Row> rows, Blob key, List<Blob> values) {
+  private void add(List<Answer.Row> rows, Bytes key, List<Bytes> values) {
     if (!values.isEmpty()) {
       var packed =
           Siblings.newBuilder().addAllValues(values.stream().map(ReplicaMessages::bytes).toList());
       rows.add(
-          new Answer.Row(
-              keyspace.storageKey(Bytes.wrap(key.array())),
-              Bytes.wrap(packed.build().toByteArray()),
-              0));
+          new Answer.Row(keyspace.storageKey(key), Bytes.wrap(packed.build().toByteArray()), 0));
     }
   }
 
@@ -257,9 +255,5 @@ public final class AvailableCalls {
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalStateException("this node has packed it", e);
     }
-  }
-
-  private static Blob blob(Bytes key) {
-    return Blob.wrap(key.array());
   }
 }
