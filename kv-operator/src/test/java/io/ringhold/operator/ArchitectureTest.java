@@ -1,6 +1,7 @@
 package io.ringhold.operator;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -45,4 +46,7 @@ class ArchitectureTest {
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("io.grpc..", "io.ringhold.api..");
+
+  @ArchTest
+  static final ArchRule noCycles = slices().matching("io.ringhold.(**)").should().beFreeOfCycles();
 }

@@ -9,7 +9,6 @@ import io.fabric8.kubernetes.api.model.ServiceAccountBuilder;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
 import io.ringhold.operator.api.KvCluster;
-import io.ringhold.operator.observe.Kube;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -6,7 +6,6 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.ringhold.operator.api.KvCluster;
-import io.ringhold.operator.observe.Kube;
 import io.ringhold.operator.tls.Authority;
 import io.ringhold.operator.tls.Identity;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,7 @@
 package io.ringhold.operator.observe;
 
 import io.fabric8.kubernetes.api.model.Node;
+import io.ringhold.operator.objects.Kube;
 import java.util.Map;
 
 /// What matters of a machine.

@@ -3,6 +3,7 @@ package io.ringhold.operator.observe;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.api.KvClusterSpec;
 import io.ringhold.operator.api.KvClusterStatus;
+import io.ringhold.operator.objects.Kube;
 import java.time.Instant;
 
 /// All that a plan is made from.

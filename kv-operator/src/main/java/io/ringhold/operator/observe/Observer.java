@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.ringhold.operator.admin.AdminClient;
 import io.ringhold.operator.admin.Credentials;
 import io.ringhold.operator.api.KvCluster;
+import io.ringhold.operator.objects.Kube;
 import io.ringhold.operator.objects.Names;
 import io.ringhold.operator.objects.Objects;
 import io.ringhold.operator.objects.Owner;

@@ -3,6 +3,7 @@ package io.ringhold.operator.observe;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
+import io.ringhold.operator.objects.Kube;
 import io.ringhold.operator.objects.Names;
 import java.time.Instant;
 import java.util.List;

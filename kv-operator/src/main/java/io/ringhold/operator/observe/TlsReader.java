@@ -11,6 +11,7 @@ import io.grpc.Grpc;
 import io.grpc.TlsChannelCredentials;
 import io.ringhold.operator.admin.Credentials;
 import io.ringhold.operator.api.KvCluster;
+import io.ringhold.operator.objects.Kube;
 import io.ringhold.operator.objects.Names;
 import io.ringhold.operator.objects.TlsObjects;
 import io.ringhold.operator.objects.TlsStage;

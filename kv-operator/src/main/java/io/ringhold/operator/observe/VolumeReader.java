@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.ringhold.operator.api.KvCluster;
+import io.ringhold.operator.objects.Kube;
 import io.ringhold.operator.objects.Names;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.ringhold.operator.plan;
 
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
-import io.ringhold.operator.observe.Kube;
+import io.ringhold.operator.objects.Kube;
 import io.ringhold.operator.observe.Observed;
 import java.util.List;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.ringhold.operator.plan;
 
 import io.ringhold.operator.api.DeprecatedFields;
 import io.ringhold.operator.api.KvClusterStatus;
-import io.ringhold.operator.observe.Kube;
+import io.ringhold.operator.objects.Kube;
 import io.ringhold.operator.observe.KvView;
 import io.ringhold.operator.observe.Observed;
 import java.time.Instant;

@@ -1,6 +1,6 @@
 package io.ringhold.operator.plan;
 
-import io.ringhold.operator.observe.Kube;
+import io.ringhold.operator.objects.Kube;
 import io.ringhold.operator.observe.KvView;
 import io.ringhold.operator.observe.Observed;
 import java.util.Comparator;

@@ -2,7 +2,7 @@ package io.ringhold.operator.report;
 
 import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.ConditionBuilder;
-import io.ringhold.operator.observe.Kube;
+import io.ringhold.operator.objects.Kube;
 import io.ringhold.operator.observe.KvView;
 import io.ringhold.operator.observe.KvView.Level;
 import io.ringhold.operator.observe.Observed;

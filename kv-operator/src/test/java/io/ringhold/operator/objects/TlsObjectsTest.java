@@ -8,7 +8,6 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.api.KvClusterSpec;
-import io.ringhold.operator.observe.Kube;
 import io.ringhold.operator.tls.Identity;
 import java.security.SignatureException;
 import java.security.cert.CertPathValidator;

@@ -16,6 +16,7 @@ import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.ringhold.operator.act.Actuator;
 import io.ringhold.operator.api.KvCluster;
+import io.ringhold.operator.objects.Kube;
 import io.ringhold.operator.objects.Names;
 import io.ringhold.operator.objects.StatefulSets;
 import io.ringhold.operator.plan.Action;

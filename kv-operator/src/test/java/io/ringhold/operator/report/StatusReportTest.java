@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.api.KvClusterStatus;
-import io.ringhold.operator.observe.Kube;
+import io.ringhold.operator.objects.Kube;
 import io.ringhold.operator.observe.KvView;
 import io.ringhold.operator.observe.Observed;
 import io.ringhold.operator.plan.Operation;

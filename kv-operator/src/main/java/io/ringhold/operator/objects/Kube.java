@@ -1,9 +1,8 @@
-package io.ringhold.operator.observe;
+package io.ringhold.operator.objects;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
-import io.ringhold.operator.objects.TlsStage;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
