@@ -27,6 +27,12 @@
       <groupId>io.ringhold</groupId>
       <artifactId>kv-storage</artifactId>
     </dependency>
+    <!-- The version that gRPC brings: the enforcer refuses a second one. -->
+    <dependency>
+      <groupId>com.google.guava</groupId>
+      <artifactId>guava</artifactId>
+      <version>33.4.8-android</version>
+    </dependency>
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>s3</artifactId>
