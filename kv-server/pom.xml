@@ -172,7 +172,7 @@
               <!-- A pause of the serial collector stops all nodes of four clusters, and can outlast an election timeout. -->
               <argLine>@{argLine} ${test.access} -XX:-UseSerialGC -XX:+UseZGC -Xms2g</argLine>
               <includes>
-                <include>**/raft/*Test.java</include>
+                <include>**/raft/**/*Test.java</include>
               </includes>
               <systemPropertyVariables>
                 <junit.jupiter.execution.parallel.enabled>true</junit.jupiter.execution.parallel.enabled>

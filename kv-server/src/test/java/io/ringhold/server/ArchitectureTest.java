@@ -1,5 +1,10 @@
 package io.ringhold.server;
 
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.targetOwner;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,6 +15,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.ringhold.server.disk.DiskGuard;
+import io.ringhold.server.raft.replica.Replica;
 import java.io.ObjectInputStream;
 import java.time.Clock;
 import java.util.Random;
@@ -130,4 +136,26 @@ class ArchitectureTest {
   @ArchTest
   static final ArchRule noCyclesWithinTheEdge =
       slices().matching("io.ringhold.server.edge.(*)..").should().beFreeOfCycles();
+
+  /// `RaftNode` puts the rooms together, so none of them may know it.
+  @ArchTest
+  static final ArchRule noCyclesWithinRaft =
+      slices()
+          .matching("io.ringhold.server.(**)")
+          .that(describe("in raft", slice -> slice.getNamePart(1).startsWith("raft")))
+          .should()
+          .beFreeOfCycles();
+
+  /// Who holds the store could write past the log, or read without being fresh.
+  @ArchTest
+  static final ArchRule aReplicaKeepsItsInsides =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage("io.ringhold.server.raft..")
+          .and()
+          .haveNameNotMatching(".*\\.(Histories|LeaseCalls)(\\$.*)?")
+          .should()
+          .accessTargetWhere(
+              targetOwner(equivalentTo(Replica.class))
+                  .and(target(nameMatching("store|machine|stateMachine|seat"))));
 }

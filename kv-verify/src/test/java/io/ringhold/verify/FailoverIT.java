@@ -48,7 +48,8 @@ class FailoverIT {
   @Test
   void aBlockedLeaderThatDoesNotHandOverIsCaught() throws Exception {
     var defect =
-        new Defect("raft/Fitness.java", "looksWithoutServing >= LOOKS_UNTIL_STUCK", "false");
+        new Defect(
+            "raft/leadership/Fitness.java", "looksWithoutServing >= LOOKS_UNTIL_STUCK", "false");
     ProcessCluster cluster = started(clusters.prepare(3, 1, defect));
     try (KvClient client = cluster.client(BLOCKED);
         var _ = new BlockedLoops(preferredLeader(cluster, client))) {

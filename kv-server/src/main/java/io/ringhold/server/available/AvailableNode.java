@@ -15,7 +15,7 @@ import io.ringhold.server.cluster.Available;
 import io.ringhold.server.cluster.Member;
 import io.ringhold.server.disk.DiskGuard;
 import io.ringhold.server.membership.ClusterView;
-import io.ringhold.server.raft.Deadline;
+import io.ringhold.server.time.Deadline;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

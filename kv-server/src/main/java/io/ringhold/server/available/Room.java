@@ -1,6 +1,6 @@
 package io.ringhold.server.available;
 
-import io.ringhold.server.raft.Deadline;
+import io.ringhold.server.time.Deadline;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;

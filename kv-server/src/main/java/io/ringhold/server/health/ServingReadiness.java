@@ -4,7 +4,7 @@ import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.raft.RaftNode;
-import io.ringhold.server.raft.Replica;
+import io.ringhold.server.raft.replica.Replica;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Duration;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.ringhold.server.membership;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Member;
 import io.ringhold.server.cluster.Split;
-import io.ringhold.server.raft.ShardGroup;
+import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.shard.Command;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -12,7 +12,7 @@ import io.ringhold.server.cluster.Member;
 import io.ringhold.server.cluster.Moves;
 import io.ringhold.server.disk.ChecksummedFile;
 import io.ringhold.server.disk.StartRefused;
-import io.ringhold.server.raft.ShardGroup;
+import io.ringhold.server.raft.group.ShardGroup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,8 +6,8 @@ import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.ringhold.server.disk.DiskGuard;
 import io.ringhold.server.raft.RaftNode;
-import io.ringhold.server.raft.Replica;
-import io.ringhold.server.raft.ReplicaReport;
+import io.ringhold.server.raft.group.ReplicaReport;
+import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.storage.Engine;
 import io.ringhold.storage.EngineStats;
 import io.ringhold.storage.ShardStats;
@@ -48,11 +48,7 @@ public final class NodeMeters implements AutoCloseable {
     gauge(
         "ringhold.leases",
         "Leases in the shards that this node leads.",
-        () ->
-            raft.replicas().stream()
-                .filter(Replica::leads)
-                .mapToInt(replica -> replica.machine().leases())
-                .sum());
+        () -> raft.replicas().stream().filter(Replica::leads).mapToInt(Replica::leases).sum());
     gauge(REPLICAS, "Replicas on this node.", () -> replicas.reports().size());
     gauge(
         "ringhold.node.leaderships",
@@ -119,11 +115,7 @@ public final class NodeMeters implements AutoCloseable {
     gauge(
         "ringhold.storage.pressure",
         "How near the most loaded shard is to refusing writes, from 0 to 1.",
-        () ->
-            raft.replicas().stream()
-                .mapToDouble(replica -> replica.store().pressure())
-                .max()
-                .orElse(0));
+        () -> raft.replicas().stream().mapToDouble(Replica::pressure).max().orElse(0));
   }
 
   private void cacheReads(Engine engine, String result, ToDoubleFunction<EngineStats> figure) {

@@ -1,20 +1,52 @@
 package io.ringhold.server.raft;
 
 import io.ringhold.bytes.Bytes;
+import io.ringhold.server.raft.clock.PeerClocks;
+import io.ringhold.server.raft.group.Candidate;
+import io.ringhold.server.raft.group.GroupReport;
+import io.ringhold.server.raft.group.Peers;
+import io.ringhold.server.raft.group.ShardGroup;
+import io.ringhold.server.raft.leadership.Elections;
+import io.ringhold.server.raft.leadership.FirstElection;
+import io.ringhold.server.raft.leadership.Fitness;
+import io.ringhold.server.raft.leadership.LeaderBalancer;
+import io.ringhold.server.raft.leadership.LeadershipWatchdog;
+import io.ringhold.server.raft.leadership.Leaderships;
+import io.ringhold.server.raft.leadership.ReturningPeers;
+import io.ringhold.server.raft.leadership.WedgedFollowers;
+import io.ringhold.server.raft.log.CommandLane;
+import io.ringhold.server.raft.log.LogDirectories;
+import io.ringhold.server.raft.log.LogKeeping;
+import io.ringhold.server.raft.ratis.NodeEdge;
+import io.ringhold.server.raft.ratis.RaftCallFilter;
+import io.ringhold.server.raft.ratis.RaftGroups;
+import io.ringhold.server.raft.ratis.RaftSettings;
+import io.ringhold.server.raft.ratis.RootCause;
+import io.ringhold.server.raft.ratis.Transport;
+import io.ringhold.server.raft.reads.TermConfirmation;
+import io.ringhold.server.raft.replica.GroupChange;
+import io.ringhold.server.raft.replica.LocalReplica;
+import io.ringhold.server.raft.replica.LocalReplicas;
+import io.ringhold.server.raft.replica.Replica;
+import io.ringhold.server.raft.replica.ReplicaAssembly;
+import io.ringhold.server.raft.replica.ReplicaState;
+import io.ringhold.server.raft.replica.ReplicaSupervisor;
+import io.ringhold.server.raft.replica.ReplicaTransfers;
+import io.ringhold.server.raft.replica.ReplicaWork;
 import io.ringhold.server.shard.Command;
+import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Timing;
 import io.ringhold.server.tls.Certificates;
 import io.ringhold.server.transfer.Checkpoints;
 import io.ringhold.storage.Engine;
 import io.ringhold.storage.Shard;
 import java.io.IOException;
-import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.lang.System.Logger;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -52,8 +84,8 @@ public final class RaftNode implements AutoCloseable {
       Optional<Certificates> certificates,
       Timing timing,
       NodeEdge edge) {
-    String peerId() {
-      return new ShardGroup.Member(node, storeId, "").peerId();
+    ShardGroup.Member self() {
+      return new ShardGroup.Member(node, storeId, "");
     }
   }
 
@@ -74,7 +106,6 @@ public final class RaftNode implements AutoCloseable {
       Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("replica-", 0).factory());
   private final ReplicaWork work;
   private final LocalReplicas locals;
-  private volatile Map<Integer, List<String>> preferredLeaders = Map.of();
   private volatile int featureLevel;
 
   public RaftNode(
@@ -125,7 +156,7 @@ public final class RaftNode implements AutoCloseable {
         RaftSettings.of(
             options.logs().served(), options.raftHost(), options.raftPort(), options.timing());
     RaftSettings.requireSafe(settings);
-    RaftPeerId self = RaftPeerId.valueOf(options.peerId());
+    RaftPeerId self = RaftPeerId.valueOf(options.self().peerId());
     Fitness fitness = new Fitness(options.edge()::servesClients);
     this.elections = new Elections(peers, fitness, options.timing());
     RaftCallFilter filter =
@@ -140,28 +171,36 @@ public final class RaftNode implements AutoCloseable {
             .build();
     this.groups = new RaftGroups(server);
     this.leaderships = new Leaderships(server, peers, options.timing());
-    this.transfers = new ReplicaTransfers(transfers, this, clock, seams.checkpoints());
-    this.confirmation = new TermConfirmation(options.peerId(), peers, TermConfirmation.LATE_AFTER);
+    this.transfers =
+        new ReplicaTransfers(
+            transfers, this::replica, this::flush, timing(), clock, seams.checkpoints());
+    this.confirmation =
+        new TermConfirmation(options.self().peerId(), peers, TermConfirmation.LATE_AFTER);
     var returning = new ReturningPeers(server, options.timing());
     this.clocks =
         new PeerClocks(peers, clock, options.timing(), this::neighbours, returning::heard);
     this.watchdog =
         new LeadershipWatchdog(
-            this,
+            this::replicas,
+            leaderships,
+            timing(),
             seams.watchdog(),
-            new WedgedFollowers(this, peers),
+            new WedgedFollowers(server, leaderships, peers, timing()),
             returning,
             fitness,
             elections);
-    this.balancer = new LeaderBalancer(this, peers);
+    this.balancer = new LeaderBalancer(this::replicas, leaderships, timing(), peers);
     this.work =
         new ReplicaWork(
             engine,
             groups,
             this.transfers,
             new ReplicaAssembly(
-                options,
-                seams,
+                options.self(),
+                options.logs(),
+                timing(),
+                seams.proposers(),
+                seams.logBytesForLate(),
                 server,
                 peers,
                 confirmation,
@@ -256,7 +295,7 @@ public final class RaftNode implements AutoCloseable {
     Replica replica = replica(shard);
     return replica == null
         ? new GroupReport.Unconfirmed(noReplica(shard))
-        : replica.group(deadline);
+        : replica.confirmedGroup(deadline);
   }
 
   /// Changes the voters of a shard that this node leads; nothing happens unless they are those
@@ -317,18 +356,14 @@ public final class RaftNode implements AutoCloseable {
 
   /// Which peers shall lead each shard: the first of them that can.
   public void preferLeaders(Map<Integer, List<String>> peerIds) {
-    preferredLeaders = Map.copyOf(peerIds);
-  }
-
-  Map<Integer, List<String>> preferredLeaders() {
-    return preferredLeaders;
+    balancer.prefer(peerIds);
   }
 
   /// Peer ids of the nodes that this one shares shards with.
   private Set<String> neighbours() {
     Set<String> neighbours = new HashSet<>();
-    replicas().forEach(replica -> neighbours.addAll(replica.voters()));
-    neighbours.remove(options.peerId());
+    replicas().forEach(replica -> neighbours.addAll(replica.seat().voters()));
+    neighbours.remove(options.self().peerId());
     return neighbours;
   }
 
@@ -341,14 +376,14 @@ public final class RaftNode implements AutoCloseable {
   /// Lets Ratis cut the log of a shard behind what is flushed.
   public void cutLog(String storeName) {
     replicas().stream()
-        .filter(replica -> storeName(replica.shard()).equals(storeName))
+        .filter(replica -> ShardGroup.storeName(replica.shard()).equals(storeName))
         .forEach(replica -> Thread.startVirtualThread(() -> takeSnapshot(replica)));
   }
 
   /// The store of a shard has failed in the background.
   public void storeFailed(String storeName, Throwable cause) {
     replicas().stream()
-        .filter(replica -> storeName(replica.shard()).equals(storeName))
+        .filter(replica -> ShardGroup.storeName(replica.shard()).equals(storeName))
         .forEach(replica -> replica.incarnation().failed(cause));
   }
 
@@ -364,13 +399,13 @@ public final class RaftNode implements AutoCloseable {
 
   private void takeSnapshot(Replica replica) {
     try {
-      groups.takeSnapshot(replica.groupId());
+      groups.takeSnapshot(replica.seat().groupId());
     } catch (IOException | RuntimeException e) {
       LOG.log(
           Level.DEBUG,
           "shard={0} log not cut this time, the next flush does: {1}",
           replica.shard(),
-          message(e));
+          RootCause.message(e));
     }
   }
 
@@ -428,25 +463,8 @@ public final class RaftNode implements AutoCloseable {
     return options.timing();
   }
 
-  Leaderships leaderships() {
-    return leaderships;
-  }
-
   RaftServer server() {
     return server;
-  }
-
-  public static String storeName(int shard) {
-    return shard == ShardGroup.META ? "meta" : String.format(Locale.ROOT, "shard-%03d", shard);
-  }
-
-  /// What lies at the bottom: it names the file, and those above it only say who met it.
-  static String message(Throwable failure) {
-    Throwable cause = failure;
-    while (cause.getCause() != null) {
-      cause = cause.getCause();
-    }
-    return cause.getMessage() == null ? cause.toString() : cause.getMessage();
   }
 
   /// Blocks for a bounded time: closing a log of Ratis 3.3.0 can wait for its cache thread, which
@@ -476,7 +494,7 @@ public final class RaftNode implements AutoCloseable {
     try {
       server.close();
     } catch (IOException e) {
-      LOG.log(Level.WARNING, "the Raft server did not close cleanly: {0}", message(e));
+      LOG.log(Level.WARNING, "the Raft server did not close cleanly: {0}", RootCause.message(e));
     }
   }
 }

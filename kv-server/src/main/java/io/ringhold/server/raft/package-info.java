@@ -1,11 +1,8 @@
-/// Replication of shards by Apache Ratis. Nothing of Ratis is seen outside of this package.
+/// Replication of shards by Apache Ratis. Nothing of Ratis is seen outside of this package and
+/// those below it.
 ///
-/// [RaftNode] is the Raft server of this pod. [LocalReplica] owns what the node has of one shard,
-/// as long as it has anything; [Replica] serves it while it is open. A write goes through the
-/// shard's [CommandLane] into the Raft log, which is the only write-ahead log; [ShardStateMachine]
-/// hands what is committed to the deterministic [io.ringhold.server.shard.ShardMachine]. A
-/// linearizable read confirms the leader's term with its peers ([TermConfirmation]) and then reads
-/// locally. The rules behind the settings are in [RaftSettings].
+/// [RaftNode] is the Raft server of this node, and puts the parts together. Each of them uses only
+/// those after it: `leadership`, `replica`, `reads` and `clock`, `log`, `ratis`, `group`.
 @NullMarked
 package io.ringhold.server.raft;
 

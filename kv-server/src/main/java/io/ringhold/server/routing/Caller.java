@@ -1,7 +1,7 @@
 package io.ringhold.server.routing;
 
 import io.ringhold.server.access.Identity;
-import io.ringhold.server.raft.Deadline;
+import io.ringhold.server.time.Deadline;
 
 /// Who waits for an answer.
 ///

@@ -1,7 +1,7 @@
 package io.ringhold.server.routing;
 
 import io.grpc.StatusRuntimeException;
-import io.ringhold.server.raft.Replica;
+import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.wire.ErrorReader;
 import io.ringhold.server.wire.Errors;
 import java.util.function.Function;

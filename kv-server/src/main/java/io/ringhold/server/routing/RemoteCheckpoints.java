@@ -8,7 +8,7 @@ import io.ringhold.api.peer.v1.OpenCheckpointRequest;
 import io.ringhold.api.peer.v1.OpenCheckpointResponse;
 import io.ringhold.api.peer.v1.ReadCheckpointRequest;
 import io.ringhold.api.peer.v1.ReadCheckpointResponse;
-import io.ringhold.server.raft.Deadline;
+import io.ringhold.server.time.Deadline;
 import io.ringhold.server.transfer.CheckpointFile;
 import io.ringhold.server.transfer.CheckpointList;
 import io.ringhold.server.transfer.CheckpointSource;

@@ -1,6 +1,6 @@
 package io.ringhold.server.routing;
 
-import io.ringhold.server.raft.ShardReplica;
+import io.ringhold.server.raft.replica.ShardReplica;
 import io.ringhold.server.shard.Refusal;
 
 /// Who answers a request for a shard.

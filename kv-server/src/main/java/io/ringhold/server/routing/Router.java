@@ -4,7 +4,7 @@ import io.ringhold.ring.Sharding;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.membership.ClusterView;
 import io.ringhold.server.raft.RaftNode;
-import io.ringhold.server.raft.Replica;
+import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.shard.Refusal;
 import java.util.List;
 import java.util.Map;

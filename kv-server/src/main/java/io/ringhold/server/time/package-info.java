@@ -1,4 +1,4 @@
-/// How long a node waits.
+/// How long a node waits, and until when.
 @NullMarked
 package io.ringhold.server.time;
 

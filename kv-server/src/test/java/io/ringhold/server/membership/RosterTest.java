@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.ringhold.server.disk.ChecksummedFile;
 import io.ringhold.server.disk.StartRefused;
-import io.ringhold.server.raft.ShardGroup;
+import io.ringhold.server.raft.group.ShardGroup;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

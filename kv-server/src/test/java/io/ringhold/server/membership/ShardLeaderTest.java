@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringhold.server.cluster.NextStep;
 import io.ringhold.server.cluster.States;
-import io.ringhold.server.raft.GroupReport;
+import io.ringhold.server.raft.group.GroupReport;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;

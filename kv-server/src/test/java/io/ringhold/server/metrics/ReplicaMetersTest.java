@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.ringhold.server.raft.ReplicaReport;
+import io.ringhold.server.raft.group.ReplicaReport;
 import io.ringhold.storage.LogPosition;
 import io.ringhold.storage.ShardStats;
 import java.time.Duration;

@@ -11,19 +11,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /// A thread that blocks in a call, and what the call answers.
-record Caller<T>(Thread thread, FutureTask<T> answer) {
-  static final Duration TIMEOUT = Duration.ofSeconds(30);
+public record Caller<T>(Thread thread, FutureTask<T> answer) {
+  public static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  static <T> Caller<T> of(Callable<T> call) {
+  public static <T> Caller<T> of(Callable<T> call) {
     FutureTask<T> answer = new FutureTask<>(call);
     return new Caller<>(Thread.ofVirtual().start(answer), answer);
   }
 
-  T get() throws Exception {
+  public T get() throws Exception {
     return answer.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  static void awaitAllBlocked(List<? extends Caller<?>> callers) {
+  public static void awaitAllBlocked(List<? extends Caller<?>> callers) {
     await()
         .atMost(TIMEOUT)
         .until(() -> callers.stream().allMatch(caller -> isBlocked(caller.thread())));

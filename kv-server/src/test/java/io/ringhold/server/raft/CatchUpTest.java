@@ -3,7 +3,10 @@ package io.ringhold.server.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ringhold.server.raft.log.Digests;
+import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.shard.Outcome;
+import io.ringhold.server.time.Deadline;
 import io.ringhold.server.transfer.Checkpoints;
 import io.ringhold.storage.ForgedCheckpoint;
 import java.io.IOException;
@@ -26,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A replica that was away for so long that the others' logs do not reach back to it.
 @SideBySide
-class CatchUpTest {
+public class CatchUpTest {
   private static final List<String> NODES = List.of("node-0", "node-1", "node-2");
   private static final int VALUE_BYTES = 256 * 1024;
 
@@ -145,7 +148,7 @@ class CatchUpTest {
           };
       cluster.start(away);
       first.join();
-      cluster.replica(away).division().close();
+      cluster.replica(away).seat().division().close();
       awaitCaughtUp(cluster, away);
       assertThat(together).isFalse();
       assertEqualReplicas(cluster);
@@ -193,7 +196,7 @@ class CatchUpTest {
       cluster.raft(follower).flush();
       fill(cluster, leader, "in the log", values);
       cluster.raft(leader).flush();
-      forget.accept(appender(cluster.replica(leader).division(), replica.peerId()));
+      forget.accept(appender(cluster.replica(leader).seat().division(), replica.seat().peerId()));
       fill(cluster, leader, "after", values);
       awaitCaughtUp(cluster, follower);
       assertThat(cluster.replica(follower)).isSameAs(replica);
@@ -237,7 +240,8 @@ class CatchUpTest {
           .atMost(TestCluster.TIMEOUT)
           .until(() -> {
             cluster.raft(node).flush();
-            return cluster.replica(node).division().getRaftLog().getStartIndex() > reached + 1;
+            return cluster.replica(node).seat().division().getRaftLog().getStartIndex()
+                > reached + 1;
           });
     }
     // Not flushed by anybody: what a checkpoint must have beside the tables.
@@ -245,7 +249,7 @@ class CatchUpTest {
     return away;
   }
 
-  static void fill(TestCluster cluster, String leader, String key, int count)
+  public static void fill(TestCluster cluster, String leader, String key, int count)
       throws InterruptedException {
     for (int i = 0; i < count; i++) {
       assertThat(
@@ -256,7 +260,7 @@ class CatchUpTest {
   }
 
   /// The node that was away may be the leader by now.
-  static void awaitCaughtUp(TestCluster cluster, String away) {
+  public static void awaitCaughtUp(TestCluster cluster, String away) {
     cluster.awaitLeader();
     await()
         .atMost(TestCluster.TIMEOUT)

@@ -1,7 +1,6 @@
 package io.ringhold.server.raft;
 
 import static org.awaitility.Awaitility.await;
-
 import io.ringhold.bytes.Bytes;
 import io.ringhold.ring.Sharding;
 import io.ringhold.server.access.Access;
@@ -21,6 +20,11 @@ import io.ringhold.server.membership.MetaGroup;
 import io.ringhold.server.membership.Mover;
 import io.ringhold.server.membership.NodeReconciler;
 import io.ringhold.server.membership.ReplicaManifest;
+import io.ringhold.server.raft.group.ShardGroup;
+import io.ringhold.server.raft.log.LogDirectories;
+import io.ringhold.server.raft.log.LogKeeping;
+import io.ringhold.server.raft.replica.Replica;
+import io.ringhold.server.raft.replica.ReplicaTransfers;
 import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
@@ -28,6 +32,7 @@ import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.ReadLevel;
+import io.ringhold.server.time.Deadline;
 import io.ringhold.server.transfer.Checkpoints;
 import io.ringhold.storage.Engine;
 import io.ringhold.storage.EngineListener;

@@ -1,8 +1,8 @@
 package io.ringhold.server.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
-
 import io.ringhold.bytes.Bytes;
+import io.ringhold.server.raft.log.CommandLane;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.LogEntry;

@@ -18,7 +18,7 @@ import java.util.concurrent.CountDownLatch;
 ///
 /// Its threads are those of the operating system. Virtual ones would wait while the nodes' own work
 /// on files holds all carriers, and every leader would lose its followers at once.
-final class Firewall implements AutoCloseable {
+public final class Firewall implements AutoCloseable {
   private record Link(String from, String to) {}
 
   private final Map<Link, Forwarder> forwarders = new ConcurrentHashMap<>();
@@ -36,7 +36,7 @@ final class Firewall implements AutoCloseable {
   }
 
   /// The sockets of the connections from one node to another that are open now.
-  List<Socket> sockets(String from, String to) {
+  public List<Socket> sockets(String from, String to) {
     return List.copyOf(Objects.requireNonNull(forwarders.get(new Link(from, to))).open);
   }
 
@@ -74,7 +74,7 @@ final class Firewall implements AutoCloseable {
   }
 
   /// All connections break. New ones are fine.
-  void breakConnections() {
+  public void breakConnections() {
     forwarders.values().forEach(Forwarder::drop);
   }
 

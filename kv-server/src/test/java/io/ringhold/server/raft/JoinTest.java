@@ -5,7 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.ringhold.server.raft.log.Digests;
+import io.ringhold.server.raft.replica.Replica;
+import io.ringhold.server.raft.replica.ReplicaState;
 import io.ringhold.server.shard.Outcome;
+import io.ringhold.server.time.Deadline;
 import io.ringhold.server.transfer.Checkpoints;
 import io.ringhold.server.transfer.TransferProgress;
 import java.io.IOException;
@@ -133,7 +137,8 @@ class JoinTest {
                 cluster.put(writer, "after", "x".repeat(256 * 1024), TestCluster.TIMEOUT);
             cluster.raft(writer).flush();
             return written instanceof Outcome.Written
-                && cluster.replica(writer).division().getRaftLog().getStartIndex() > copied + 1;
+                && cluster.replica(writer).seat().division().getRaftLog().getStartIndex()
+                    > copied + 1;
           });
       leader = cluster.awaitLeader();
       List<String> voters = List.of(leader, TestCluster.othersThan(leader).getFirst(), NEW);
@@ -175,7 +180,7 @@ class JoinTest {
     try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
       String leader = cluster.awaitLeader();
       for (String node : TestCluster.othersThan(leader)) {
-        RaftServer.Division division = cluster.replica(node).division();
+        RaftServer.Division division = cluster.replica(node).seat().division();
         Thread.ofPlatform().daemon().start(division::close);
         while (!division.getInfo().getLifeCycleState().isClosingOrClosed()) {
           Thread.onSpinWait();

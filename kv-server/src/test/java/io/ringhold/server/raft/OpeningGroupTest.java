@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.ringhold.server.raft.group.ShardGroup;
+import io.ringhold.server.raft.group.Standing;
+import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.ReadLevel;
@@ -83,7 +86,7 @@ class OpeningGroupTest {
             .succeedsWithin(TestCluster.TIMEOUT)
             .isEqualTo(-1L);
         // For this reason, and not for that of a closed one, the node asks again by itself.
-        assertThat(waiting.standing())
+        assertThat(waiting.seat().standing())
             .isInstanceOfSatisfying(
                 Standing.NotLeading.class,
                 standing ->

@@ -3,6 +3,8 @@ package io.ringhold.server.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ringhold.server.raft.group.Standing;
+import io.ringhold.server.raft.log.CommandLane;
 import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.LogEntry;
 import io.ringhold.server.shard.Outcome;
@@ -144,7 +146,7 @@ class PartitionTest {
       try (var _ = keepBusy(cluster, old)) {
         await()
             .atMost(TestCluster.TIMEOUT)
-            .until(() -> cluster.replica(old).standing() instanceof Standing.NotLeading);
+            .until(() -> cluster.replica(old).seat().standing() instanceof Standing.NotLeading);
       }
     }
   }

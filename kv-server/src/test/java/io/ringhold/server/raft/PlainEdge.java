@@ -1,5 +1,6 @@
 package io.ringhold.server.raft;
 
+import io.ringhold.server.raft.ratis.NodeEdge;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;

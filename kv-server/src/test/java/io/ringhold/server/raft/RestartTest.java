@@ -2,8 +2,10 @@ package io.ringhold.server.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-
 import io.ringhold.bytes.Bytes;
+import io.ringhold.server.raft.log.Digests;
+import io.ringhold.server.raft.log.LogRecords;
+import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.LogEntry;
@@ -11,6 +13,7 @@ import io.ringhold.server.shard.LogEntryCodec;
 import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.ReadLevel;
+import io.ringhold.server.time.Deadline;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -100,7 +103,8 @@ class RestartTest {
       for (String node : NODES) {
         // A follower may still be getting the last entry.
         CatchUpTest.awaitCaughtUp(cluster, node);
-        ends.put(node, cluster.replica(node).division().getRaftLog().getLastEntryTermIndex());
+        ends.put(
+            node, cluster.replica(node).seat().division().getRaftLog().getLastEntryTermIndex());
       }
       for (String node : NODES) {
         cluster.stop(node);

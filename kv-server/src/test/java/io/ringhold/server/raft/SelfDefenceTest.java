@@ -3,8 +3,11 @@ package io.ringhold.server.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ringhold.server.raft.log.CommandLane;
+import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Outcome;
+import io.ringhold.server.time.Deadline;
 import io.ringhold.server.transfer.Checkpoints;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,7 +37,7 @@ class SelfDefenceTest {
       CatchUpTest.fill(cluster, leader, "before", 3);
       String victim = TestCluster.othersThan(leader).getFirst();
       // By itself, without a word to anybody.
-      cluster.replica(victim).division().close();
+      cluster.replica(victim).seat().division().close();
       Replica closed = cluster.replica(victim);
       awaitOpenedAgain(cluster, victim, closed);
       CatchUpTest.fill(cluster, leader, "after", 3);
@@ -61,7 +64,8 @@ class SelfDefenceTest {
       // In the place of the copy that the log is written into.
       Path inTheWay =
           root.resolve(victim)
-              .resolve("raft/%s/current/rewritten/file".formatted(closed.groupId().getUuid()));
+              .resolve(
+                  "raft/%s/current/rewritten/file".formatted(closed.seat().groupId().getUuid()));
       Files.createDirectories(inTheWay);
       raft.storeFailed("shard-000", new IOException("on purpose"));
       await().atMost(TestCluster.TIMEOUT).until(() -> raft.damaged().contains(TestCluster.SHARD));
@@ -111,7 +115,7 @@ class SelfDefenceTest {
     try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
       String full = TestCluster.othersThan(cluster.awaitLeader()).getFirst();
       Replica replica = fallBehind(cluster, full);
-      RaftServer.Division division = replica.division();
+      RaftServer.Division division = replica.seat().division();
       cluster.raft(full).giveUp(cluster.group());
       Thread closing = Thread.ofPlatform().start(division::close);
       await()
@@ -201,7 +205,7 @@ class SelfDefenceTest {
       cluster.firewall().silence();
       await()
           .atMost(TestCluster.TIMEOUT)
-          .until(() -> !cluster.replica(leader).division().getInfo().isLeader());
+          .until(() -> !cluster.replica(leader).seat().division().getInfo().isLeader());
       cluster.firewall().heal();
       CatchUpTest.fill(cluster, cluster.awaitLeader(), "after", 2);
     }
@@ -217,13 +221,14 @@ class SelfDefenceTest {
       CatchUpTest.awaitCaughtUp(cluster, TestCluster.othersThan(leader).getFirst());
       CatchUpTest.awaitCaughtUp(cluster, TestCluster.othersThan(leader).getLast());
       cluster.firewall().loseAnswers();
-      long end = cluster.replica(leader).division().getRaftLog().getNextIndex();
+      long end = cluster.replica(leader).seat().division().getRaftLog().getNextIndex();
       Future<Outcome> written =
           CompletableFuture.supplyAsync(() -> put(cluster, leader, "lost and found"));
       for (String follower : TestCluster.othersThan(leader)) {
         await()
             .atMost(TestCluster.TIMEOUT)
-            .until(() -> cluster.replica(follower).division().getRaftLog().getNextIndex() > end);
+            .until(() ->
+                cluster.replica(follower).seat().division().getRaftLog().getNextIndex() > end);
       }
       cluster.firewall().breakConnections();
       assertThat(written.get()).isInstanceOf(Outcome.Written.class);

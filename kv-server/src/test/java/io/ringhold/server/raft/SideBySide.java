@@ -14,4 +14,4 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Retention(RetentionPolicy.RUNTIME)
 @Tag("side-by-side")
 @Execution(ExecutionMode.CONCURRENT)
-@interface SideBySide {}
+public @interface SideBySide {}

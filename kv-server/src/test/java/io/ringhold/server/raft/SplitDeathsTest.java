@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ringhold.ring.Sharding;
 import io.ringhold.server.raft.ElasticCluster.Moment;
+import io.ringhold.server.raft.replica.Replica;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;

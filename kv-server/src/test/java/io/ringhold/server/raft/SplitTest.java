@@ -3,7 +3,6 @@ package io.ringhold.server.raft;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Decision;
@@ -11,12 +10,16 @@ import io.ringhold.server.cluster.Feature;
 import io.ringhold.server.cluster.Joining;
 import io.ringhold.server.cluster.Move;
 import io.ringhold.server.cluster.Verbs;
+import io.ringhold.server.raft.group.ShardGroup;
+import io.ringhold.server.raft.replica.Replica;
+import io.ringhold.server.raft.replica.ReplicaState;
 import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.time.Deadline;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -104,7 +107,7 @@ class SplitTest {
       ElasticCluster.Node late = cluster.up("c");
       await().atMost(TIMEOUT).until(() -> late.raft().state(1).incarnation() > 0);
       await().atMost(TIMEOUT).until(() -> late.raft().state(1) instanceof ReplicaState.Absent);
-      assertThat(late.engine().shardExists(RaftNode.storeName(1))).isFalse();
+      assertThat(late.engine().shardExists(ShardGroup.storeName(1))).isFalse();
       assertThat(late.raft().damaged()).isEmpty();
       assertAllThere(cluster, values);
     }

@@ -1,8 +1,17 @@
 package io.ringhold.server.raft;
 
 import static org.awaitility.Awaitility.await;
-
 import io.ringhold.bytes.Bytes;
+import io.ringhold.server.raft.group.Candidate;
+import io.ringhold.server.raft.group.Peers;
+import io.ringhold.server.raft.group.ShardGroup;
+import io.ringhold.server.raft.group.Standing;
+import io.ringhold.server.raft.log.CommandLane;
+import io.ringhold.server.raft.log.LogDirectories;
+import io.ringhold.server.raft.log.LogKeeping;
+import io.ringhold.server.raft.reads.Confirmation;
+import io.ringhold.server.raft.replica.Replica;
+import io.ringhold.server.raft.replica.ReplicaTransfers;
 import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
@@ -11,6 +20,7 @@ import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.RequestIdentity;
+import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Timing;
 import io.ringhold.server.transfer.CheckpointFile;
 import io.ringhold.server.transfer.CheckpointList;
@@ -51,28 +61,29 @@ import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.SetConfigurationRequest;
+import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
 /// Three replicas of one shard in one JVM, on real disks and sockets, behind a [Firewall]. No
 /// leader is preferred, so a leadership moves only for what a test does.
-final class TestCluster implements AutoCloseable {
-  static final int SHARD = 0;
-  static final Duration TIMEOUT = Duration.ofSeconds(30);
+public final class TestCluster implements AutoCloseable {
+  public static final int SHARD = 0;
+  public static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   /// Half of production: an election timeout must still outlast the pauses of a busy machine.
-  static final Timing TIMING =
+  public static final Timing TIMING =
       Boolean.getBoolean("ringhold.soak") ? Timing.PRODUCTION : new Timing(0.5);
 
-  static final List<String> NAMES = List.of("node-0", "node-1", "node-2");
+  public static final List<String> NAMES = List.of("node-0", "node-1", "node-2");
 
   /// Takes protections away. @param confirmsAlways peers confirm any leader, even through a cut
-  record Weakness(
+  public record Weakness(
       UnaryOperator<CommandLane.Proposer> proposers,
       boolean confirmsAlways,
       boolean watchdog,
       Checkpoints.Maker checkpoints,
       long logBytesForLate) {
-    Weakness(
+    public Weakness(
         UnaryOperator<CommandLane.Proposer> proposers, boolean confirmsAlways, boolean watchdog) {
       this(
           proposers,
@@ -82,7 +93,7 @@ final class TestCluster implements AutoCloseable {
           LogKeeping.BYTES_FOR_LATE_MAX);
     }
 
-    static Weakness none() {
+    public static Weakness none() {
       return new Weakness(UnaryOperator.identity(), false, true);
     }
 
@@ -103,32 +114,32 @@ final class TestCluster implements AutoCloseable {
   private final Map<String, CommandLane.Proposer> proposers = new ConcurrentSkipListMap<>();
 
   /// How far the nodes' clocks are ahead of the machine's.
-  volatile Duration clockAhead = Duration.ZERO;
+  public volatile Duration clockAhead = Duration.ZERO;
 
   /// How far single nodes' clocks are ahead of that.
-  final Map<String, Duration> wrongClocks = new ConcurrentHashMap<>();
+  public final Map<String, Duration> wrongClocks = new ConcurrentHashMap<>();
 
   /// Nodes whose disks have no room for another table.
   final Set<String> fullDisks = ConcurrentHashMap.newKeySet();
 
   /// Nodes that do not get to their clients' requests.
-  final Set<String> stuck = ConcurrentHashMap.newKeySet();
+  public final Set<String> stuck = ConcurrentHashMap.newKeySet();
 
   /// False: as nodes of older builds.
-  volatile boolean clocksAreTold = true;
+  public volatile boolean clocksAreTold = true;
 
   /// Given the asking and the asked node, whether a question for the time is answered.
-  volatile BiPredicate<String, String> answersTime = (_, _) -> true;
+  public volatile BiPredicate<String, String> answersTime = (_, _) -> true;
 
   /// What a leader that asks for a term hears of the one that was said.
   volatile LongUnaryOperator heardTerm = LongUnaryOperator.identity();
 
-  TestCluster(Path root, Weakness weakness) throws IOException {
+  public TestCluster(Path root, Weakness weakness) throws IOException {
     this(root, weakness, NAMES);
   }
 
   /// @param first those of the three that are started now
-  TestCluster(Path root, Weakness weakness, List<String> first) throws IOException {
+  public TestCluster(Path root, Weakness weakness, List<String> first) throws IOException {
     this.root = root;
     this.weakness = weakness;
     for (String name : NAMES) {
@@ -139,17 +150,17 @@ final class TestCluster implements AutoCloseable {
     }
   }
 
-  void start(String name) throws IOException {
+  public void start(String name) throws IOException {
     startEmpty(name).addShard(founders(name));
   }
 
-  ShardGroup founders(String viewer) {
+  public ShardGroup founders(String viewer) {
     return new ShardGroup(
         SHARD, groupId, NAMES.stream().map(peer -> member(viewer, peer)).toList());
   }
 
   /// A node without the shard; it may be one more than the founders.
-  RaftNode startEmpty(String name) throws IOException {
+  public RaftNode startEmpty(String name) throws IOException {
     return startEmpty(name, "disk-" + name);
   }
 
@@ -251,7 +262,7 @@ final class TestCluster implements AutoCloseable {
     return new ShardGroup.Member(peer, "disk-" + peer, address);
   }
 
-  void stop(String name) throws IOException {
+  public void stop(String name) throws IOException {
     Running node = Objects.requireNonNull(running.remove(name));
     node.raft().close();
     node.engine().close();
@@ -262,11 +273,11 @@ final class TestCluster implements AutoCloseable {
     return Objects.requireNonNull(proposers.get(node));
   }
 
-  ShardGroup group() {
+  public ShardGroup group() {
     return new ShardGroup(SHARD, groupId, List.of());
   }
 
-  Path home(String name) {
+  public Path home(String name) {
     return root.resolve(name);
   }
 
@@ -282,20 +293,24 @@ final class TestCluster implements AutoCloseable {
     }
   }
 
-  Firewall firewall() {
+  public Firewall firewall() {
     return firewall;
   }
 
-  Replica replica(String name) {
+  public Replica replica(String name) {
     return Objects.requireNonNull(Objects.requireNonNull(running.get(name)).raft().replica(SHARD));
   }
 
-  RaftNode raft(String name) {
+  public RaftServer server(String node) {
+    return raft(node).server();
+  }
+
+  public RaftNode raft(String name) {
     return Objects.requireNonNull(running.get(name)).raft();
   }
 
   /// The node that leads among those given; waits until there is one.
-  String awaitLeader(List<String> among) {
+  public String awaitLeader(List<String> among) {
     return await()
         .atMost(TIMEOUT)
         .until(
@@ -304,7 +319,7 @@ final class TestCluster implements AutoCloseable {
                     .filter(running::containsKey)
                     .filter(name ->
                         raft(name).replica(SHARD) instanceof Replica replica
-                            && replica.standing() instanceof Standing.Claim)
+                            && replica.seat().standing() instanceof Standing.Claim)
                     .findFirst()
                     .orElse(""),
             leader -> !leader.isEmpty());
@@ -319,19 +334,19 @@ final class TestCluster implements AutoCloseable {
         .orElseThrow();
   }
 
-  String awaitLeader() {
+  public String awaitLeader() {
     return awaitLeader(NAMES);
   }
 
   /// Waits until every log has an entry. Ratis takes no vote of a peer with an empty one, because
   /// its disk may have been emptied (RATIS-1995): a leader that is taken away earlier has no
   /// successor.
-  void awaitFirstEntries() {
+  public void awaitFirstEntries() {
     await()
         .atMost(TIMEOUT)
         .until(() -> {
           for (String name : running.keySet()) {
-            if (replica(name).division().getRaftLog().getLastEntryTermIndex() == null) {
+            if (replica(name).seat().division().getRaftLog().getLastEntryTermIndex() == null) {
               return false;
             }
           }
@@ -353,16 +368,16 @@ final class TestCluster implements AutoCloseable {
     return ((Outcome.Marked) marked).receipt().index();
   }
 
-  static List<String> othersThan(String name) {
+  public static List<String> othersThan(String name) {
     return NAMES.stream().filter(other -> !other.equals(name)).toList();
   }
 
-  Outcome put(String node, String key, String value, Duration deadline)
+  public Outcome put(String node, String key, String value, Duration deadline)
       throws InterruptedException {
     return write(node, null, new Condition.None(), key, value, deadline);
   }
 
-  Outcome write(
+  public Outcome write(
       String node,
       @Nullable RequestIdentity identity,
       Condition condition,
@@ -378,13 +393,13 @@ final class TestCluster implements AutoCloseable {
             Deadline.in(deadline));
   }
 
-  Answer get(String node, String key, ReadLevel level, Duration deadline)
+  public Answer get(String node, String key, ReadLevel level, Duration deadline)
       throws InterruptedException {
     return replica(node).read(new Query.Get(Bytes.utf8(key)), level, Deadline.in(deadline));
   }
 
   /// What an answer holds, as text; null when it holds nothing or was refused.
-  static @Nullable String text(Answer answer) {
+  public static @Nullable String text(Answer answer) {
     return answer instanceof Answer.Value(var _, var value) && value != null
         ? new String(value.value().toArray(), StandardCharsets.UTF_8)
         : null;
@@ -474,7 +489,7 @@ final class TestCluster implements AutoCloseable {
             });
   }
 
-  Peers peersOf(String node) {
+  public Peers peersOf(String node) {
     return new LocalPeers(node);
   }
 

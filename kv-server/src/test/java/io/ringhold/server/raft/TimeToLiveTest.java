@@ -2,7 +2,6 @@ package io.ringhold.server.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
@@ -10,6 +9,7 @@ import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.ReadLevel;
+import io.ringhold.server.time.Deadline;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

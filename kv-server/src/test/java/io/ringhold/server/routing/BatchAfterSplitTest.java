@@ -2,7 +2,6 @@ package io.ringhold.server.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
 import io.ringhold.api.v1.BatchResponse;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.ring.Sharding;
@@ -11,8 +10,7 @@ import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.cluster.States;
 import io.ringhold.server.disk.DiskGuard;
 import io.ringhold.server.edge.kv.Batches;
-import io.ringhold.server.raft.Deadline;
-import io.ringhold.server.raft.ShardReplica;
+import io.ringhold.server.raft.replica.ShardReplica;
 import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
@@ -22,6 +20,7 @@ import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Receipt;
 import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.time.Deadline;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

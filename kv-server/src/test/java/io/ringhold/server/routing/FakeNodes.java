@@ -2,12 +2,12 @@ package io.ringhold.server.routing;
 
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.cluster.Keyspace;
-import io.ringhold.server.raft.Deadline;
 import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.ReadLevel;
+import io.ringhold.server.time.Deadline;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -1,13 +1,11 @@
 package io.ringhold.server.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
-
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.access.Identity;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.disk.DiskGuard;
 import io.ringhold.server.edge.NodeWithoutShards;
-import io.ringhold.server.raft.Deadline;
 import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
@@ -16,6 +14,7 @@ import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Receipt;
 import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.time.Deadline;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

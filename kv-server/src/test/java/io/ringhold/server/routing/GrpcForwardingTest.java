@@ -2,7 +2,6 @@ package io.ringhold.server.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-
 import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerCall;
@@ -27,7 +26,6 @@ import io.ringhold.api.v1.PutResponse;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
 import io.ringhold.server.cluster.Keyspace;
-import io.ringhold.server.raft.Deadline;
 import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
@@ -38,6 +36,7 @@ import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Receipt;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.shard.RequestIdentity;
+import io.ringhold.server.time.Deadline;
 import io.ringhold.server.wire.Errors;
 import io.ringhold.server.wire.Requests;
 import io.ringhold.server.wire.Responses;

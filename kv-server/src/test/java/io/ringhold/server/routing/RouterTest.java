@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringhold.server.cluster.States;
 import io.ringhold.server.membership.ClusterView;
-import io.ringhold.server.raft.LogDirectories;
-import io.ringhold.server.raft.Peers;
 import io.ringhold.server.raft.PlainEdge;
 import io.ringhold.server.raft.RaftNode;
-import io.ringhold.server.raft.ReplicaTransfers;
+import io.ringhold.server.raft.group.Peers;
+import io.ringhold.server.raft.log.LogDirectories;
+import io.ringhold.server.raft.replica.ReplicaTransfers;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.time.Timing;
 import io.ringhold.storage.Engine;

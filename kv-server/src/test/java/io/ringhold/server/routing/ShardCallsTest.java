@@ -2,7 +2,6 @@ package io.ringhold.server.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
-
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
 import io.ringhold.ring.Sharding;
@@ -10,8 +9,7 @@ import io.ringhold.server.access.Identity;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.cluster.States;
 import io.ringhold.server.disk.DiskGuard;
-import io.ringhold.server.raft.Deadline;
-import io.ringhold.server.raft.ShardReplica;
+import io.ringhold.server.raft.replica.ShardReplica;
 import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
@@ -22,6 +20,7 @@ import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Receipt;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.shard.RequestIdentity;
+import io.ringhold.server.time.Deadline;
 import io.ringhold.storage.Direction;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -49,7 +49,7 @@ record BrokenPromise(
             2,
             "a node answers reads from a cache that is up to half a second old",
             new Defect(
-                "raft/Replica.java",
+                "raft/replica/Replica.java",
                 "Answer answer = answer(query);",
                 """
                 Answer answer =

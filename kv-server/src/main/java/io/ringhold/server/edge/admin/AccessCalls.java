@@ -29,7 +29,7 @@ import io.ringhold.server.edge.calls.Calls;
 import io.ringhold.server.edge.calls.Epochs;
 import io.ringhold.server.edge.calls.MetaLeader;
 import io.ringhold.server.node.ServingNode;
-import io.ringhold.server.raft.Deadline;
+import io.ringhold.server.time.Deadline;
 import io.ringhold.server.wire.Errors;
 import io.ringhold.server.wire.Responses;
 import java.time.Duration;

@@ -13,7 +13,7 @@ import io.ringhold.server.cluster.Sizes;
 import io.ringhold.server.edge.calls.MetaLeader;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.node.ServingNode;
-import io.ringhold.server.raft.ShardGroup;
+import io.ringhold.server.raft.group.ShardGroup;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;

@@ -8,7 +8,7 @@ import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Member;
 import io.ringhold.server.cluster.Verbs;
 import io.ringhold.server.node.ServingNode;
-import io.ringhold.server.raft.Deadline;
+import io.ringhold.server.time.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,7 +6,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.ringhold.server.raft.Deadline;
+import io.ringhold.server.time.Deadline;
 import io.ringhold.server.wire.Errors;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.ringhold.server.edge.calls;
 
 import io.ringhold.server.access.Identity;
-import io.ringhold.server.raft.Deadline;
+import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Timing;
 import io.ringhold.server.wire.Errors;
 import java.time.Duration;

@@ -13,12 +13,12 @@ import io.ringhold.ring.Arc;
 import io.ringhold.server.edge.calls.AnswerStream;
 import io.ringhold.server.edge.calls.Calls;
 import io.ringhold.server.node.ServingNode;
-import io.ringhold.server.raft.Deadline;
-import io.ringhold.server.raft.Replica;
+import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.shard.ShardMachine;
 import io.ringhold.server.shard.StorageKeys;
+import io.ringhold.server.time.Deadline;
 import io.ringhold.server.transfer.Checkpoints;
 import io.ringhold.server.wire.Errors;
 import io.ringhold.server.wire.Responses;
@@ -59,7 +59,7 @@ public final class BackupCalls {
     Checkpoints checkpoints = node.raft().transfers().checkpoints();
     String id = "";
     try {
-      long versionMin = replica.store().lastSequence();
+      long versionMin = replica.lastVersion();
       id = node.raft().transfers().openForBackup(replica, READER);
       if (checkpoints.use(id).lastSequence() < versionMin) {
         throw new IOException("it could not flush");
@@ -82,14 +82,14 @@ public final class BackupCalls {
       String id,
       AnswerStream<OpenBackupResponse> answer)
       throws IOException, InterruptedException {
-    try (Snapshot snapshot = replica.store().snapshot()) {
+    try (Snapshot snapshot = replica.snapshot()) {
       Arc arc = Histories.owned(replica, asked);
       // The snapshot can hold a part of the next log entry, which has a later time.
       if (replica.awaitFresh(new ReadLevel.Linearizable(), Calls.deadline())
           instanceof Refusal refusal) {
         throw Errors.refused(refusal);
       }
-      long atMs = replica.store().applied().timestampMs();
+      long atMs = replica.appliedAtMs();
       answer.send(
           OpenBackupResponse.newBuilder()
               .setCheckpoint(

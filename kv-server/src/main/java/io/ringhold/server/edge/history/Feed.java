@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.ringhold.api.admin.v1.HistoryPage;
 import io.ringhold.api.admin.v1.ReadHistoryRequest;
 import io.ringhold.api.admin.v1.ShardArc;
-import io.ringhold.server.raft.Deadline;
+import io.ringhold.server.time.Deadline;
 import java.time.Duration;
 import java.util.List;
 import java.util.NavigableMap;

@@ -1,7 +1,6 @@
 package io.ringhold.server.edge.history;
 
 import static java.util.Objects.requireNonNull;
-
 import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
 import io.ringhold.api.admin.v1.HistoryPage;
@@ -21,8 +20,8 @@ import io.ringhold.server.edge.calls.AnswerStream;
 import io.ringhold.server.edge.calls.CallMemory;
 import io.ringhold.server.edge.calls.Calls;
 import io.ringhold.server.node.ServingNode;
-import io.ringhold.server.raft.Deadline;
 import io.ringhold.server.shard.ReadLevel;
+import io.ringhold.server.time.Deadline;
 import io.ringhold.server.wire.ErrorReader;
 import io.ringhold.server.wire.Errors;
 import io.ringhold.server.wire.Limits;

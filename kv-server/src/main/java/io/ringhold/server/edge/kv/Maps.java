@@ -3,7 +3,7 @@ package io.ringhold.server.edge.kv;
 import io.ringhold.api.v1.ClusterMapResponse;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.node.ServingNode;
-import io.ringhold.server.raft.Replica;
+import io.ringhold.server.raft.replica.Replica;
 
 /// The shard map as this node knows it.
 final class Maps {

@@ -2,7 +2,6 @@ package io.ringhold.server.edge.kv;
 
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
-
 import com.google.protobuf.ByteString;
 import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
@@ -23,10 +22,10 @@ import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.edge.calls.CallMemory;
 import io.ringhold.server.edge.calls.Calls;
 import io.ringhold.server.node.ServingNode;
-import io.ringhold.server.raft.Deadline;
 import io.ringhold.server.routing.Caller;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Outcome;
+import io.ringhold.server.time.Deadline;
 import io.ringhold.server.wire.Requests;
 import io.ringhold.server.wire.Responses;
 import io.ringhold.sql.Store;

@@ -8,7 +8,7 @@ import io.ringhold.api.peer.v1.OpenCheckpointResponse;
 import io.ringhold.api.peer.v1.ReadCheckpointRequest;
 import io.ringhold.api.peer.v1.ReadCheckpointResponse;
 import io.ringhold.server.edge.calls.AnswerStream;
-import io.ringhold.server.raft.ReplicaTransfers;
+import io.ringhold.server.raft.replica.ReplicaTransfers;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.transfer.CheckpointFile;
 import io.ringhold.server.transfer.Checkpoints;

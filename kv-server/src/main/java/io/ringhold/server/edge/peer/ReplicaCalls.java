@@ -12,17 +12,15 @@ import io.ringhold.server.available.Transport;
 import io.ringhold.server.cluster.AvailablePlans;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.edge.calls.Calls;
-import io.ringhold.server.edge.calls.MetaLeader;
 import io.ringhold.server.membership.ClusterView;
 import io.ringhold.server.membership.PeerCalls;
 import io.ringhold.server.node.ServingNode;
-import io.ringhold.server.raft.Deadline;
 import io.ringhold.server.routing.PeerClients;
+import io.ringhold.server.time.Deadline;
 import io.ringhold.server.wire.Errors;
 import io.ringhold.server.wire.ReplicaMessages;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -119,19 +117,11 @@ public final class ReplicaCalls implements Transport {
             .map(one ->
                 new AvailablePlans.Settled(one.getKeyspaceId(), one.getShard(), one.getEpoch()))
             .toList();
-    return MetaLeader.call(
+    return DocumentCalls.change(
         node,
-        () -> {
-          MetaLeader.done(
-              node.meta()
-                  .change(
-                      Optional.empty(),
-                      state ->
-                          AvailablePlans.reported(
-                              state, request.getStoreId(), request.getLostThrough(), settled),
-                      Calls.deadline()));
-          return ReportReplicasResponse.getDefaultInstance();
-        },
-        (store, deadline) -> node.peers().peerOfStore(store, deadline).reportReplicas(request));
+        state ->
+            AvailablePlans.reported(state, request.getStoreId(), request.getLostThrough(), settled),
+        _ -> ReportReplicasResponse.getDefaultInstance(),
+        leader -> leader.reportReplicas(request));
   }
 }

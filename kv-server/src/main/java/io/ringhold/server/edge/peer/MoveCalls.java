@@ -1,0 +1,113 @@
+package io.ringhold.server.edge.peer;
+
+import io.ringhold.api.peer.v1.ChangeVotersRequest;
+import io.ringhold.api.peer.v1.ChangeVotersResponse;
+import io.ringhold.api.peer.v1.DescribeDiskResponse;
+import io.ringhold.api.peer.v1.DescribeGroupRequest;
+import io.ringhold.api.peer.v1.DescribeGroupResponse;
+import io.ringhold.api.peer.v1.DescribeReplicaRequest;
+import io.ringhold.api.peer.v1.DescribeReplicaResponse;
+import io.ringhold.api.peer.v1.PassLeadershipRequest;
+import io.ringhold.api.peer.v1.PassLeadershipResponse;
+import io.ringhold.api.peer.v1.SplitShardRequest;
+import io.ringhold.api.peer.v1.SplitShardResponse;
+import io.ringhold.server.cluster.NextStep;
+import io.ringhold.server.edge.calls.Calls;
+import io.ringhold.server.node.ServingNode;
+import io.ringhold.server.raft.group.GroupReport;
+import io.ringhold.server.raft.group.ShardGroup;
+import io.ringhold.server.shard.Command;
+import io.ringhold.server.wire.Errors;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.UUID;
+
+/// What the mover asks of a node, and orders it to do, while a shard moves or is split.
+final class MoveCalls {
+  private MoveCalls() {}
+
+  static DescribeReplicaResponse describeReplica(ServingNode node, DescribeReplicaRequest request) {
+    DescribeReplicaResponse.Builder answer = DescribeReplicaResponse.newBuilder();
+    switch (node.reconciler().replica(request.getShard(), request.getEpoch())) {
+      case NextStep.Replica.Absent() -> answer.setStanding(DescribeReplicaResponse.Standing.ABSENT);
+      case NextStep.Replica.Copying(var done, var total) ->
+          answer
+              .setStanding(DescribeReplicaResponse.Standing.COPYING)
+              .setBytesDone(done)
+              .setBytesTotal(total);
+      case NextStep.Replica.Open() -> answer.setStanding(DescribeReplicaResponse.Standing.OPEN);
+      case NextStep.Replica.Failed(var problem) ->
+          answer.setStanding(DescribeReplicaResponse.Standing.FAILED).setProblem(problem);
+      case NextStep.Replica.Unknown(var why) ->
+          throw new IllegalStateException("a node knows how it stands: " + why);
+    }
+    return answer.build();
+  }
+
+  static DescribeGroupResponse describeGroup(ServingNode node, DescribeGroupRequest request)
+      throws InterruptedException {
+    return switch (node.raft().group(request.getShard(), Calls.deadline())) {
+      case GroupReport.Unconfirmed(var why) ->
+          DescribeGroupResponse.newBuilder().setUnconfirmed(why).build();
+      case GroupReport.Confirmed(var voters, var changing, var inReach, var bytes) -> {
+        DescribeGroupResponse.Builder response =
+            DescribeGroupResponse.newBuilder()
+                .addAllVoters(voters)
+                .setChanging(changing)
+                .addAllInReach(inReach);
+        bytes.ifPresent(response::setBytes);
+        yield response.build();
+      }
+    };
+  }
+
+  static DescribeDiskResponse describeDisk(ServingNode node) {
+    return DescribeDiskResponse.newBuilder().setFreeBytes(node.disk().freeBytes()).build();
+  }
+
+  static ChangeVotersResponse changeVoters(ServingNode node, ChangeVotersRequest request)
+      throws InterruptedException {
+    String problem =
+        node.raft()
+            .changeVoters(
+                request.getShard(),
+                request.getFence(),
+                request.getBeforeList(),
+                request.getAfterList().stream().map(MoveCalls::member).toList(),
+                Calls.deadline());
+    return ChangeVotersResponse.newBuilder()
+        .setProblem(Objects.requireNonNullElse(problem, ""))
+        .build();
+  }
+
+  static SplitShardResponse splitShard(ServingNode node, SplitShardRequest request)
+      throws InterruptedException {
+    Command.Split order =
+        new Command.Split(
+            request.getFence(),
+            request.getChild(),
+            UUID.fromString(request.getGroup()),
+            request.getBorder(),
+            request.getVotersList().stream()
+                .map(MoveCalls::member)
+                .map(voter -> new Command.Voter(voter.peerId(), voter.raftAddress()))
+                .toList());
+    String problem = node.raft().split(request.getShard(), order, Calls.deadline());
+    return SplitShardResponse.newBuilder()
+        .setProblem(Objects.requireNonNullElse(problem, ""))
+        .build();
+  }
+
+  static PassLeadershipResponse passLeadership(ServingNode node, PassLeadershipRequest request) {
+    try {
+      node.raft().passLeadership(request.getShard(), request.getToVoter());
+    } catch (IOException e) {
+      throw Errors.verbRefused("NOT_HANDED_OVER", String.valueOf(e.getMessage()));
+    }
+    return PassLeadershipResponse.getDefaultInstance();
+  }
+
+  private static ShardGroup.Member member(ChangeVotersRequest.Voter voter) {
+    return new ShardGroup.Member(voter.getNode(), voter.getStoreId(), voter.getRaftAddress());
+  }
+}

@@ -1,0 +1,50 @@
+package io.ringhold.server.edge.peer;
+
+import io.ringhold.api.peer.v1.CountKeyspaceRequest;
+import io.ringhold.api.peer.v1.CountKeyspaceResponse;
+import io.ringhold.api.peer.v1.ScanShardRequest;
+import io.ringhold.api.peer.v1.ScanShardResponse;
+import io.ringhold.ring.Arc;
+import io.ringhold.server.access.Identity;
+import io.ringhold.server.cluster.KeyspaceSize;
+import io.ringhold.server.edge.calls.Calls;
+import io.ringhold.server.membership.KeyspaceQuotas;
+import io.ringhold.server.node.ServingNode;
+import io.ringhold.server.raft.replica.Replica;
+import io.ringhold.server.routing.Caller;
+import io.ringhold.server.wire.Errors;
+import io.ringhold.server.wire.Requests;
+import io.ringhold.server.wire.Responses;
+import io.ringhold.server.wire.ShardPages;
+import java.util.Optional;
+
+/// Reads of this node's replica of one shard, for a node that puts all shards together.
+final class ShardReads {
+  private ShardReads() {}
+
+  static CountKeyspaceResponse countKeyspace(ServingNode node, CountKeyspaceRequest request)
+      throws InterruptedException {
+    Replica replica = node.raft().replica(request.getShard());
+    Arc arc = new Arc(request.getArcStart(), request.getArcEnd());
+    Optional<KeyspaceSize> counted =
+        replica == null
+            ? Optional.empty()
+            : KeyspaceQuotas.count(replica, arc, request.getKeyspaceId(), Calls.deadline());
+    KeyspaceSize size =
+        counted.orElseThrow(
+            () -> Errors.notReady("this node cannot read shard " + request.getShard()));
+    return CountKeyspaceResponse.newBuilder().setBytes(size.bytes()).setKeys(size.keys()).build();
+  }
+
+  static ScanShardResponse scanShard(ServingNode node, ScanShardRequest request)
+      throws InterruptedException {
+    return ShardPages.response(
+        Responses.page(
+            node.calls()
+                .scan(
+                    request.getShard(),
+                    ShardPages.query(request),
+                    Requests.level(request.getLevel()),
+                    new Caller(Identity.NODE, Calls.deadline(), true))));
+  }
+}

@@ -1,0 +1,40 @@
+package io.ringhold.server.raft.clock;
+
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/// How much time has surely passed since the last entry of a shard's log was proposed, by the
+/// monotonic clock of its leader. Leases run on the sum of these times (ADR 24).
+public final class EntryStopwatch {
+  private final LongSupplier nanos;
+  private final LongSupplier appliedAtNanos;
+  private long lapTerm = -1;
+  private long lapAtNanos;
+
+  /// @param appliedAtNanos when this replica applied its last entry. A leader has applied all those
+  ///   of earlier terms, and each was proposed before
+  public EntryStopwatch(LongSupplier nanos, LongSupplier appliedAtNanos) {
+    this.nanos = nanos;
+    this.appliedAtNanos = appliedAtNanos;
+    this.lapAtNanos = nanos.getAsLong();
+  }
+
+  synchronized long elapsedMs(long term) {
+    return TimeUnit.NANOSECONDS.toMillis(nanos.getAsLong() - beganAtNanos(term));
+  }
+
+  /// The same for an entry that is proposed now. What is less than a millisecond counts for the
+  /// next one: else no time would pass in a busy shard.
+  synchronized long lap(long term) {
+    long beganAtNanos = beganAtNanos(term);
+    long elapsedMs = TimeUnit.NANOSECONDS.toMillis(nanos.getAsLong() - beganAtNanos);
+    lapAtNanos = beganAtNanos + TimeUnit.MILLISECONDS.toNanos(elapsedMs);
+    lapTerm = term;
+    return elapsedMs;
+  }
+
+  private long beganAtNanos(long term) {
+    long applied = appliedAtNanos.getAsLong();
+    return term == lapTerm || lapAtNanos - applied > 0 ? lapAtNanos : applied;
+  }
+}

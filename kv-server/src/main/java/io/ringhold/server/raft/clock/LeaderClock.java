@@ -1,0 +1,143 @@
+package io.ringhold.server.raft.clock;
+
+import io.ringhold.server.cluster.Feature;
+import io.ringhold.server.raft.group.Standing;
+import io.ringhold.server.raft.group.VotersOf;
+import io.ringhold.server.shard.Command;
+import io.ringhold.server.shard.LogEntry;
+import io.ringhold.server.time.Deadline;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/// The time that the leader of a shard stamps log entries with.
+///
+/// A shard's time decides which requests are too old to be judged and which values have expired,
+/// and it never runs backwards. So it must not hang on one clock: the voters' clocks are asked when
+/// a leadership begins, and again when this node's own clock has jumped.
+public final class LeaderClock {
+  /// What a slow answer, or the drift of hours, cannot amount to.
+  private static final long JUMP_MS = 1_000;
+
+  /// The clocks of all voters are better than those of a majority; but a machine that has just gone
+  /// does not answer.
+  private static final long ALL_ANSWER_MS_MAX = 250;
+
+  /// A lease lasts at most this much longer for each restart of its shard's leader.
+  static final long UNWRITTEN_MS_MAX = 5_000;
+
+  private final String self;
+  private final PeerClocks clocks;
+  private final LongSupplier loggedMs;
+  private final EntryStopwatch stopwatch;
+  private final Predicate<Feature> allowed;
+  private final ReentrantLock asking = new ReentrantLock();
+  private volatile Asked asked = new Asked(-1, List.of(), Set.of(), 0);
+
+  /// @param aheadOfSteadyMs of this node's clock at that time
+  private record Asked(
+      long term, List<Set<String>> voters, Set<String> others, long aheadOfSteadyMs) {}
+
+  /// @param loggedMs the time of the last entry that was applied
+  public LeaderClock(
+      String self,
+      PeerClocks clocks,
+      LongSupplier loggedMs,
+      EntryStopwatch stopwatch,
+      Predicate<Feature> allowed) {
+    this.loggedMs = loggedMs;
+    this.stopwatch = stopwatch;
+    this.allowed = allowed;
+    this.self = self;
+    this.clocks = clocks;
+  }
+
+  /// Blocks until the time is known.
+  ///
+  /// @return false when no majority of the voters could be asked
+  public boolean await(Standing.Claim claim, Deadline deadline) throws InterruptedException {
+    if (isKnown(claim)) {
+      return true;
+    }
+    if (!asking.tryLock(deadline.remainingNanos(), TimeUnit.NANOSECONDS)) {
+      return false;
+    }
+    try {
+      return isKnown(claim) || ask(claim);
+    } finally {
+      asking.unlock();
+    }
+  }
+
+  private boolean isKnown(Standing.Claim claim) {
+    Asked last = asked;
+    return last.term() == claim.term()
+        && last.voters().equals(claim.voters())
+        && Math.abs(clocks.aheadOfSteadyMs() - last.aheadOfSteadyMs()) <= JUMP_MS;
+  }
+
+  private boolean ask(Standing.Claim claim) {
+    long aheadOfSteadyMs = clocks.aheadOfSteadyMs();
+    Set<String> others =
+        claim.voters().stream().flatMap(Set::stream).collect(Collectors.toCollection(HashSet::new));
+    others.remove(self);
+    if (others.size() < 2) {
+      // Too few to outvote a wrong clock, and after a start no other has been asked yet.
+      others.addAll(clocks.neighbours());
+    }
+    Set<String> heard = ConcurrentHashMap.newKeySet();
+    heard.add(self);
+    CompletableFuture<Boolean> majority = new CompletableFuture<>();
+    CompletableFuture<Void> all =
+        clocks.ask(
+            others,
+            peer -> {
+              heard.add(peer);
+              if (isMajority(claim, heard)) {
+                majority.complete(true);
+              }
+            });
+    all.copy().completeOnTimeout(null, ALL_ANSWER_MS_MAX, TimeUnit.MILLISECONDS).join();
+    CompletableFuture.anyOf(majority, all).join();
+    if (!isMajority(claim, heard)) {
+      return false;
+    }
+    asked = new Asked(claim.term(), claim.voters(), others, aheadOfSteadyMs);
+    return true;
+  }
+
+  private static boolean isMajority(Standing.Claim claim, Set<String> heard) {
+    return claim.voters().stream().allMatch(voters -> VotersOf.majorityIn(voters, heard));
+  }
+
+  public MedianTime now() {
+    return clocks.time(asked.others(), loggedMs.getAsLong());
+  }
+
+  /// Whether a lease that has this end needs an entry now: to end it, or to write down the time
+  /// that has passed, which a restart of the leader would forget.
+  public boolean needsEntry(long leaseEndMs) {
+    if (!allowed.test(Feature.CLOCKS_IN_ENTRIES)) {
+      return leaseEndMs <= now().earliestMs();
+    }
+    return stopwatch.elapsedMs(asked.term())
+        >= Math.min(UNWRITTEN_MS_MAX, leaseEndMs - loggedMs.getAsLong());
+  }
+
+  /// The next entry of the log.
+  public LogEntry stamp(List<Command> commands) {
+    MedianTime now = now();
+    long term = asked.term();
+    var known = new LogEntry.Clocks(now.doubtMs(), stopwatch.lap(term), term);
+    return allowed.test(Feature.CLOCKS_IN_ENTRIES)
+        ? new LogEntry(now.earliestMs(), commands, true, known)
+        : new LogEntry(now.earliestMs(), commands, allowed.test(Feature.LIMITED_ANSWERS));
+  }
+}

@@ -1,0 +1,212 @@
+package io.ringhold.server.raft.clock;
+
+import com.google.common.collect.Sets;
+import io.ringhold.server.raft.group.Peers;
+import io.ringhold.server.raft.group.ShardGroup;
+import io.ringhold.server.time.Timing;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/// This node's clock and those of the nodes that it shares shards with.
+///
+/// What another clock said is carried on by this process' monotonic clock, which nobody can set. So
+/// the clock of a node that has just died still counts: of three nodes one may be down while the
+/// clock of another one is wrong.
+public final class PeerClocks implements AutoCloseable {
+  private static final Logger LOG = System.getLogger(PeerClocks.class.getName());
+  private static final long ANSWER_MS_MAX = 1_000;
+
+  /// A clock that is further off is reported.
+  private static final long OFF_MS_MAX = 5_000;
+
+  private final Peers peers;
+  private final InstantSource clock;
+  private final Duration period;
+  private final Supplier<Set<String>> neighbours;
+  private final Consumer<String> heard;
+  private final Thread thread;
+
+  /// By peer id, how far its clock is ahead of the monotonic one.
+  private final Map<String, Long> aheadOfSteadyMs = new ConcurrentHashMap<>();
+
+  /// Peer ids, as of the last look.
+  private volatile Set<String> near = Set.of();
+
+  private volatile long aheadMs;
+
+  /// @param neighbours peer ids of the nodes that this one shares shards with
+  /// @param heard told of each of them that answers, once in a period
+  public PeerClocks(
+      Peers peers,
+      InstantSource clock,
+      Timing timing,
+      Supplier<Set<String>> neighbours,
+      Consumer<String> heard) {
+    this.peers = peers;
+    this.clock = clock;
+    this.period = timing.peerPeriod();
+    this.neighbours = neighbours;
+    this.heard = heard;
+    this.thread = Thread.ofPlatform().daemon().name("peer-clocks").unstarted(this::run);
+  }
+
+  public void start() {
+    thread.start();
+  }
+
+  private static long steadyMs() {
+    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+  }
+
+  /// Changes only when somebody sets this node's clock, or when its machine has slept.
+  long aheadOfSteadyMs() {
+    return clock.millis() - steadyMs();
+  }
+
+  /// The time by this node's clock, those of these voters and those of its neighbours, as far as
+  /// they are known. The voters alone can be too few: while one is being replaced there are only
+  /// two clocks, and nobody could say which one is wrong.
+  ///
+  /// @param loggedMs see [MedianTime#of]
+  MedianTime time(Collection<String> voters, long loggedMs) {
+    Set<String> peerIds = new HashSet<>(near);
+    peerIds.addAll(voters);
+    long steadyMs = steadyMs();
+    return MedianTime.of(
+        loggedMs,
+        clock.millis(),
+        peerIds.stream()
+            .map(aheadOfSteadyMs::get)
+            .filter(Objects::nonNull)
+            .mapToLong(ahead -> steadyMs + ahead)
+            .toArray());
+  }
+
+  Set<String> neighbours() {
+    return neighbours.get();
+  }
+
+  /// Asks peers for their time.
+  ///
+  /// @param heard told of each that answers, also of one whose build does not tell its time
+  /// @return completed soon, once none of them will answer any more
+  CompletableFuture<Void> ask(Collection<String> peerIds, Consumer<String> heard) {
+    return CompletableFuture.allOf(
+        peerIds.stream().map(peerId -> ask(peerId, heard)).toArray(CompletableFuture[]::new));
+  }
+
+  private CompletableFuture<?> ask(String peerId, Consumer<String> heard) {
+    long askedMs = steadyMs();
+    return peers
+        .clock(peerId)
+        .orTimeout(ANSWER_MS_MAX, TimeUnit.MILLISECONDS)
+        .handle((time, failure) -> {
+          if (failure == null) {
+            time.ifPresent(ms -> aheadOfSteadyMs.put(peerId, ms - (askedMs + steadyMs()) / 2));
+            heard.accept(peerId);
+          }
+          return null;
+        });
+  }
+
+  /// How far this node's clock is ahead of the time that it should show; 0 when it is right.
+  public Duration ahead() {
+    return Duration.ofMillis(aheadMs);
+  }
+
+  private void run() {
+    try {
+      while (true) {
+        long begunNanos = System.nanoTime();
+        Thread.sleep(look().minusNanos(System.nanoTime() - begunNanos));
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /// One look that fails must not end all that follow.
+  ///
+  /// @return how long after its beginning the next one begins
+  private Duration look() {
+    try {
+      Set<String> others = neighbours.get();
+      Set<String> answered = ConcurrentHashMap.newKeySet();
+      // Waiting longer for one would make the others seem silent.
+      ask(others, heard.andThen(answered::add))
+          .completeOnTimeout(null, period.toMillis(), TimeUnit.MILLISECONDS)
+          .join();
+      near = others;
+      MedianTime time = time(others, 0);
+      compare(others, time);
+      if (time.doubtMs() == 0) {
+        forgetWrong(Sets.difference(others, answered), time);
+      }
+      // A node without neighbours has just started, and opens its shards.
+      return others.isEmpty() ? period.dividedBy(2) : period;
+    } catch (RuntimeException e) {
+      LOG.log(
+          Level.WARNING,
+          "the clocks of the other nodes are asked again in a moment: {0}",
+          e.toString());
+      return period;
+    }
+  }
+
+  /// The clock of a silent node may have been set since. What it said must not make a majority with
+  /// the next clock that goes wrong.
+  private void forgetWrong(Set<String> silent, MedianTime time) {
+    long rightMs = time.earliestMs() - steadyMs();
+    aheadOfSteadyMs
+        .entrySet()
+        .removeIf(peer ->
+            silent.contains(peer.getKey()) && Math.abs(peer.getValue() - rightMs) > OFF_MS_MAX);
+  }
+
+  private void compare(Set<String> others, MedianTime time) {
+    boolean wasRight = aheadMs == 0;
+    long found = clock.millis() - time.earliestMs();
+    // The clock runs on between the two looks at it.
+    aheadMs = Math.abs(found) <= OFF_MS_MAX ? 0 : found;
+    if (wasRight && aheadMs != 0) {
+      LOG.log(
+          Level.WARNING,
+          "the clock of this node is {0} off most others; log entries still get the right time. Set"
+              + " the wrong clocks; compared with this one: {1}",
+          seconds(aheadMs),
+          aheadOfSteadyMs.entrySet().stream()
+              .filter(peer -> others.contains(peer.getKey()))
+              .sorted(Map.Entry.comparingByKey())
+              .map(peer ->
+                  "%s %s"
+                      .formatted(
+                          ShardGroup.nodeOf(peer.getKey()),
+                          seconds(peer.getValue() - aheadOfSteadyMs())))
+              .collect(Collectors.joining(", ")));
+    } else if (!wasRight && aheadMs == 0) {
+      LOG.log(Level.INFO, "the clock of this node is right again");
+    }
+  }
+
+  private static String seconds(long ms) {
+    return "%+d s".formatted(Math.round(ms / 1_000.0));
+  }
+
+  @Override
+  public void close() {
+    thread.interrupt();
+  }
+}

@@ -1,0 +1,60 @@
+package io.ringhold.server.raft.group;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+
+/// What a replica asks the other nodes, beside Raft itself. The seam at which tests cut the
+/// network.
+public interface Peers {
+  long ANSWER_WITHIN_MS = 1_000;
+
+  /// The current term of each shard at a peer, in the order asked; -1 for a shard that it does not
+  /// serve or is still opening, and for all of them when somebody else answers in its place.
+  ///
+  /// @param peerId the node and the disk: only that disk's votes count
+  CompletableFuture<long[]> terms(String peerId, int[] shards);
+
+  /// Whether a peer's node is up and has opened the shard. A replica follows its leader before
+  /// that.
+  default boolean serves(String peerId, int shard) throws InterruptedException {
+    try {
+      return terms(peerId, new int[] {shard}).get(ANSWER_WITHIN_MS, TimeUnit.MILLISECONDS)[0] >= 0;
+    } catch (ExecutionException | TimeoutException _) {
+      return false;
+    }
+  }
+
+  /// Fails when the peer has not opened the shard. By default it tells as little as a node of an
+  /// older build.
+  default CompletableFuture<Candidate> candidate(String peerId, int shard) {
+    return terms(peerId, new int[] {shard})
+        .thenCompose(terms ->
+            terms[0] < 0
+                ? CompletableFuture.failedFuture(new IOException("the shard is not open there"))
+                : CompletableFuture.completedFuture(new Candidate(peerId, 0, -1, true, false)));
+  }
+
+  /// Of those peers that answer promptly.
+  default List<Candidate> candidates(List<String> peerIds, int shard) {
+    List<CompletableFuture<Stream<Candidate>>> answers =
+        peerIds.stream()
+            .map(peerId ->
+                candidate(peerId, shard)
+                    .orTimeout(ANSWER_WITHIN_MS / 2, TimeUnit.MILLISECONDS)
+                    .handle((candidate, _) -> Stream.ofNullable(candidate)))
+            .toList();
+    return answers.stream().flatMap(CompletableFuture::join).toList();
+  }
+
+  /// A peer's clock, in ms since 1970; empty when its build does not tell it.
+  CompletableFuture<OptionalLong> clock(String peerId);
+
+  /// A read index of a shard, confirmed by `leaderId` after this call began.
+  CompletableFuture<Long> readIndex(String leaderId, int shard);
+}

@@ -1,0 +1,145 @@
+package io.ringhold.server.raft.leadership;
+
+import io.ringhold.server.raft.group.Candidate;
+import io.ringhold.server.raft.group.Peers;
+import io.ringhold.server.raft.group.ShardGroup;
+import io.ringhold.server.raft.ratis.Transport;
+import io.ringhold.server.raft.replica.Replica;
+import io.ringhold.server.time.Timing;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.jspecify.annotations.Nullable;
+
+/// When this node's replicas stand for election: at once when their leader's process has ended, and
+/// later than others while they could not serve. See ADR 26.
+public final class Elections {
+  private static final Logger LOG = System.getLogger(Elections.class.getName());
+
+  /// The followers of a leader hear of its end within milliseconds of each other.
+  private static final Duration ASK_AGAIN_AFTER = Duration.ofMillis(10);
+
+  private static final int ASKS_MAX = 10;
+
+  private final Peers peers;
+  private final Fitness fitness;
+  private final Timing timing;
+  private final OnePerShard succession = new OnePerShard("succession-");
+
+  /// By shard, when its leader's connection closed last.
+  private final Map<Integer, Long> lostAtNanos = new ConcurrentHashMap<>();
+
+  /// By shard, since when it has had no leader and this node has left the election to others.
+  private final Map<Integer, Long> yieldsSinceNanos = new ConcurrentHashMap<>();
+
+  public Elections(Peers peers, Fitness fitness, Timing timing) {
+    this.peers = peers;
+    this.fitness = fitness;
+    this.timing = timing;
+  }
+
+  /// @throws IOException when the replica is closed
+  public Candidate candidate(Replica replica) throws IOException {
+    TermIndex last = lastEntry(replica);
+    long index = last == null ? -1 : last.getIndex();
+    Long lostAt = lostAtNanos.get(replica.shard());
+    return new Candidate(
+        replica.seat().peerId(),
+        last == null ? 0 : last.getTerm(),
+        index,
+        fitness.isFit(replica, index),
+        lostAt != null && System.nanoTime() - lostAt < timing.electionMin().toNanos());
+  }
+
+  private List<Candidate> candidates(Replica replica, List<String> voters) throws IOException {
+    List<String> others =
+        voters.stream().filter(id -> !id.equals(replica.seat().peerId())).toList();
+    List<Candidate> all = new ArrayList<>(peers.candidates(others, replica.shard()));
+    if (others.size() < voters.size()) {
+      all.add(candidate(replica));
+    }
+    return all;
+  }
+
+  private static @Nullable TermIndex lastEntry(Replica replica) throws IOException {
+    RaftServer.Division division = replica.seat().division();
+    TermIndex logged = division.getRaftLog().getLastEntryTermIndex();
+    return logged == null ? division.getStateMachine().getLastAppliedTermIndex() : logged;
+  }
+
+  /// Whether a replica whose election timeout has passed leaves the election to a fitter one. Not
+  /// for long: that one may be unable to reach a majority. Blocks for a moment.
+  public boolean yields(Replica replica) throws IOException {
+    if (candidate(replica).isFit()) {
+      return false;
+    }
+    long since = yieldsSinceNanos.computeIfAbsent(replica.shard(), _ -> System.nanoTime());
+    List<String> voters = replica.seat().voters();
+    return System.nanoTime() - since < timing.yielding().toNanos()
+        && Candidate.best(candidates(replica, voters), voters.size())
+            .filter(best -> best.isFit() && !best.peerId().equals(replica.seat().peerId()))
+            .isPresent();
+  }
+
+  void look(Iterable<Replica> replicas) {
+    for (Replica replica : replicas) {
+      if (replica.seat().leaderId() != null) {
+        yieldsSinceNanos.remove(replica.shard());
+      }
+    }
+  }
+
+  /// The connection on which a peer sent entries or heartbeats to a replica has closed.
+  public void closed(Replica replica, String peerId) {
+    if (peerId.equals(replica.seat().leaderId())) {
+      lostAtNanos.put(replica.shard(), System.nanoTime());
+      succession.start(replica, () -> succeed(replica, peerId));
+    }
+  }
+
+  /// Ratis' pre-vote cannot serve here, because followers refuse it for an election timeout after
+  /// their last heartbeat. In its place a majority must say that it has lost the leader, too.
+  private void succeed(Replica replica, String leader) {
+    try {
+      for (int asks = 0; asks < ASKS_MAX && leader.equals(replica.seat().leaderId()); asks++) {
+        List<String> voters = replica.seat().voters();
+        List<Candidate> all = candidates(replica, voters);
+        if (all.stream().anyMatch(one -> one.peerId().equals(leader))) {
+          return;
+        }
+        if (2 * all.stream().filter(Candidate::hasLostLeader).count() > voters.size()) {
+          if (Candidate.best(all, voters.size())
+              .filter(best -> best.peerId().equals(replica.seat().peerId()))
+              .isPresent()) {
+            stand(replica, leader);
+          }
+          return;
+        }
+        Thread.sleep(ASK_AGAIN_AFTER);
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    } catch (IOException | RuntimeException e) {
+      LOG.log(Level.DEBUG, "shard={0} elects after its timeout: {1}", replica.shard(), e);
+    }
+  }
+
+  /// In the name of the leader, so that Ratis refuses once another term has begun.
+  private static void stand(Replica replica, String leader) throws IOException {
+    TermIndex last = lastEntry(replica);
+    if (last != null && Transport.standForElection(replica.seat().division(), leader, last)) {
+      LOG.log(
+          Level.INFO,
+          "shard={0} its leader {1} is gone: standing for election",
+          replica.shard(),
+          ShardGroup.nodeOf(leader));
+    }
+  }
+}

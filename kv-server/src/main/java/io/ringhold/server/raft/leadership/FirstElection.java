@@ -1,0 +1,75 @@
+package io.ringhold.server.raft.leadership;
+
+import io.ringhold.server.raft.group.Peers;
+import io.ringhold.server.raft.ratis.Transport;
+import io.ringhold.server.shard.Command;
+import io.ringhold.server.time.Deadline;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.server.RaftServer;
+
+/// Gives a shard that was just split off its first leader, as soon as a majority has opened it.
+/// Without this it would stand still until an election timeout has passed.
+public final class FirstElection {
+  private static final Logger LOG = System.getLogger(FirstElection.class.getName());
+  private static final Duration POLL = Duration.ofMillis(10);
+  private static final long ANSWER_TIMEOUT_MS = 500;
+
+  /// By then the shard has elected a leader by itself.
+  private static final Duration WAIT_MAX = Duration.ofSeconds(2);
+
+  private final RaftServer server;
+  private final Peers peers;
+  private final String self;
+
+  public FirstElection(RaftServer server, Peers peers) {
+    this.server = server;
+    this.peers = peers;
+    this.self = server.getId().toString();
+  }
+
+  /// Makes this node the leader; returns when the election has begun. What goes wrong is no loss:
+  /// the shard then elects a leader by itself.
+  public void begin(Command.Split order) throws InterruptedException {
+    Deadline deadline = Deadline.in(WAIT_MAX);
+    List<String> voters = order.voters().stream().map(Command.Voter::peerId).toList();
+    while (!deadline.isOver()) {
+      if (isOpenAtMajority(order.child(), voters)) {
+        try {
+          start(RaftGroupId.valueOf(order.group()));
+        } catch (IOException | RuntimeException e) {
+          LOG.log(Level.INFO, "shard={0} elects later: {1}", order.child(), e.getMessage());
+        }
+        return;
+      }
+      Thread.sleep(POLL);
+    }
+  }
+
+  /// This node must be one of them.
+  private boolean isOpenAtMajority(int shard, List<String> voters) {
+    List<CompletableFuture<Boolean>> answers =
+        voters.stream()
+            .map(voter ->
+                peers
+                    .terms(voter, new int[] {shard})
+                    .orTimeout(ANSWER_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+                    .handle((terms, _) -> terms != null && terms[0] > 0))
+            .toList();
+    return answers.get(voters.indexOf(self)).join()
+        && answers.stream().filter(CompletableFuture::join).count() * 2 > voters.size();
+  }
+
+  private void start(RaftGroupId group) throws IOException {
+    RaftServer.Division division = server.getDivision(group);
+    var _ =
+        Transport.standForElection(
+            division, self, division.getStateMachine().getLastAppliedTermIndex());
+  }
+}

@@ -1,0 +1,73 @@
+package io.ringhold.server.raft.leadership;
+
+import io.ringhold.server.raft.group.ReplicaReport;
+import io.ringhold.server.raft.group.Seat;
+import io.ringhold.server.raft.replica.Replica;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import org.apache.ratis.server.RaftServer;
+
+/// Whether the replicas of this node would serve clients as leaders. Raft does not know: its
+/// heartbeats go on while a node starts, and while its event loop, its disk or its state machine
+/// hangs.
+public final class Fitness {
+  /// Not in [io.ringhold.server.time.Timing]: a disk is no quicker in a test.
+  private static final Duration STALL_MAX = Duration.ofSeconds(2);
+
+  /// One look may meet the end of a pause of the whole process.
+  private static final int LOOKS_UNTIL_STUCK = 2;
+
+  private final BooleanSupplier servesClients;
+  private final Map<Integer, Stall> stalls = new ConcurrentHashMap<>();
+  private int looksWithoutServing;
+
+  public Fitness(BooleanSupplier servesClients) {
+    this.servesClients = servesClients;
+  }
+
+  /// For one thread, like [#whyStuck].
+  void look(Iterable<Replica> replicas) {
+    looksWithoutServing = servesClients.getAsBoolean() ? 0 : looksWithoutServing + 1;
+    for (Replica replica : replicas) {
+      long applied = replica.appliedIndex();
+      stall(replica).look(applied, heldByOthers(replica) > applied, System.nanoTime());
+    }
+  }
+
+  /// A leader commits nothing that its own disk has not synced, whatever its followers have.
+  private static long heldByOthers(Replica replica) {
+    try {
+      RaftServer.Division division = replica.seat().division();
+      return ReplicaReport.PeerProgress.of(division.getInfo()).stream()
+          .mapToLong(ReplicaReport.PeerProgress::matchIndex)
+          .reduce(division.getRaftLog().getLastCommittedIndex(), Math::max);
+    } catch (IOException | RuntimeException _) {
+      return -1; // closed, now or while we looked
+    }
+  }
+
+  private Stall stall(Replica replica) {
+    return stalls.computeIfAbsent(replica.shard(), _ -> new Stall());
+  }
+
+  boolean isFit(Replica replica, long lastIndex) {
+    return servesClients.getAsBoolean()
+        && lastIndex - replica.appliedIndex() <= Seat.NEAR
+        && stall(replica).lasts().isZero()
+        && replica.pressure() < 1;
+  }
+
+  /// Why another replica should lead in place of this one; empty when nothing is wrong.
+  Optional<String> whyStuck(Replica replica) {
+    if (looksWithoutServing >= LOOKS_UNTIL_STUCK) {
+      return Optional.of("does not get to its clients' requests");
+    }
+    return Optional.of(stall(replica).lasts())
+        .filter(lasts -> lasts.compareTo(STALL_MAX) >= 0)
+        .map(lasts -> "has applied nothing for %d ms".formatted(lasts.toMillis()));
+  }
+}

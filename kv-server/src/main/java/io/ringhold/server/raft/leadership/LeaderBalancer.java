@@ -1,0 +1,137 @@
+package io.ringhold.server.raft.leadership;
+
+import io.ringhold.server.raft.group.Candidate;
+import io.ringhold.server.raft.group.Peers;
+import io.ringhold.server.raft.group.ReplicaReport;
+import io.ringhold.server.raft.group.Seat;
+import io.ringhold.server.raft.group.ShardGroup;
+import io.ringhold.server.raft.replica.Replica;
+import io.ringhold.server.time.Timing;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.apache.ratis.protocol.RaftPeerId;
+
+/// Gives each shard back to its preferred leader, so that the leaderships are spread as the
+/// placement says and not as elections fell.
+///
+/// Elections know no preference: after a start the first node that is up leads nearly everything. A
+/// leadership moves only to a preferred node that has answered promptly and kept up for a while;
+/// one that is stopping or has just come back is left alone.
+public final class LeaderBalancer implements AutoCloseable {
+  private static final Logger LOG = System.getLogger(LeaderBalancer.class.getName());
+
+  /// Longer than a stopping node, which has given its leaderships away, stays open.
+  private static final int CHECKS_IN_A_ROW = 10;
+
+  private static final int CHECKS_MORE_A_TURN = 3;
+  private static final int TURNS = 8;
+
+  /// How many checks in a row have found the same peer.
+  private record Streak(String peerId, int checks) {
+    Streak then(Streak next) {
+      return peerId.equals(next.peerId) ? new Streak(peerId, checks + next.checks) : next;
+    }
+  }
+
+  private final Supplier<List<Replica>> replicas;
+  private final Leaderships leaderships;
+  private final Timing timing;
+  private final Peers peers;
+  private volatile Map<Integer, List<String>> preferredLeaders = Map.of();
+  private final Map<Integer, Streak> goodChecks = new ConcurrentHashMap<>();
+  private final Map<Integer, Long> givenAtNanos = new ConcurrentHashMap<>();
+  private final ScheduledExecutorService timer =
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().name("leader-balancer").daemon().factory());
+
+  public LeaderBalancer(
+      Supplier<List<Replica>> replicas, Leaderships leaderships, Timing timing, Peers peers) {
+    this.replicas = replicas;
+    this.leaderships = leaderships;
+    this.timing = timing;
+    this.peers = peers;
+  }
+
+  public void prefer(Map<Integer, List<String>> peerIds) {
+    preferredLeaders = Map.copyOf(peerIds);
+  }
+
+  public void start() {
+    long periodMs = timing.replicaPeriod().toMillis();
+    var _ =
+        timer.scheduleWithFixedDelay(
+            () -> replicas.get().forEach(this::check), periodMs, periodMs, TimeUnit.MILLISECONDS);
+  }
+
+  private void check(Replica replica) {
+    try {
+      Map<Integer, List<String>> wishes = preferredLeaders;
+      String preferred =
+          wishes.getOrDefault(replica.shard(), List.of()).stream()
+              .takeWhile(peerId -> !ShardGroup.nodeOf(peerId).equals(replica.leader()))
+              .filter(peerId -> couldTakeOver(peerId, replica))
+              .findFirst()
+              .orElse(null);
+      if (preferred == null) {
+        goodChecks.remove(replica.shard());
+      } else if (goodChecks.merge(replica.shard(), new Streak(preferred, 1), Streak::then).checks()
+          >= checksBefore(replica.shard(), wishes)) {
+        goodChecks.remove(replica.shard());
+        givenAtNanos.put(replica.shard(), System.nanoTime());
+        leaderships.transfer(replica, RaftPeerId.valueOf(preferred));
+        LOG.log(Level.DEBUG, "shard={0} leadership given to peer={1}", replica.shard(), preferred);
+      }
+    } catch (Exception e) {
+      LOG.log(Level.DEBUG, "shard={0} leadership not moved: {1}", replica.shard(), e.getMessage());
+    }
+  }
+
+  private boolean couldTakeOver(String peerId, Replica replica) {
+    ReplicaReport report = replica.report();
+    return report.voters().contains(peerId)
+        && report.peers().stream()
+            .anyMatch(peer ->
+                peer.peerId().equals(peerId)
+                    && peer.lastResponseMs() <= timing.prompt().toMillis()
+                    && report.committedIndex() - peer.matchIndex() <= Seat.NEAR)
+        && !hasJustComeBack(replica.shard())
+        && isFit(peerId, replica);
+  }
+
+  /// An overloaded node may replicate the log in time and still get to its clients too late.
+  private boolean isFit(String peerId, Replica replica) {
+    return peers.candidates(List.of(peerId), replica.shard()).stream().anyMatch(Candidate::isFit);
+  }
+
+  /// Leading for the first time is slow in a new process. The leaders of the shards that go to one
+  /// node do not know of each other, so each shard has a turn: else all of them would stand still
+  /// together, and for longer.
+  static int checksBefore(int shard, Map<Integer, List<String>> wishes) {
+    Optional<String> to = wishes.getOrDefault(shard, List.of()).stream().findFirst();
+    long earlier =
+        wishes.entrySet().stream()
+            .filter(
+                wish -> wish.getKey() < shard && wish.getValue().stream().findFirst().equals(to))
+            .count();
+    return CHECKS_IN_A_ROW + CHECKS_MORE_A_TURN * (int) (earlier % TURNS);
+  }
+
+  /// The preferred node has its reasons to give a leadership back, a full disk for one.
+  private boolean hasJustComeBack(int shard) {
+    Long given = givenAtNanos.get(shard);
+    return given != null && System.nanoTime() - given < timing.betweenHandovers().toNanos();
+  }
+
+  @Override
+  public void close() {
+    timer.shutdownNow();
+  }
+}

@@ -1,0 +1,146 @@
+package io.ringhold.server.raft.leadership;
+
+import io.ringhold.server.raft.group.VotersOf;
+import io.ringhold.server.raft.replica.Replica;
+import io.ringhold.server.time.Timing;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftServer;
+
+/// Forces a leader down whose majority has fallen silent, or that takes no writes. Makes one that
+/// is stuck hand over, see [Fitness].
+///
+/// Ratis 3.3.0 looks at its followers only while nothing else happens in the group, so a cut-off
+/// leader that still receives writes would never step down by itself. And it may refuse them for
+/// ever, see `RefusedWrites`.
+public final class LeadershipWatchdog implements AutoCloseable {
+  private static final Logger LOG = System.getLogger(LeadershipWatchdog.class.getName());
+
+  private final Supplier<List<Replica>> replicas;
+  private final Leaderships leaderships;
+  private final Timing timing;
+  private final boolean forcesDown;
+  private final long silenceMsMax;
+  private final Duration refusingMax;
+  private final SilentPeers silentPeers;
+  private final WedgedFollowers wedged;
+  private final Fitness fitness;
+  private final Elections elections;
+  private final OnePerShard handovers = new OnePerShard("hand-over-");
+  private final ScheduledExecutorService timer =
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().name("leadership-watchdog").daemon().factory());
+
+  /// @param forcesDown false only in tests that show what happens without it
+  public LeadershipWatchdog(
+      Supplier<List<Replica>> replicas,
+      Leaderships leaderships,
+      Timing timing,
+      boolean forcesDown,
+      WedgedFollowers wedged,
+      ReturningPeers returning,
+      Fitness fitness,
+      Elections elections) {
+    this.fitness = fitness;
+    this.elections = elections;
+    this.replicas = replicas;
+    this.leaderships = leaderships;
+    this.timing = timing;
+    this.forcesDown = forcesDown;
+    this.silenceMsMax = timing.majoritySilence().toMillis();
+    this.refusingMax = timing.handover().plus(timing.majoritySilence());
+    this.wedged = wedged;
+    this.silentPeers = new SilentPeers(timing, returning);
+  }
+
+  public void start() {
+    long periodMs = timing.watchdogPeriod().toMillis();
+    var _ =
+        timer.scheduleWithFixedDelay(
+            () -> {
+              fitness.look(replicas.get());
+              elections.look(replicas.get());
+              if (forcesDown) {
+                replicas.get().forEach(this::check);
+              }
+              silentPeers.look(replicas.get());
+              wedged.look(replicas.get());
+            },
+            periodMs,
+            periodMs,
+            TimeUnit.MILLISECONDS);
+  }
+
+  private void check(Replica replica) {
+    try {
+      if (majorityIsSilent(replica.seat().division())) {
+        LOG.log(
+            Level.WARNING,
+            "shard={0} this node leads it but a majority has been silent for {1} ms: stepping down",
+            replica.shard(),
+            silenceMsMax);
+        leaderships.stepDown(replica);
+      } else if (replica.refusedWrites().lasted().compareTo(refusingMax) > 0) {
+        replica.refusedWrites().end();
+        LOG.log(
+            Level.WARNING,
+            "shard={0} this node leads it but has refused all writes for {1} ms, for a handover that does not end: stepping down",
+            replica.shard(),
+            refusingMax.toMillis());
+        leaderships.stepDown(replica);
+      } else if (replica.seat().division().getInfo().isLeader()) {
+        fitness
+            .whyStuck(replica)
+            .ifPresent(why -> handovers.start(replica, () -> handOver(replica, why)));
+      }
+    } catch (IOException | RuntimeException e) {
+      LOG.log(Level.DEBUG, "shard={0} not checked: {1}", replica.shard(), e.getMessage());
+    }
+  }
+
+  private void handOver(Replica replica, String why) {
+    leaderships
+        .handOverToFit(replica)
+        .ifPresent(to ->
+            LOG.log(
+                Level.WARNING,
+                "shard={0} this node led it but {1}: handed over to node {2}",
+                replica.shard(),
+                why,
+                to));
+  }
+
+  private boolean majorityIsSilent(RaftServer.Division division) {
+    DivisionInfo info = division.getInfo();
+    if (!info.isLeader()) {
+      return false;
+    }
+    RoleInfoProto role = info.getRoleInfoProto();
+    // Ratis lets a new leader's followers begin as if they had been silent for an election timeout.
+    if (role.getRoleElapsedTimeMs() <= silenceMsMax) {
+      return false;
+    }
+    Set<String> heard = new HashSet<>(Set.of(division.getPeer().getId().toString()));
+    role.getLeaderInfo().getFollowerInfoList().stream()
+        .filter(follower -> follower.getLastRpcElapsedTimeMs() <= silenceMsMax)
+        .forEach(follower -> heard.add(follower.getId().getId().toStringUtf8()));
+    return !VotersOf.halves(division.getRaftConf()).stream()
+        .allMatch(voters -> VotersOf.majorityIn(voters, heard));
+  }
+
+  @Override
+  public void close() {
+    timer.shutdownNow();
+  }
+}

@@ -1,0 +1,142 @@
+package io.ringhold.server.raft.leadership;
+
+import io.ringhold.server.raft.group.Candidate;
+import io.ringhold.server.raft.group.Peers;
+import io.ringhold.server.raft.group.ReplicaReport.PeerProgress;
+import io.ringhold.server.raft.group.Seat;
+import io.ringhold.server.raft.group.ShardGroup;
+import io.ringhold.server.raft.replica.Replica;
+import io.ringhold.server.time.Timing;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.server.RaftServer;
+import org.jspecify.annotations.Nullable;
+
+/// Gives leaderships away: to a follower, or to nobody.
+public final class Leaderships {
+  private static final Logger LOG = System.getLogger(Leaderships.class.getName());
+
+  private static final ClientId CLIENT = ClientId.randomId();
+  private static final AtomicLong CALL_IDS = new AtomicLong();
+
+  private final RaftServer server;
+  private final Peers peers;
+  private final Timing timing;
+
+  public Leaderships(RaftServer server, Peers peers, Timing timing) {
+    this.peers = peers;
+    this.server = server;
+    this.timing = timing;
+  }
+
+  /// All that this node leads, in parallel; over when all are done.
+  public void handOverAll(Collection<Replica> replicas) {
+    List<Thread> transfers =
+        replicas.stream()
+            .map(replica -> Thread.ofPlatform().name("hand-over").start(() -> handOver(replica)))
+            .toList();
+    for (Thread transfer : transfers) {
+      try {
+        transfer.join();
+      } catch (InterruptedException _) {
+        Thread.currentThread().interrupt();
+        return;
+      }
+    }
+  }
+
+  /// To a follower that is alive, if this node leads the shard; to a fit one if there is any.
+  void handOver(Replica replica) {
+    fit(replica)
+        .or(() -> alive(replica, Long.MAX_VALUE).stream().findFirst())
+        .ifPresent(to -> give(replica, to));
+  }
+
+  /// Only to a follower that is fit.
+  ///
+  /// @return the node that took over
+  Optional<String> handOverToFit(Replica replica) {
+    return fit(replica).filter(to -> give(replica, to)).map(ShardGroup::nodeOf);
+  }
+
+  /// It must be near, too: nobody takes writes until it has the whole log.
+  private Optional<String> fit(Replica replica) {
+    return peers.candidates(alive(replica, Seat.NEAR), replica.shard()).stream()
+        .filter(Candidate::isFit)
+        .map(Candidate::peerId)
+        .findFirst();
+  }
+
+  /// The followers with a vote, those that have most of the log first; none unless this node leads.
+  private List<String> alive(Replica replica, long entriesBehindMax) {
+    try {
+      List<String> voters = replica.seat().voters();
+      long committed = replica.seat().division().getRaftLog().getLastCommittedIndex();
+      List<PeerProgress> followers = PeerProgress.of(replica.seat().division().getInfo());
+      return successors(followers, committed, entriesBehindMax, timing.prompt())
+          .filter(voters::contains)
+          .toList();
+    } catch (IOException | RuntimeException _) {
+      return List.of(); // closed or deposed, now or while we looked
+    }
+  }
+
+  static Stream<String> successors(
+      List<PeerProgress> followers, long committed, long entriesBehindMax, Duration prompt) {
+    return followers.stream()
+        .filter(follower -> committed - follower.matchIndex() <= entriesBehindMax)
+        .filter(follower -> follower.lastResponseMs() < prompt.toMillis())
+        .sorted(
+            Comparator.comparingLong(PeerProgress::matchIndex)
+                .reversed()
+                .thenComparingLong(PeerProgress::lastResponseMs))
+        .map(PeerProgress::peerId);
+  }
+
+  private boolean give(Replica replica, String peerId) {
+    try {
+      transfer(replica, RaftPeerId.valueOf(peerId));
+      return true;
+    } catch (IOException | RuntimeException e) {
+      LOG.log(
+          Level.WARNING,
+          "shard={0} its leadership was not handed over: {1}",
+          replica.shard(),
+          e.getMessage());
+      return false;
+    }
+  }
+
+  /// Makes this node stop leading a shard whose majority it cannot reach.
+  void stepDown(Replica replica) throws IOException {
+    transfer(replica, null);
+  }
+
+  /// @throws IOException also for a refusal or a timeout, which Ratis only puts into its reply
+  public void transfer(Replica replica, @Nullable RaftPeerId successor) throws IOException {
+    RaftClientReply reply =
+        server.transferLeadership(
+            new TransferLeadershipRequest(
+                CLIENT,
+                server.getId(),
+                replica.seat().groupId(),
+                CALL_IDS.incrementAndGet(),
+                successor,
+                timing.handover().toMillis()));
+    if (!reply.isSuccess()) {
+      throw new IOException(String.valueOf(reply.getException()), reply.getException());
+    }
+  }
+}

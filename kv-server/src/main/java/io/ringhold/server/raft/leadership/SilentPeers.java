@@ -1,0 +1,60 @@
+package io.ringhold.server.raft.leadership;
+
+import io.ringhold.server.raft.group.ShardGroup;
+import io.ringhold.server.raft.replica.Replica;
+import io.ringhold.server.time.Timing;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
+
+/// Says once that a node has stopped answering this one, and once that it answers again. Ratis
+/// would say so for each shard and all the time. Also tells [ReturningPeers] who answers in Raft.
+final class SilentPeers {
+  private static final Logger LOG = System.getLogger(SilentPeers.class.getName());
+
+  private final long silenceMsMax;
+  private final long electionMsMax;
+  private final ReturningPeers returning;
+  private final Set<String> silent = new HashSet<>();
+
+  SilentPeers(Timing timing, ReturningPeers returning) {
+    this.returning = returning;
+    this.silenceMsMax = timing.majoritySilence().toMillis();
+    this.electionMsMax = timing.electionMax().toMillis();
+  }
+
+  void look(Collection<Replica> replicas) {
+    silences(replicas).forEach(this::note);
+  }
+
+  /// For each node that follows this one, the milliseconds since its last answer, whatever the
+  /// shard.
+  private Map<String, Long> silences(Collection<Replica> replicas) {
+    Map<String, Long> silences = new TreeMap<>();
+    for (Replica replica : replicas) {
+      for (ServerRpcProto follower : replica.seat().followers()) {
+        String peerId = follower.getId().getId().toStringUtf8();
+        long silentMs = follower.getLastRpcElapsedTimeMs();
+        silences.merge(ShardGroup.nodeOf(peerId), silentMs, Math::min);
+        // A new leader initializes each follower's last response to one election timeout ago.
+        if (silentMs < electionMsMax) {
+          returning.followed(peerId, silentMs);
+        }
+      }
+    }
+    return silences;
+  }
+
+  private void note(String peer, long silentMs) {
+    if (silentMs > silenceMsMax && silent.add(peer)) {
+      LOG.log(Level.WARNING, "peer={0} has not answered for {1,number,#} ms", peer, silentMs);
+    } else if (silentMs <= silenceMsMax && silent.remove(peer)) {
+      LOG.log(Level.INFO, "peer={0} answers again", peer);
+    }
+  }
+}

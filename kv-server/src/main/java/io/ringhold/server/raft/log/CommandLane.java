@@ -1,0 +1,320 @@
+package io.ringhold.server.raft.log;
+
+import io.ringhold.server.raft.ratis.RaftMeters;
+import io.ringhold.server.shard.Command;
+import io.ringhold.server.shard.LogEntry;
+import io.ringhold.server.shard.LogEntryCodec;
+import io.ringhold.server.shard.Outcome;
+import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.time.Deadline;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+
+/// Group commit of one shard: gathers the commands that wait while an entry is under way and
+/// proposes them as the next one.
+///
+/// An idle lane proposes at once; a busy one fills entries of up to [#COMMANDS_PER_ENTRY_MAX]
+/// commands, so one fsync and one round to the followers serve them all. An entry costs the same
+/// processor time whatever it carries: a second one under way would only leave both emptier. For
+/// the same reason the next entry waits a moment for those whose writes were in the last one, as
+/// most of them write again at once.
+public final class CommandLane implements AutoCloseable {
+  private static final int COMMANDS_PER_ENTRY_MAX = 256;
+  private static final int ENTRY_BYTES_TARGET = 512 * 1024;
+  private static final int WAITING_COMMANDS_MAX = 4_096;
+  private static final long WAITING_BYTES_MAX = 16 * 1024 * 1024;
+
+  /// How long the next entry waits for commands that are expected: in all, and since the last one
+  /// came.
+  private static final long GATHERING_NANOS_MAX = TimeUnit.MICROSECONDS.toNanos(3_000);
+
+  private static final long GAP_NANOS_MAX = TimeUnit.MICROSECONDS.toNanos(600);
+
+  /// How exactly deadlines are kept. A timer for each command would cost as much as its way through
+  /// the lane.
+  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+  /// Proposes an entry to the shard's log.
+  public interface Proposer {
+    /// What goes wrong is an outcome, the same for each command of the entry.
+    CompletableFuture<List<Outcome>> propose(LogEntry entry);
+  }
+
+  private record Waiting(
+      Command command,
+      int bytes,
+      long sinceNanos,
+      Deadline deadline,
+      CompletableFuture<Outcome> outcome) {}
+
+  private final int shard;
+  private final Proposer proposer;
+  private final Function<List<Command>, LogEntry> stamp;
+  private final ReentrantLock lock = new ReentrantLock();
+  private final Condition changed = lock.newCondition();
+  private final ArrayDeque<Waiting> queue = new ArrayDeque<>();
+  private long queuedBytes;
+  private long arrivedAtNanos;
+
+  /// Whether an entry is in the log that was not applied yet, and whose commands it carries.
+  private boolean isBusy;
+
+  private List<Waiting> underWay = List.of();
+
+  /// Commands that were there when the last entry was applied: its own, whose clients go on, and
+  /// those that waited.
+  private int expected;
+
+  private long appliedAtNanos = System.nanoTime();
+  private long lookedAtNanos = System.nanoTime();
+  private boolean closed;
+
+  /// @param stamp makes an entry, right before it is proposed
+  public CommandLane(int shard, Proposer proposer, Function<List<Command>, LogEntry> stamp) {
+    this.shard = shard;
+    this.proposer = proposer;
+    this.stamp = stamp;
+    // A virtual thread would wait behind all the writes that wait for it.
+    Thread.ofPlatform().daemon().name("lane-" + shard).start(this::run);
+  }
+
+  /// Blocks until the command is applied or surely will not be, or the deadline passes.
+  public Outcome submit(Command command, Deadline deadline) throws InterruptedException {
+    Waiting waiting =
+        new Waiting(
+            command,
+            LogEntryCodec.encodedBytesMax(command),
+            System.nanoTime(),
+            deadline,
+            new CompletableFuture<>());
+    lock.lock();
+    try {
+      if (closed) {
+        return refused(Refusal.Reason.NOT_READY, "shard %d is closing on this node");
+      }
+      if (queue.size() >= WAITING_COMMANDS_MAX || queuedBytes > WAITING_BYTES_MAX) {
+        return refused(
+            Refusal.Reason.OVERLOADED,
+            "shard %d has "
+                + WAITING_COMMANDS_MAX
+                + " commands or "
+                + WAITING_BYTES_MAX
+                + " bytes waiting, its limit; not applied, try again later");
+      }
+      if (wouldBeLate(waiting)) {
+        return refused(
+            Refusal.Reason.OVERLOADED,
+            "shard %d has more writes waiting than it can commit before the deadline of this one; not applied, try again later");
+      }
+      queue.add(waiting);
+      queuedBytes += waiting.bytes();
+      arrivedAtNanos = waiting.sinceNanos();
+      if (!isBusy && (queue.size() == 1 || queue.size() >= expected)) {
+        changed.signal();
+      }
+    } finally {
+      lock.unlock();
+    }
+    try {
+      return waiting.outcome().get();
+    } catch (ExecutionException e) {
+      throw new IllegalStateException("a proposer failed instead of answering", e.getCause());
+    }
+  }
+
+  /// Else each write would get its turn just when its client gives up. Only a lane that has applied
+  /// an entry while its first command waited is overloaded: another may have lost its majority.
+  /// Only writes are refused: a lease that is not renewed costs its holder the lock.
+  private boolean wouldBeLate(Waiting next) {
+    Waiting first = queue.peekFirst();
+    return first != null
+        && next.command() instanceof Command.Write
+        && isBusy
+        && appliedAtNanos - first.sinceNanos() > 0
+        && 2 * (next.sinceNanos() - first.sinceNanos()) > next.deadline().remainingNanos();
+  }
+
+  private void run() {
+    try {
+      for (List<Waiting> group = take(); !group.isEmpty(); group = take()) {
+        propose(group);
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /// The next group; empty once the lane is closed and nobody waits any more.
+  private List<Waiting> take() throws InterruptedException {
+    lock.lock();
+    try {
+      List<Waiting> group = new ArrayList<>();
+      while (group.isEmpty() && !isOver()) {
+        long nanos = untilNext();
+        if (nanos > 0) {
+          changed.awaitNanos(nanos);
+          endOverdue();
+        } else {
+          fill(group);
+        }
+      }
+      isBusy = true;
+      underWay = group;
+      return group;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private boolean isOver() {
+    return closed && (!isBusy || underWay.stream().allMatch(waiting -> waiting.outcome().isDone()));
+  }
+
+  /// How long to wait for a change before the next entry; 0 when it is time.
+  private long untilNext() {
+    if (isBusy) {
+      return LOOK_NANOS;
+    }
+    if (queue.isEmpty()) {
+      return Long.MAX_VALUE;
+    }
+    if (queue.size() >= expected) {
+      return 0;
+    }
+    long now = System.nanoTime();
+    long sinceApplied = now - appliedAtNanos;
+    long sinceArrived = now - arrivedAtNanos;
+    return Math.max(
+        0,
+        Math.min(
+            GATHERING_NANOS_MAX - sinceApplied,
+            GAP_NANOS_MAX - Math.min(sinceApplied, sinceArrived)));
+  }
+
+  /// Tells those whose deadline has passed.
+  private void endOverdue() {
+    if (System.nanoTime() - lookedAtNanos < LOOK_NANOS) {
+      return;
+    }
+    lookedAtNanos = System.nanoTime();
+    for (Waiting waiting : underWay) {
+      if (waiting.deadline().isOver()) {
+        waiting
+            .outcome()
+            .complete(
+                new Outcome.Indeterminate(
+                    "the deadline passed while shard %d was committing the write; it may still be applied"
+                        .formatted(shard)));
+      }
+    }
+    queue.removeIf(this::isOverdue);
+  }
+
+  private boolean isOverdue(Waiting waiting) {
+    if (!waiting.deadline().isOver()) {
+      return false;
+    }
+    queuedBytes -= waiting.bytes();
+    waiting
+        .outcome()
+        .complete(
+            refused(
+                Refusal.Reason.DEADLINE,
+                "the deadline passed while the write waited for shard %d; not applied"));
+    return true;
+  }
+
+  private void fill(List<Waiting> group) {
+    int bytes = 0;
+    while (!queue.isEmpty() && fits(group, bytes, queue.getFirst())) {
+      Waiting next = queue.removeFirst();
+      if (!isOverdue(next)) {
+        queuedBytes -= next.bytes();
+        bytes += next.bytes();
+        group.add(next);
+      }
+    }
+  }
+
+  private static boolean fits(List<Waiting> group, int bytes, Waiting next) {
+    return group.isEmpty()
+        || (group.size() < COMMANDS_PER_ENTRY_MAX
+            && bytes + next.bytes() <= ENTRY_BYTES_TARGET
+            && !(next.command() instanceof Command.Split)
+            && !(group.getFirst().command() instanceof Command.Split));
+  }
+
+  private void propose(List<Waiting> group) {
+    RaftMeters.ENTRY_COMMANDS.record(group.size());
+    LogEntry entry = stamp.apply(group.stream().map(Waiting::command).toList());
+    var _ =
+        outcomes(entry)
+            .whenComplete((outcomes, error) -> {
+              applied(group.size());
+              for (int i = 0; i < group.size(); i++) {
+                group.get(i).outcome().complete(error == null ? outcomes.get(i) : unknown(error));
+              }
+            });
+  }
+
+  /// An error that nobody foresaw must not end the lane: all later writes would wait for ever.
+  private CompletableFuture<List<Outcome>> outcomes(LogEntry entry) {
+    try {
+      return proposer.propose(entry);
+    } catch (RuntimeException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  private Outcome unknown(Throwable error) {
+    return new Outcome.Indeterminate(
+        "shard %d failed while it committed the write (%s); it may still be applied"
+            .formatted(shard, error));
+  }
+
+  private void applied(int commands) {
+    lock.lock();
+    try {
+      isBusy = false;
+      underWay = List.of();
+      expected = Math.min(COMMANDS_PER_ENTRY_MAX, commands + queue.size());
+      appliedAtNanos = System.nanoTime();
+      changed.signal();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private Outcome refused(Refusal.Reason reason, String message) {
+    return new Outcome.Refused(Refusal.of(reason, message.formatted(shard)));
+  }
+
+  /// What waits is refused; what is under way ends as it ends.
+  @Override
+  public void close() {
+    List<Waiting> refused;
+    lock.lock();
+    try {
+      closed = true;
+      refused = List.copyOf(queue);
+      queue.clear();
+      queuedBytes = 0;
+      changed.signal();
+    } finally {
+      lock.unlock();
+    }
+    refused.forEach(waiting ->
+        waiting
+            .outcome()
+            .complete(
+                refused(
+                    Refusal.Reason.NOT_READY, "shard %d is closing on this node; not applied")));
+  }
+}

@@ -1,0 +1,309 @@
+package io.ringhold.server.raft.log;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.ringhold.server.disk.ChecksummedFile;
+import io.ringhold.server.disk.StartRefused;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// The directories of the shards' Raft logs.
+///
+/// Ratis opens every group that it finds in its storage directory, all or nothing, and with no
+/// peers. So at start all of them are parked beside it, and each is moved back in right before its
+/// group is added.
+public record LogDirectories(Path served, Path parked) {
+  private static final String FILES = "current";
+  private static final String VOTES = "raft-meta";
+  private static final String CONFIGURATION = "raft-meta.conf";
+  private static final String SYNCED = "synced";
+  private static final String SYNCED_HEADER = "ringhold synced log 1";
+
+  public static LogDirectories under(Path root) throws IOException {
+    LogDirectories logs = new LogDirectories(root.resolve("raft"), root.resolve("raft-parked"));
+    Files.createDirectories(logs.served());
+    Files.createDirectories(logs.parked());
+    return logs;
+  }
+
+  public void parkAll() throws IOException {
+    for (Path log : children(served).stream().filter(Files::isDirectory).toList()) {
+      Files.move(log, parked.resolve(log.getFileName()), StandardCopyOption.ATOMIC_MOVE);
+    }
+    forceDirectory(parked);
+    forceDirectory(served);
+  }
+
+  /// Whether a parked log has entries. One that has only its votes is the rest of a replica that
+  /// was dropped.
+  public boolean hasEntries(UUID group) throws IOException {
+    return !segments(parkedFiles(group)).isEmpty();
+  }
+
+  /// Whether a parked log knows how its replica voted.
+  public boolean hasVotes(UUID group) {
+    return Files.exists(parkedFiles(group).resolve(VOTES));
+  }
+
+  /// Makes the parked log of a replica whose group begins in the middle: with a state, but without
+  /// entries.
+  ///
+  /// @param term the last one in which anybody has written to that state: the first leader is
+  ///   elected in a later one
+  /// @param configuration an entry of Ratis' log with the first voters
+  public void begin(UUID group, long term, byte[] configuration) throws IOException {
+    Path files = parkedFiles(group);
+    Files.createDirectories(files);
+    write(files.resolve(CONFIGURATION), configuration);
+    writeVotes(files.resolve(VOTES), term);
+    forceDirectory(files);
+    forceDirectory(parked.resolve(group.toString()));
+    forceDirectory(parked);
+  }
+
+  /// No vote yet in this term, and none any more in an earlier one.
+  private static void writeVotes(Path file, long term) throws IOException {
+    write(file, "term=%d\nvotedFor=\n".formatted(term).getBytes(ISO_8859_1));
+  }
+
+  private static void write(Path file, byte[] bytes) throws IOException {
+    Path part = file.resolveSibling(file.getFileName() + ".part");
+    Files.write(part, bytes);
+    try (FileChannel channel = FileChannel.open(part, StandardOpenOption.WRITE)) {
+      channel.force(true);
+    }
+    Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  /// Cuts what a power cut left torn at the end of a served log before it is opened, and syncs what
+  /// is left.
+  ///
+  /// @param durable the last index whose entry is in the tables; -1 when they are empty
+  /// @return the bytes that were cut
+  /// @throws IOException when entries are gone that had been synced and are not in the tables
+  public long mend(UUID group, long durable) throws IOException {
+    long synced = synced(group);
+    List<Segment> segments = segments(servedFiles(group));
+    LogTailRepair.Tail tail =
+        segments.isEmpty()
+            ? new LogTailRepair.Tail(-1, 0, 0)
+            : mend(segments.getLast(), Math.max(durable, synced));
+    if (Math.max(tail.last(), durable) < synced) {
+      throw new IOException(
+          "its Raft log in %s can be read up to index %d and had been synced up to %d: what is missing may have been acknowledged; replace the replica"
+              .formatted(servedFiles(group), tail.last(), synced));
+    }
+    return tail.torn();
+  }
+
+  /// A segment is synced before it is closed.
+  private static LogTailRepair.Tail mend(Segment newest, long synced) throws IOException {
+    boolean closed = newest.last() != Long.MAX_VALUE;
+    return LogTailRepair.mend(newest.file(), newest.first(), closed ? newest.last() : synced);
+  }
+
+  /// Notes up to where a served log is synced and will never be taken back.
+  public void noteSynced(UUID group, long index) throws IOException {
+    ChecksummedFile.write(
+        servedFiles(group).resolve(SYNCED), List.of(SYNCED_HEADER, "index=" + index));
+  }
+
+  /// What was noted of a served log; -1 when nothing was, or nothing that can be read.
+  private long synced(UUID group) throws IOException {
+    try {
+      List<String> lines = ChecksummedFile.read(servedFiles(group).resolve(SYNCED));
+      return lines.getFirst().equals(SYNCED_HEADER)
+          ? Long.parseLong(lines.get(1).substring("index=".length()))
+          : -1;
+    } catch (NoSuchFileException | StartRefused _) {
+      return -1;
+    }
+  }
+
+  /// Writes all entries of a parked log anew. After an fsync has failed the kernel may show bytes
+  /// that are not on the disk; what can be read is worth something only once it has been synced
+  /// again.
+  public void rewriteEntries(UUID group) throws IOException {
+    for (Segment segment : segments(parkedFiles(group))) {
+      Path copy = segment.file().resolveSibling("rewritten");
+      Files.copy(segment.file(), copy, StandardCopyOption.REPLACE_EXISTING);
+      try (FileChannel channel = FileChannel.open(copy, StandardOpenOption.WRITE)) {
+        channel.force(true);
+      }
+      Files.move(copy, segment.file(), StandardCopyOption.ATOMIC_MOVE);
+    }
+    if (Files.isDirectory(parkedFiles(group))) {
+      forceDirectory(parkedFiles(group));
+    }
+  }
+
+  /// Deletes all entries of a parked log; its votes and the last known configuration stay.
+  public void discardEntries(UUID group) throws IOException {
+    deleteAllBut(parkedFiles(group), Set.of(VOTES, CONFIGURATION));
+  }
+
+  /// Deletes all of a parked log but its votes: the same disk that joins again must not vote twice.
+  public void discardAllButVotes(UUID group) throws IOException {
+    deleteAllBut(parkedFiles(group), Set.of(VOTES));
+    // A group that could not be started may still hold it; the next one needs a lock of its own.
+    Files.deleteIfExists(parked.resolve(group.toString()).resolve("in_use.lock"));
+  }
+
+  /// Makes sure that a served log says in which term its replica has voted last. Ratis 3.3.0 leaves
+  /// an empty file when the disk is full.
+  ///
+  /// Nobody knows then how the replica voted, so its next vote must be in a term that no election
+  /// can have reached: as they take longer than a millisecond, that is the number of those since
+  /// 1970.
+  ///
+  /// @param durableTerm of the last entry in the tables. It may come from an earlier repair, by a
+  ///   clock that was ahead
+  /// @return whether the term had been lost
+  public boolean mendVotes(UUID group, long durableTerm) throws IOException {
+    Path votes = servedFiles(group).resolve(VOTES);
+    if (!Files.exists(votes)
+        || Files.readString(votes, ISO_8859_1)
+            .lines()
+            .anyMatch(line -> line.matches("term=\\d+"))) {
+      return false;
+    }
+    writeVotes(
+        votes, Math.max(System.currentTimeMillis(), durableTerm + Duration.ofDays(1).toMillis()));
+    forceDirectory(servedFiles(group));
+    return true;
+  }
+
+  private static void deleteAllBut(Path directory, Set<String> kept) throws IOException {
+    if (Files.isDirectory(directory)) {
+      for (Path file : children(directory)) {
+        if (!kept.contains(file.getFileName().toString())) {
+          Files.delete(file);
+        }
+      }
+      forceDirectory(directory);
+    }
+  }
+
+  private Path servedFiles(UUID group) {
+    return served.resolve(group.toString()).resolve(FILES);
+  }
+
+  private Path parkedFiles(UUID group) {
+    return parked.resolve(group.toString()).resolve(FILES);
+  }
+
+  private static List<Segment> segments(Path directory) throws IOException {
+    if (!Files.isDirectory(directory)) {
+      return List.of();
+    }
+    return children(directory).stream()
+        .map(Segment::of)
+        .flatMap(Optional::stream)
+        .sorted(Comparator.comparingLong(Segment::first))
+        .toList();
+  }
+
+  private static List<Path> children(Path directory) throws IOException {
+    try (Stream<Path> children = Files.list(directory)) {
+      return children.toList();
+    }
+  }
+
+  /// @param last index of a closed segment's last entry; [Long#MAX_VALUE] while it is written
+  private record Segment(Path file, long first, long last) {
+    private static final Pattern NAME = Pattern.compile("log_(?:(\\d+)-(\\d+)|inprogress_(\\d+))");
+
+    static Optional<Segment> of(Path file) {
+      Matcher name = NAME.matcher(file.getFileName().toString());
+      if (!name.matches()) {
+        return Optional.empty();
+      }
+      return Optional.of(
+          name.group(3) == null
+              ? new Segment(file, Long.parseLong(name.group(1)), Long.parseLong(name.group(2)))
+              : new Segment(file, Long.parseLong(name.group(3)), Long.MAX_VALUE));
+    }
+  }
+
+  /// The last index of a served log that lies further back than this many bytes; -1 when none does.
+  long lastBeyond(UUID group, long bytes) {
+    try {
+      long sum = 0;
+      for (Segment segment : segments(servedFiles(group)).reversed()) {
+        if (sum >= bytes) {
+          return segment.last();
+        }
+        sum += size(segment.file());
+      }
+      return -1;
+    } catch (IOException _) {
+      return -1; // closing
+    }
+  }
+
+  /// Takes a log that is not open back out of Ratis' sight.
+  public void park(UUID group) throws IOException {
+    Path log = served.resolve(group.toString());
+    if (Files.isDirectory(log)) {
+      Files.move(log, parked.resolve(group.toString()), StandardCopyOption.ATOMIC_MOVE);
+      forceDirectory(parked);
+      forceDirectory(served);
+    }
+  }
+
+  public void serve(UUID group) throws IOException {
+    if (Files.isDirectory(parked.resolve(group.toString()))) {
+      Files.move(
+          parked.resolve(group.toString()),
+          served.resolve(group.toString()),
+          StandardCopyOption.ATOMIC_MOVE);
+    }
+  }
+
+  /// Ratis forces no directory; without this a power cut could take a new group's log away from
+  /// under its first votes.
+  public void force(UUID group) throws IOException {
+    Path log = served.resolve(group.toString());
+    forceDirectory(log.resolve(FILES));
+    forceDirectory(log);
+    forceDirectory(served);
+  }
+
+  /// Bytes of a group's log on disk.
+  public long bytes(UUID group) {
+    try (Stream<Path> files = Files.list(servedFiles(group))) {
+      return files.mapToLong(LogDirectories::size).sum();
+    } catch (IOException _) {
+      return 0;
+    }
+  }
+
+  private static long size(Path file) {
+    try {
+      return Files.size(file);
+    } catch (IOException _) {
+      // Cut away while we looked.
+      return 0;
+    }
+  }
+
+  private static void forceDirectory(Path directory) throws IOException {
+    try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+      channel.force(true);
+    }
+  }
+}

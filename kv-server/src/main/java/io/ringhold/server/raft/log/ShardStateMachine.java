@@ -1,0 +1,375 @@
+package io.ringhold.server.raft.log;
+
+import io.ringhold.bytes.Bytes;
+import io.ringhold.server.raft.group.ShardGroup;
+import io.ringhold.server.raft.ratis.Appender;
+import io.ringhold.server.shard.Command;
+import io.ringhold.server.shard.LogEntry;
+import io.ringhold.server.shard.LogEntryCodec;
+import io.ringhold.server.shard.Outcome;
+import io.ringhold.server.shard.ShardMachine;
+import io.ringhold.storage.LogPosition;
+import io.ringhold.storage.Shard;
+import io.ringhold.storage.StorageException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.System.Logger.Level;
+import java.lang.System.Logger;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.storage.FileInfo;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.statemachine.TransactionContext;
+import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.jspecify.annotations.Nullable;
+
+/// Ratis' view of a [ShardMachine]: carries committed entries in and durable positions out, and
+/// decides nothing itself.
+///
+/// What Ratis calls a snapshot is the durable state of the shard's store: [#takeSnapshot] does no
+/// I/O, it tells Ratis how far the flushed tables reach, so that it may cut its log there and
+/// replays from there after a restart.
+public final class ShardStateMachine extends BaseStateMachine implements Appender.Registry {
+  private static final Logger LOG = System.getLogger(ShardStateMachine.class.getName());
+
+  /// A flush is due at the latest when this much of the log has been applied since the last one, so
+  /// that the log stays short.
+  private static final long APPLIED_LOG_BYTES_MAX = 24L * 1024 * 1024;
+
+  /// Entries that stay in front of the last one that all replicas are known to have. One is what
+  /// the next is appended behind: without it Ratis wants to send a snapshot. The others are for a
+  /// leader that died before its own disk had what the others had already committed.
+  private static final long ENTRIES_KEPT_FOR_PEERS = 32;
+
+  /// To a client that waits for it, it is unknown whether the others have applied its write.
+  private static final Message WITHOUT_OUTCOME = Message.EMPTY;
+
+  private final Shard store;
+  private final ShardMachine machine;
+  private final AppliedIndex applied;
+  private final Digests digests;
+  private final Consumer<Throwable> onFailure;
+  private final Behind onBehind;
+  private final Division onSplit;
+  private final LogKeeping keeping;
+  private volatile @Nullable SnapshotInfo published;
+  private long appliedLogBytes;
+  private volatile boolean flushRequested;
+  private volatile long appliedAtNanos = System.nanoTime();
+  private final Map<RaftPeerId, Appender> appenders = new ConcurrentHashMap<>();
+
+  /// Where Ratis was last told to cut its log; it must not hear of an earlier place.
+  private long cutAt;
+
+  /// Whether an entry could not be applied. Then the replica is closed, and skips all that follow.
+  /// Nothing may be thrown at Ratis 3.3.0: it would never end a group that is closing already.
+  private boolean failed;
+
+  /// Told that the leader thinks that this replica has not reached the beginning of its log.
+  public interface Behind {
+    /// @param answer null when there is nothing to install. Never a position: Ratis would write its
+    ///   log on from there, though that may reach further
+    void catchUp(String leader, long firstIndex, CompletableFuture<TermIndex> answer);
+  }
+
+  /// Makes the replica of the new shard when this one is split.
+  public interface Division {
+    /// @param term in which the split was written
+    /// @param attachment of the store, from which the new shard begins
+    void make(Command.Split split, long term, Shard store, Bytes attachment) throws IOException;
+  }
+
+  public ShardStateMachine(
+      Shard store,
+      ShardMachine machine,
+      AppliedIndex applied,
+      Digests digests,
+      LogKeeping keeping,
+      Consumer<Throwable> onFailure,
+      Behind onBehind,
+      Division onSplit) {
+    this.store = store;
+    this.machine = machine;
+    this.applied = applied;
+    this.digests = digests;
+    this.keeping = keeping;
+    this.onFailure = onFailure;
+    this.onBehind = onBehind;
+    this.onSplit = onSplit;
+  }
+
+  @Override
+  public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage storage)
+      throws IOException {
+    getLifeCycle()
+        .startAndTransition(
+            () -> {
+              super.initialize(server, groupId, storage);
+              publishDurable();
+              cutAt = store.durable().index();
+              LogPosition position = store.applied();
+              if (position.term() > 0) {
+                setLastAppliedTermIndex(TermIndex.valueOf(position.term(), position.index()));
+                applied.advanceTo(position.index());
+              }
+            },
+            IOException.class);
+  }
+
+  @Override
+  public TransactionContext preAppendTransaction(TransactionContext transaction) {
+    if (transaction.getClientRequest().getMessage() instanceof EntryMessage message) {
+      message.markAppended();
+    }
+    return transaction;
+  }
+
+  @Override
+  public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
+    LogEntryProto logEntry = transaction.getLogEntry();
+    if (failed) {
+      return CompletableFuture.completedFuture(WITHOUT_OUTCOME);
+    }
+    try {
+      LogEntry entry = entryOf(transaction, logEntry);
+      if (entry.commands().getFirst() instanceof Command.Split split
+          && machine.isDividedBy(split)) {
+        onSplit.make(split, logEntry.getTerm(), store, machine.attachment(split));
+        // Flushed right behind this entry: only then may merges leave out what is given away.
+        appliedLogBytes = APPLIED_LOG_BYTES_MAX;
+      }
+      appliedAtNanos = System.nanoTime();
+      List<Outcome> outcomes = machine.apply(entry, logEntry.getTerm(), logEntry.getIndex());
+      updateLastAppliedTermIndex(logEntry.getTerm(), logEntry.getIndex());
+      if (outcomes.stream().anyMatch(Outcome.Marked.class::isInstance)) {
+        digests.compute(
+            logEntry.getIndex(),
+            store.snapshot(),
+            machine.arc(),
+            machine.attachment(),
+            this::unreadable);
+      }
+      appliedLogBytes += logEntry.getSerializedSize();
+      rotateWhenDue();
+      applied.advanceTo(logEntry.getIndex());
+      return CompletableFuture.completedFuture(new OutcomesMessage(outcomes));
+    } catch (IOException | RuntimeException e) {
+      fail(e);
+      return CompletableFuture.completedFuture(WITHOUT_OUTCOME);
+    }
+  }
+
+  /// When the last entry with commands was applied, or else this replica opened.
+  public long appliedAtNanos() {
+    return appliedAtNanos;
+  }
+
+  private void fail(Exception cause) {
+    failed = true;
+    onFailure.accept(cause);
+  }
+
+  private static LogEntry entryOf(TransactionContext transaction, LogEntryProto logEntry) {
+    if (transaction.getClientRequest() != null
+        && transaction.getClientRequest().getMessage() instanceof EntryMessage message) {
+      return message.entry();
+    }
+    return LogEntryCodec.decode(
+        logEntry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
+  }
+
+  private void rotateWhenDue() {
+    if (store.wantsRotation() || appliedLogBytes >= APPLIED_LOG_BYTES_MAX) {
+      store.rotate(machine.attachment());
+      appliedLogBytes = 0;
+    }
+  }
+
+  @Override
+  public void appendsBy(Appender appender) {
+    appenders.put(appender.getFollowerId(), appender);
+  }
+
+  @Override
+  public Collection<Appender> appenders() {
+    return appenders.values();
+  }
+
+  /// Makes the next [#takeSnapshot] flush first. That runs on the thread that applies, the only one
+  /// that may.
+  public void requestFlush() {
+    flushRequested = true;
+  }
+
+  @Override
+  public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
+    Level level = member.getPeerId().equals(leader) ? Level.INFO : Level.DEBUG;
+    LOG.log(level, "shard={0} leader={1}", machine.shard(), ShardGroup.nodeOf(leader.toString()));
+    if (member.getPeerId().equals(leader)) {
+      keepOwnVote();
+    }
+  }
+
+  /// A new leader has voted for itself. That must last before its first entry is in the log, for
+  /// the reason that `RaftCallFilter` gives.
+  private void keepOwnVote() {
+    try {
+      keeping.logs().force(keeping.group());
+    } catch (IOException e) {
+      onFailure.accept(e);
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public void notifyTermIndexUpdated(long term, long index) {
+    if (failed) {
+      return;
+    }
+    try {
+      machine.advance(term, index);
+      super.notifyTermIndexUpdated(term, index);
+      applied.advanceTo(index);
+    } catch (RuntimeException e) {
+      fail(e);
+    }
+  }
+
+  /// Called after a flush, by way of Ratis' snapshot request: publishes what is durable, so that
+  /// the log in front of it can go.
+  @Override
+  public long takeSnapshot() {
+    if (failed) {
+      return RaftLog.INVALID_LOG_INDEX;
+    }
+    if (flushRequested) {
+      flushRequested = false;
+      flushIfThereIsRoom();
+    }
+    publishDurable();
+    try {
+      RaftServer.Division division = getServer().join().getDivision(getGroupId());
+      SnapshotInfo durable = published;
+      if (durable != null) {
+        // Ratis does it only when it cuts. From this it knows that it has nothing to install.
+        division.getRaftLog().updateSnapshotIndex(durable.getIndex());
+      }
+      long cut = keeping.cut(store.durable().index(), neededByNobody(division));
+      if (cut > cutAt) {
+        cutAt = cut;
+        return cut;
+      }
+    } catch (IOException _) {
+      // Closing.
+    }
+    return RaftLog.INVALID_LOG_INDEX;
+  }
+
+  /// What does not fit stays in the log, and is flushed when there is room. Thrown at Ratis, it
+  /// would close the group.
+  private void flushIfThereIsRoom() {
+    try {
+      store.flush(machine.attachment());
+      appliedLogBytes = 0;
+    } catch (StorageException.DiskFull e) {
+      LOG.log(Level.DEBUG, "shard={0} not flushed: {1}", machine.shard(), e.getMessage());
+    }
+  }
+
+  /// The last entry that no replica can ask for any more, as far as this one knows. Left to itself
+  /// Ratis forgets those replicas that it has not heard of since its start.
+  private static long neededByNobody(RaftServer.Division division) {
+    Collection<CommitInfoProto> heardOf = division.getCommitInfos();
+    return heardOf.size() < division.getRaftConf().getAllPeers().size()
+        ? RaftLog.INVALID_LOG_INDEX
+        : heardOf.stream().mapToLong(CommitInfoProto::getCommitIndex).min().orElseThrow()
+            - ENTRIES_KEPT_FOR_PEERS;
+  }
+
+  private void publishDurable() {
+    LogPosition durable = store.durable();
+    published =
+        durable.term() == 0
+            ? null
+            : new DurableState(TermIndex.valueOf(durable.term(), durable.index()));
+  }
+
+  /// Also asked of healthy replicas, after the leader has lost sight of them.
+  @Override
+  public CompletableFuture<TermIndex> notifyInstallSnapshotFromLeader(
+      RoleInfoProto role, TermIndex firstInLog) {
+    CompletableFuture<TermIndex> answer = new CompletableFuture<>();
+    String leader = role.getFollowerInfo().getLeaderInfo().getId().getId().toStringUtf8();
+    onBehind.catchUp(ShardGroup.nodeOf(leader), firstInLog.getIndex(), answer);
+    return answer;
+  }
+
+  @Override
+  public @Nullable SnapshotInfo getLatestSnapshot() {
+    return published;
+  }
+
+  private record DurableState(TermIndex termIndex) implements SnapshotInfo {
+    @Override
+    public TermIndex getTermIndex() {
+      return termIndex;
+    }
+
+    @Override
+    public long getTerm() {
+      return termIndex.getTerm();
+    }
+
+    @Override
+    public long getIndex() {
+      return termIndex.getIndex();
+    }
+
+    @Override
+    public List<FileInfo> getFiles() {
+      return List.of();
+    }
+  }
+
+  /// The base class never completes it for a replica that is behind; nothing here reads through
+  /// Ratis.
+  @Override
+  public CompletableFuture<Message> queryStale(Message request, long minIndex) {
+    return CompletableFuture.failedFuture(
+        new UnsupportedOperationException("reads do not go through Ratis"));
+  }
+
+  @Override
+  public CompletableFuture<Message> query(Message request) {
+    return queryStale(request, 0);
+  }
+
+  /// A store that could not be read once must not lead: the other replicas hold the same, readable.
+  public void unreadable(StorageException cause) {
+    if (!(cause instanceof StorageException.Closed)) {
+      onFailure.accept(cause);
+    }
+  }
+
+  /// An I/O error of the log is final: a replica that went on would vote and confirm with entries
+  /// that its disk does not have.
+  @Override
+  public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto failedEntry) {
+    onFailure.accept(cause);
+  }
+}

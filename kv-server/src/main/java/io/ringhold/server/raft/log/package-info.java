@@ -1,0 +1,7 @@
+/// The Raft log, which is the only write-ahead log. A write goes in through the shard's
+/// [CommandLane]; [ShardStateMachine] hands what is committed to the deterministic
+/// [io.ringhold.server.shard.ShardMachine].
+@NullMarked
+package io.ringhold.server.raft.log;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,93 @@
+package io.ringhold.server.raft.ratis;
+
+import java.time.Duration;
+import java.util.Collection;
+import org.apache.ratis.grpc.server.GrpcLogAppender;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+
+/// Sends a leader's log to a follower, and again what the follower has never confirmed.
+///
+/// When a connection breaks, Ratis 3.3.0 takes what was under way for sent. A follower that has got
+/// it, but whose answer was lost, confirms it with the next entry only. A new leader takes no
+/// writes before its first entry is confirmed: so no next one would ever come, and the shard would
+/// stand still although all its replicas are in touch.
+public final class Appender extends GrpcLogAppender {
+  /// An answer that has just come is counted a moment later.
+  private static final long LOST_AFTER_NANOS = Duration.ofMillis(500).toNanos();
+
+  /// Implemented by the state machine, the only thing of ours that Ratis keeps with a group.
+  public interface Registry {
+    /// Who sends the log to a follower, since this replica leads.
+    void appendsBy(Appender appender);
+
+    Collection<Appender> appenders();
+  }
+
+  private long waitingSince = System.nanoTime();
+  private boolean hasOfferedSnapshot;
+
+  Appender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
+    super(server, leader, follower);
+  }
+
+  @Override
+  public GrpcServicesImpl getServerRpc() {
+    return Transport.ratisOwn(getServer());
+  }
+
+  /// Tells the follower how much is committed, if it does not know yet: reads wait for that there.
+  /// Ratis would say it with the next entry or heartbeat, up to half a second later.
+  public void tell(long committed) {
+    if (getFollower().getCommitIndex() < committed) {
+      triggerHeartbeat();
+    }
+  }
+
+  /// Ratis 3.3.0 ignores the higher term of a follower that joins. That follower would refuse this
+  /// leader for ever. So the term is reported in the name of a follower that has joined already.
+  @Override
+  public boolean onFollowerTerm(long term) {
+    if (!isJoining()) {
+      return super.onFollowerTerm(term);
+    }
+    return ((Registry) getServer().getStateMachine())
+        .appenders().stream().anyMatch(other -> !other.isJoining() && other.onFollowerTerm(term));
+  }
+
+  /// A follower whose state ends right before this leader's log needs no snapshot. That is so for a
+  /// replica that comes late to a shard that was split off. Ratis 3.3.0 would offer it one for
+  /// ever, although it answers that it has what it needs. That answer counts once, since the
+  /// follower may have gone on by the next time.
+  @Override
+  public boolean shouldInstallSnapshot(boolean hasSnapshot) {
+    FollowerInfo follower = getFollower();
+    boolean needsOnlyTheLog =
+        hasOfferedSnapshot
+            && follower.hasAttemptedToInstallSnapshot()
+            && follower.getNextIndex() == follower.getSnapshotIndex() + 1
+            && follower.getNextIndex() == getRaftLog().getStartIndex();
+    hasOfferedSnapshot = !needsOnlyTheLog && super.shouldInstallSnapshot(hasSnapshot);
+    return hasOfferedSnapshot;
+  }
+
+  private boolean isJoining() {
+    return getLeaderState().isFollowerBootstrapping(getFollower());
+  }
+
+  /// Asked by the loop that sends, at least with each heartbeat.
+  @Override
+  public boolean shouldSendAppendEntries() {
+    long now = System.nanoTime();
+    long confirmed = Math.max(getFollower().getMatchIndex(), getRaftLog().getLastCommittedIndex());
+    if (hasPendingDataRequests() || getFollower().getNextIndex() <= confirmed + 1) {
+      waitingSince = now;
+    } else if (now - waitingSince > LOST_AFTER_NANOS) {
+      getFollower().decreaseNextIndex(confirmed + 1);
+      waitingSince = now;
+    }
+    return super.shouldSendAppendEntries();
+  }
+}

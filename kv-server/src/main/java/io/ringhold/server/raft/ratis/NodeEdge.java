@@ -1,0 +1,20 @@
+package io.ringhold.server.raft.ratis;
+
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+
+/// What Raft needs of the node around it.
+public interface NodeEdge {
+  /// Whether a client's request would be worked on promptly now.
+  boolean servesClients();
+
+  /// The full names of the gRPC methods that the Raft port serves beside Raft. Clients cannot reach
+  /// that port, so these calls never wait behind theirs.
+  Set<String> questions();
+
+  /// Must not block.
+  ///
+  /// @param headers gives the value of a header, or nothing
+  CompletableFuture<byte[]> answer(String method, UnaryOperator<String> headers, byte[] request);
+}

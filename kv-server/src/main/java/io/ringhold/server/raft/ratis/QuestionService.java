@@ -1,0 +1,84 @@
+package io.ringhold.server.raft.ratis;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.thirdparty.io.grpc.stub.ServerCallStreamObserver;
+import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
+
+/// Serves [NodeEdge#questions] on the Raft port. Ratis has its own copy of gRPC, which knows none
+/// of our messages, so they pass as bytes.
+final class QuestionService {
+  private QuestionService() {}
+
+  static Collection<ServerServiceDefinition> of(NodeEdge edge) {
+    Map<String, ServerServiceDefinition.Builder> services = new HashMap<>();
+    for (String method : edge.questions()) {
+      services
+          .computeIfAbsent(
+              MethodDescriptor.extractFullServiceName(method), ServerServiceDefinition::builder)
+          .addMethod(
+              MethodDescriptor.newBuilder(new AsBytes(), new AsBytes())
+                  .setType(MethodDescriptor.MethodType.UNARY)
+                  .setFullMethodName(method)
+                  .build(),
+              (call, headers) -> start(edge, call, headers));
+    }
+    return services.values().stream().map(ServerServiceDefinition.Builder::build).toList();
+  }
+
+  private static ServerCall.Listener<byte[]> start(
+      NodeEdge edge, ServerCall<byte[], byte[]> call, Metadata headers) {
+    String method = call.getMethodDescriptor().getFullMethodName();
+    return ServerCalls.<byte[], byte[]>asyncUnaryCall(
+            (request, asker) -> {
+              // With a handler, answering a node that has given up is no error.
+              ((ServerCallStreamObserver<byte[]>) asker).setOnCancelHandler(() -> {});
+              var _ =
+                  edge.answer(method, name -> header(headers, name), request)
+                      .whenComplete((answer, failure) -> {
+                        if (failure == null) {
+                          asker.onNext(answer);
+                          asker.onCompleted();
+                        } else {
+                          asker.onError(
+                              Status.UNAVAILABLE
+                                  .withDescription(RootCause.message(failure))
+                                  .asException());
+                        }
+                      });
+            })
+        .startCall(call, headers);
+  }
+
+  private static String header(Metadata headers, String name) {
+    return Objects.toString(
+        headers.get(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER)), "");
+  }
+
+  private static final class AsBytes implements MethodDescriptor.Marshaller<byte[]> {
+    @Override
+    public InputStream stream(byte[] message) {
+      return new ByteArrayInputStream(message);
+    }
+
+    @Override
+    public byte[] parse(InputStream message) {
+      try {
+        return message.readAllBytes();
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+  }
+}

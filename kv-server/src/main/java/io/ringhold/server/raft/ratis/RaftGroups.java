@@ -1,0 +1,151 @@
+package io.ringhold.server.raft.ratis;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.ringhold.server.raft.group.ShardGroup;
+import io.ringhold.server.shard.Command;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.GroupManagementRequest;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.SnapshotManagementRequest;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.LifeCycle;
+import org.jspecify.annotations.Nullable;
+
+/// Opens and closes the Raft groups of this node's server.
+public final class RaftGroups {
+  private static final long MANAGEMENT_TIMEOUT_MS = 30_000;
+  private static final Duration CLOSE_TIME_MAX = Duration.ofSeconds(10);
+  private static final Duration POLL = Duration.ofMillis(10);
+
+  /// Ratis does nothing while fewer entries than this were applied since the last cut. Its default,
+  /// 1,024, would let 512 MiB of large entries pile up.
+  private static final long ENTRIES_SINCE_LAST_MIN = 1;
+
+  private final RaftServer server;
+  private final ClientId clientId = ClientId.randomId();
+  private final AtomicLong callIds = new AtomicLong();
+
+  public RaftGroups(RaftServer server) {
+    this.server = server;
+  }
+
+  /// Waits also when it is interrupted: Ratis would go on opening the group, under a store that its
+  /// owner has closed.
+  public void add(ShardGroup group) throws IOException {
+    try {
+      server
+          .groupManagementAsync(
+              GroupManagementRequest.newAdd(
+                  clientId, server.getId(), callIds.incrementAndGet(), raftGroup(group), false))
+          .join();
+    } catch (CompletionException e) {
+      throw new IOException(e);
+    }
+  }
+
+  private static RaftGroup raftGroup(ShardGroup group) {
+    return RaftGroup.valueOf(
+        RaftGroupId.valueOf(group.id()), group.members().stream().map(RaftGroups::peer).toList());
+  }
+
+  public static RaftPeer peer(ShardGroup.Member member) {
+    return RaftPeer.newBuilder().setId(member.peerId()).setAddress(member.raftAddress()).build();
+  }
+
+  /// The voters of a group as Ratis writes them down.
+  public static byte[] configuration(long term, long index, List<Command.Voter> voters) {
+    RaftConfigurationProto.Builder configuration = RaftConfigurationProto.newBuilder();
+    for (Command.Voter voter : voters) {
+      configuration.addPeers(
+          RaftPeer.newBuilder()
+              .setId(voter.peerId())
+              .setAddress(voter.raftAddress())
+              .build()
+              .getRaftPeerProto());
+    }
+    return LogEntryProto.newBuilder()
+        .setTerm(term)
+        .setIndex(index)
+        .setConfigurationEntry(configuration)
+        .build()
+        .toByteArray();
+  }
+
+  /// The group still holds its files. They must not be touched before the process has ended.
+  public static final class NotClosed extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    private NotClosed(String message, @Nullable Throwable cause) {
+      super(message, cause);
+    }
+  }
+
+  /// Waits for [#beginRemoval], also when it is interrupted: until the group is closed nobody may
+  /// open it again. Bounded in time: closing a log of Ratis 3.3.0 can wait for its cache thread,
+  /// which waits for the log's lock.
+  public static void await(CompletableFuture<Void> removal) throws NotClosed {
+    try {
+      Uninterruptibles.getUninterruptibly(removal, CLOSE_TIME_MAX);
+    } catch (TimeoutException _) {
+      throw new NotClosed("the Raft group did not close in " + CLOSE_TIME_MAX, null);
+    } catch (ExecutionException e) {
+      throw new NotClosed("the Raft group did not close cleanly", e.getCause());
+    }
+  }
+
+  /// Closes a group and leaves its files as they are.
+  public CompletableFuture<Void> beginRemoval(RaftGroupId groupId) {
+    GroupManagementRequest request =
+        GroupManagementRequest.newRemove(
+            clientId, server.getId(), callIds.incrementAndGet(), groupId, false, false);
+    CompletableFuture<Void> removed = new CompletableFuture<>();
+    Thread.ofPlatform()
+        .daemon()
+        .name("raft-group-close")
+        .start(() -> {
+          try {
+            RaftServer.Division division = server.getDivision(groupId);
+            server.groupManagement(request);
+            awaitClosed(division);
+            removed.complete(null);
+          } catch (IOException | InterruptedException | RuntimeException e) {
+            removed.completeExceptionally(e);
+          }
+        });
+    return removed;
+  }
+
+  /// A group that closes by itself, on a thread of its own, is removed at once; but only when it is
+  /// closed does it leave its files alone. Until then it may still cut the log to the length that
+  /// it knows, under whoever has opened it again.
+  private static void awaitClosed(RaftServer.Division division) throws InterruptedException {
+    while (division.getInfo().getLifeCycleState() != LifeCycle.State.CLOSED) {
+      Thread.sleep(POLL);
+    }
+  }
+
+  /// Has the applying thread publish what is durable, and cut the log behind it; blocks until that
+  /// is done.
+  public void takeSnapshot(RaftGroupId groupId) throws IOException {
+    server.snapshotManagement(
+        SnapshotManagementRequest.newCreate(
+            clientId,
+            server.getId(),
+            groupId,
+            callIds.incrementAndGet(),
+            MANAGEMENT_TIMEOUT_MS,
+            ENTRIES_SINCE_LAST_MIN));
+  }
+}

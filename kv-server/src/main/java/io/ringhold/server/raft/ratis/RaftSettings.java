@@ -1,0 +1,155 @@
+package io.ringhold.server.raft.ratis;
+
+import io.ringhold.server.raft.group.Seat;
+import io.ringhold.server.time.Timing;
+import java.io.File;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.RaftConfigKeys;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.util.SizeInBytes;
+import org.apache.ratis.util.TimeDuration;
+
+/// The settings of Ratis 3.3.0 that Ringhold runs with, and a check at start that those which
+/// decide safety are what they must be.
+public final class RaftSettings {
+  /// Bound of one log entry with its frame; a batch of 3 MiB fits with room to spare. A larger
+  /// entry would make Ratis step down.
+  static final int ENTRY_BYTES_MAX = 4 * 1024 * 1024;
+
+  /// Only these last entries of a log can be unsynced when the power goes, and `LogTailRepair` cuts
+  /// no others. More than a leader has under way, so that only a replica that catches up syncs more
+  /// often for it.
+  public static final int ENTRIES_PER_SYNC_MAX = 8;
+
+  static final int SEGMENT_BYTES = 8 * 1024 * 1024;
+
+  private RaftSettings() {}
+
+  public static RaftProperties of(Path storage, String host, int port, Timing timing) {
+    RaftProperties settings = storingIn(storage);
+    RaftConfigKeys.Rpc.setType(settings, new Transport());
+    GrpcConfigKeys.Server.setHost(settings, host);
+    GrpcConfigKeys.Server.setPort(settings, port);
+    GrpcConfigKeys.setMessageSizeMax(settings, SizeInBytes.valueOf(2L * ENTRY_BYTES_MAX));
+    timing(settings, timing);
+    log(settings);
+    memory(settings);
+    durability(settings);
+    snapshots(settings);
+    return settings;
+  }
+
+  /// As the text of a property, Ratis would split the path at commas and replace `${x}` in it, and
+  /// it knows no escape for either.
+  private static RaftProperties storingIn(Path storage) {
+    return new RaftProperties() {
+      @Override
+      public List<File> getFiles(String name, List<File> otherwise) {
+        return name.equals(RaftServerConfigKeys.STORAGE_DIR_KEY)
+            ? List.of(storage.toFile())
+            : super.getFiles(name, otherwise);
+      }
+    };
+  }
+
+  private static void timing(RaftProperties settings, Timing timing) {
+    RaftServerConfigKeys.Rpc.setTimeoutMin(settings, time(timing.electionMin()));
+    RaftServerConfigKeys.Rpc.setTimeoutMax(settings, time(timing.electionMax()));
+    RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(settings, time(timing.firstElectionMin()));
+    RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(settings, time(timing.firstElectionMax()));
+    RaftServerConfigKeys.LeaderElection.setPreVote(settings, true);
+    // After a lost majority a node would sit out elections for 10 s; with three replicas that can
+    // be the one that is needed.
+    RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
+        settings, time(timing.electionMax()));
+    // A long pause of the process must not close the Raft server inside a living process; the
+    // step-down it causes is enough.
+    RaftServerConfigKeys.setCloseThreshold(settings, time(Duration.ofMinutes(5)));
+    // By default a new replica gets its vote 1,000 entries behind, which can be 500 MiB.
+    RaftServerConfigKeys.setStagingCatchupGap(settings, (int) Seat.NEAR);
+    RaftServerConfigKeys.Log.Appender.setWaitTimeMin(settings, TimeDuration.ZERO);
+    // A silent follower is tried every second. By default a node that comes back would hear of its
+    // leaders only after 5 s, and after an hour and a half it would be tried without any pause.
+    RaftServerConfigKeys.Log.Appender.setRetryPolicy(
+        settings, "1ms,10, " + timing.replicaPeriod().toMillis() + "ms,2000000000");
+  }
+
+  private static void log(RaftProperties settings) {
+    RaftServerConfigKeys.Log.setSegmentSizeMax(settings, SizeInBytes.valueOf(SEGMENT_BYTES));
+    RaftServerConfigKeys.Log.setPreallocatedSize(settings, SizeInBytes.valueOf("1MB"));
+    // Counted in entries, which may have megabytes each.
+    RaftServerConfigKeys.Log.setPurgeGap(settings, 1);
+    // How far is decided by the state machine alone: see LogKeeping.
+    RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(settings, true);
+  }
+
+  private static void memory(RaftProperties settings) {
+    SizeInBytes entry = SizeInBytes.valueOf(ENTRY_BYTES_MAX);
+    RaftServerConfigKeys.Log.Appender.setBufferByteLimit(settings, entry);
+    RaftServerConfigKeys.Log.setWriteBufferSize(
+        settings, SizeInBytes.valueOf(ENTRY_BYTES_MAX + 8L));
+    RaftServerConfigKeys.Log.setSegmentCacheNumMax(settings, 1);
+    RaftServerConfigKeys.Log.setSegmentCacheSizeMax(settings, SizeInBytes.valueOf("1MB"));
+    RaftServerConfigKeys.Log.setQueueByteLimit(settings, SizeInBytes.valueOf("16MB"));
+    RaftServerConfigKeys.Write.setByteLimit(settings, SizeInBytes.valueOf("32MB"));
+    RaftServerConfigKeys.Write.setElementLimit(settings, 512);
+    RaftServerConfigKeys.RetryCache.setExpiryTime(settings, time(Duration.ofSeconds(5)));
+  }
+
+  private static void durability(RaftProperties settings) {
+    RaftServerConfigKeys.Log.setUnsafeFlushEnabled(settings, false);
+    RaftServerConfigKeys.Log.setAsyncFlushEnabled(settings, false);
+    RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(settings, true);
+    RaftServerConfigKeys.Log.setForceSyncNum(settings, ENTRIES_PER_SYNC_MAX);
+    RaftServerConfigKeys.Log.setCorruptionPolicy(
+        settings, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
+    // Saves an entry and an fsync per commit; the commit index after a restart is known once a
+    // leader is.
+    RaftServerConfigKeys.Log.setLogMetadataEnabled(settings, false);
+  }
+
+  private static void snapshots(RaftProperties settings) {
+    RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(settings, false);
+    RaftServerConfigKeys.Snapshot.setTriggerWhenStopEnabled(settings, false);
+    RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(settings, false);
+  }
+
+  /// Refuses settings that would let an acknowledged write be lost. Each was shown to do so on
+  /// Ratis 3.3.0.
+  public static void requireSafe(RaftProperties settings) {
+    require(
+        !RaftServerConfigKeys.Log.unsafeFlushEnabled(settings),
+        "unsafe flush acknowledges entries that are not on disk");
+    require(
+        !RaftServerConfigKeys.Log.asyncFlushEnabled(settings),
+        "async flush counts entries as flushed that are not, and drops errors of fsync");
+    require(
+        RaftServerConfigKeys.Log.appendEntriesComposeEnabled(settings),
+        "without composed appends a follower confirms resent entries that are not on its disk");
+    require(
+        RaftServerConfigKeys.Log.corruptionPolicy(settings)
+            == RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION,
+        "another corruption policy silently drops acknowledged entries behind a damaged one");
+    require(
+        RaftServerConfigKeys.Log.forceSyncNum(settings) <= ENTRIES_PER_SYNC_MAX,
+        "a power cut may tear more entries than are cut at the next start");
+    require(
+        RaftServerConfigKeys.LeaderElection.preVote(settings),
+        "without pre-vote a returning node deposes healthy leaders");
+  }
+
+  private static void require(boolean safe, String reason) {
+    if (!safe) {
+      throw new IllegalStateException("unsafe Raft setting: " + reason);
+    }
+  }
+
+  private static TimeDuration time(Duration time) {
+    return TimeDuration.valueOf(time.toMillis(), TimeUnit.MILLISECONDS);
+  }
+}

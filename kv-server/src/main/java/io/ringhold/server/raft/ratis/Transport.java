@@ -1,0 +1,179 @@
+package io.ringhold.server.raft.ratis;
+
+import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Map;
+import java.util.WeakHashMap;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.grpc.GrpcFactory;
+import org.apache.ratis.grpc.server.GrpcServices;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.rpc.RpcFactory;
+import org.apache.ratis.rpc.RpcType;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.util.ProtoUtils;
+import org.jspecify.annotations.Nullable;
+
+/// Ratis' own gRPC, with leaders that send again what was lost, see [Appender], followers that
+/// confirm and vote only by what they have, see [Appends], and candidates that may hold back, see
+/// `Elections`. Ratis makes it by its name.
+public final class Transport implements RpcType {
+  private static final String YIELDING = "ringhold.yielding";
+
+  /// Whether the replica of a group leaves an election to others.
+  public interface Yielding {
+    boolean yields(ByteString groupId) throws IOException;
+  }
+
+  public static Parameters with(Parameters parameters, Yielding yielding) {
+    parameters.put(YIELDING, yielding, Yielding.class);
+    return parameters;
+  }
+
+  /// Begins an election at once, without a pre-vote. Ratis offers this to a leader that hands over;
+  /// here a replica tells itself.
+  ///
+  /// @param leader its leader, or anybody when it knows none
+  /// @param last must be of the current term, and in the replica's log
+  /// @return whether the election has begun
+  public static boolean standForElection(RaftServer.Division replica, String leader, TermIndex last)
+      throws IOException {
+    var order =
+        StartLeaderElectionRequestProto.newBuilder()
+            .setServerRequest(
+                RaftRpcRequestProto.newBuilder()
+                    .setRequestorId(RaftPeerId.valueOf(leader).toByteString())
+                    .setReplyId(replica.getId().toByteString())
+                    .setRaftGroupId(
+                        ProtoUtils.toRaftGroupIdProtoBuilder(replica.getMemberId().getGroupId())))
+            .setLeaderLastEntry(last.toProto());
+    RaftServer inTurn = outgoing(replica).server();
+    return inTurn.startLeaderElection(order.build()).getServerReply().getSuccess();
+  }
+
+  /// Ratis' appenders need its own class.
+  static GrpcServicesImpl ratisOwn(RaftServer.Division replica) {
+    return (GrpcServicesImpl) outgoing(replica).rpc();
+  }
+
+  private static Outgoing outgoing(RaftServer.Division replica) {
+    return (Outgoing) Proxy.getInvocationHandler(replica.getRaftServer().getServerRpc());
+  }
+
+  @Override
+  public String name() {
+    return Transport.class.getName();
+  }
+
+  @Override
+  public RpcFactory newFactory(Parameters parameters) {
+    return new GrpcFactory(parameters) {
+      @Override
+      public LogAppender newLogAppender(
+          RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
+        Appender appender = new Appender(server, leader, follower);
+        ((Appender.Registry) server.getStateMachine()).appendsBy(appender);
+        return appender;
+      }
+
+      @Override
+      public GrpcServices newRaftServerRpc(RaftServer server) {
+        RaftServer inTurn = withAppends(server);
+        Yielding yielding = parameters.getNonNull(YIELDING, Yielding.class);
+        return proxy(
+            GrpcServices.class, new Outgoing(super.newRaftServerRpc(inTurn), inTurn, yielding));
+      }
+    };
+  }
+
+  private static RaftServer withAppends(RaftServer server) {
+    Duration patience =
+        Duration.ofMillis(
+            RaftServerConfigKeys.Rpc.timeoutMin(server.getProperties())
+                .toLong(TimeUnit.MILLISECONDS));
+    return proxy(RaftServer.class, new InTurn(server, patience));
+  }
+
+  private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+    return type.cast(
+        Proxy.newProxyInstance(Transport.class.getClassLoader(), new Class<?>[] {type}, handler));
+  }
+
+  private static Object passOn(Object target, Method method, Object @Nullable [] arguments)
+      throws Throwable {
+    try {
+      return method.invoke(target, arguments);
+    } catch (InvocationTargetException e) {
+      throw e.getCause();
+    }
+  }
+
+  /// A candidate whose pre-vote fails follows again, and tries after its next timeout. Ratis' own
+  /// way to pause elections would leave it a candidate that never asks, also after the pause.
+  private record Outgoing(GrpcServices rpc, RaftServer server, Yielding yielding)
+      implements InvocationHandler {
+    @Override
+    public Object invoke(Object proxy, Method method, Object @Nullable [] arguments)
+        throws Throwable {
+      if (arguments != null
+          && arguments[0] instanceof RequestVoteRequestProto vote
+          && vote.getPreVote()
+          && yielding.yields(vote.getServerRequest().getRaftGroupId().getId())) {
+        throw new IOException("another replica is fitter to lead");
+      }
+      return passOn(rpc, method, arguments);
+    }
+  }
+
+  private static final class InTurn implements InvocationHandler {
+    private final RaftServer server;
+    private final Duration patience;
+
+    /// By division: one that was closed may never end what it was writing.
+    private final Map<RaftServer.Division, Appends> appends =
+        Collections.synchronizedMap(new WeakHashMap<>());
+
+    InTurn(RaftServer server, Duration patience) {
+      this.server = server;
+      this.patience = patience;
+    }
+
+    @Override
+    public Object invoke(Object proxy, Method method, Object @Nullable [] arguments)
+        throws Throwable {
+      return switch (arguments == null ? null : arguments[0]) {
+        case AppendEntriesRequestProto entries when method.getName().endsWith("Async") ->
+            appendsOf(entries.getServerRequest()).append(entries);
+        case RequestVoteRequestProto vote when !vote.getPreVote() ->
+            appendsOf(vote.getServerRequest()).between(() -> server.requestVote(vote));
+        case StartLeaderElectionRequestProto order ->
+            appendsOf(order.getServerRequest()).between(() -> server.startLeaderElection(order));
+        case null, default -> passOn(server, method, arguments);
+      };
+    }
+
+    private Appends appendsOf(RaftRpcRequestProto request) throws IOException {
+      return appends.computeIfAbsent(
+          server.getDivision(RaftGroupId.valueOf(request.getRaftGroupId().getId())),
+          _ -> new Appends(server::appendEntriesAsync, patience));
+    }
+  }
+}

@@ -1,0 +1,52 @@
+package io.ringhold.server.raft.reads;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// A question to another node that many reads wait for. One is under way at a time, and the next
+/// one is asked for all reads that came meanwhile.
+///
+/// A read never joins the question that is under way: its answer may be older than the read.
+final class SharedQuestion<T> {
+  /// As long as the leader waits for a majority to confirm it.
+  private static final long ANSWER_MS_MAX = 1_000;
+
+  private final Supplier<CompletableFuture<T>> question;
+  private @Nullable CompletableFuture<T> next;
+  private boolean underWay;
+
+  SharedQuestion(Supplier<CompletableFuture<T>> question) {
+    this.question = question;
+  }
+
+  /// The answer to a question that is asked after this call began.
+  synchronized CompletableFuture<T> ask() {
+    CompletableFuture<T> answer = next == null ? new CompletableFuture<>() : next;
+    next = answer;
+    if (!underWay) {
+      underWay = true;
+      // Not on the thread of the first read: when its caller goes, the others still wait.
+      Thread.startVirtualThread(this::askWhileAnybodyWaits);
+    }
+    return answer;
+  }
+
+  private void askWhileAnybodyWaits() {
+    for (CompletableFuture<T> answer = begin(); answer != null; answer = begin()) {
+      try {
+        answer.complete(question.get().orTimeout(ANSWER_MS_MAX, TimeUnit.MILLISECONDS).join());
+      } catch (Throwable e) { // an Error, too, must not end the questions that follow
+        answer.completeExceptionally(e);
+      }
+    }
+  }
+
+  private synchronized @Nullable CompletableFuture<T> begin() {
+    CompletableFuture<T> answer = next;
+    next = null;
+    underWay = answer != null;
+    return answer;
+  }
+}

@@ -1,0 +1,240 @@
+package io.ringhold.server.raft.reads;
+
+import io.ringhold.server.raft.group.Leader;
+import io.ringhold.server.raft.group.Peers;
+import io.ringhold.server.raft.group.Standing;
+import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.time.Deadline;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Proves that this node still leads the shards that it is asked to read: ReadIndex by term
+/// confirmation.
+///
+/// For a read that arrives at the leader of term T: take the commit index r, then ask the other
+/// voters for their current term. If a majority (this node included) answers a term of at most T,
+/// and this node still leads in T, then no later leader had committed anything when the read began:
+/// a later leader has the votes of a majority in a higher term, one of which is among those who
+/// answered. The read is served once r is applied.
+///
+/// One round asks for all shards that wait, with one call per peer node. A read never joins a round
+/// that was already sent: the answers must have been given after it began.
+///
+/// A round first asks only the majority that confirmed the shard last time. It asks the other
+/// voters when that majority is late. The next round begins then, or as soon as this one is
+/// confirmed.
+public final class TermConfirmation implements AutoCloseable {
+  public static final Duration LATE_AFTER = Duration.ofMillis(10);
+
+  private static final int ROUNDS_PER_CHOICE = 64;
+
+  private record Asked(Leader leader, CompletableFuture<Confirmation> answer) {}
+
+  private final String self;
+  private final Peers peers;
+  private final BlockingQueue<Asked> waiting = new LinkedBlockingQueue<>();
+  private final Duration lateAfter;
+  private final Map<Integer, Set<String>> lastMajorities = new ConcurrentHashMap<>();
+  private final Map<String, TermCalls> callsByVoter = new HashMap<>();
+  private final Thread dispatcher;
+  private long rounds;
+
+  public TermConfirmation(String self, Peers peers, Duration lateAfter) {
+    this.lateAfter = lateAfter;
+    this.self = self;
+    this.peers = peers;
+    // A virtual thread would wait behind all the reads that wait for it.
+    this.dispatcher = Thread.ofPlatform().daemon().name("term-confirmation").start(this::run);
+  }
+
+  /// What a round says that begins after this call.
+  public CompletableFuture<Confirmation> ask(Leader leader) {
+    Asked asked = new Asked(leader, new CompletableFuture<>());
+    waiting.add(asked);
+    return asked.answer();
+  }
+
+  /// Blocks until a round that began after this call has confirmed the leader or failed to.
+  public Confirmation confirm(Leader leader, Deadline deadline) throws InterruptedException {
+    try {
+      return ask(leader).get(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
+    } catch (TimeoutException _) {
+      return denied(
+          Refusal.Reason.NO_LEADER,
+          "no majority confirmed in time that this node leads shard %d".formatted(leader.shard()));
+    } catch (ExecutionException e) {
+      throw new IllegalStateException(e.getCause());
+    }
+  }
+
+  private void run() {
+    try {
+      while (true) {
+        List<Asked> round = new ArrayList<>();
+        round.add(waiting.take());
+        waiting.drainTo(round);
+        startOrDeny(round);
+        rounds++;
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /// One round that cannot begin must not end all that follow.
+  private void startOrDeny(List<Asked> round) throws InterruptedException {
+    try {
+      start(round);
+    } catch (RuntimeException e) {
+      round.forEach(asked ->
+          asked
+              .answer()
+              .complete(
+                  denied(
+                      Refusal.Reason.NO_LEADER,
+                      "the leadership of shard %d could not be confirmed: %s"
+                          .formatted(asked.leader().shard(), e))));
+    }
+  }
+
+  private void start(List<Asked> round) throws InterruptedException {
+    List<Ballot> ballots = ballots(round);
+    ballots.forEach(ballot -> ballot.heard(self));
+    CompletableFuture<?> first = ask(ballots, Ballot::isAskedFirst);
+    Deadline late = Deadline.in(lateAfter);
+    List<Ballot> open = new ArrayList<>();
+    for (Ballot ballot : ballots) {
+      if (!ballot.answered.await(late.remainingNanos(), TimeUnit.NANOSECONDS)) {
+        open.add(ballot);
+      }
+    }
+    CompletableFuture<?> others = ask(open, (ballot, voter) -> !ballot.isAskedFirst(voter));
+    var _ =
+        CompletableFuture.allOf(first, others).whenComplete((_, _) -> open.forEach(Ballot::close));
+  }
+
+  /// One for each shard that this node leads. The reads of other shards are denied.
+  private List<Ballot> ballots(List<Asked> round) {
+    List<Ballot> ballots = new ArrayList<>();
+    round.stream()
+        .collect(Collectors.groupingBy(Asked::leader))
+        .forEach((leader, reads) -> {
+          switch (leader.standing()) {
+            case Standing.Claim claim -> ballots.add(new Ballot(leader, claim, reads));
+            case Standing.NotLeading(var refusal) ->
+                reads.forEach(read -> read.answer().complete(new Confirmation.Denied(refusal)));
+          }
+        });
+    return ballots;
+  }
+
+  /// Done when all calls have ended.
+  private CompletableFuture<?> ask(List<Ballot> ballots, BiPredicate<Ballot, String> isAsked) {
+    Map<String, List<Ballot>> byVoter = new HashMap<>();
+    for (Ballot ballot : ballots) {
+      ballot
+          .voters()
+          .filter(voter -> !voter.equals(self) && isAsked.test(ballot, voter))
+          .forEach(voter -> byVoter.computeIfAbsent(voter, _ -> new ArrayList<>()).add(ballot));
+    }
+    List<CompletableFuture<?>> calls = new ArrayList<>();
+    byVoter.forEach((voter, asking) -> calls.add(call(voter, asking)));
+    return CompletableFuture.allOf(calls.toArray(CompletableFuture[]::new));
+  }
+
+  private CompletableFuture<?> call(String voter, List<Ballot> ballots) {
+    int[] shards = ballots.stream().mapToInt(ballot -> ballot.leader.shard()).toArray();
+    return callsByVoter
+        .computeIfAbsent(voter, _ -> new TermCalls(peers, voter))
+        .terms(shards)
+        .thenAccept(terms -> {
+          for (int i = 0; i < shards.length; i++) {
+            // Nodes of older builds say 0 until they have read how they voted.
+            if (terms[i] > 0 && terms[i] <= ballots.get(i).claim.term()) {
+              ballots.get(i).heard(voter);
+            }
+          }
+        });
+  }
+
+  /// The voters that a round has heard of one shard.
+  private final class Ballot {
+    final Leader leader;
+    final Standing.Claim claim;
+    final CountDownLatch answered = new CountDownLatch(1);
+    private final List<Asked> asked;
+    private final @Nullable Set<String> lastMajority;
+    private final Set<String> heard = new HashSet<>();
+
+    Ballot(Leader leader, Standing.Claim claim, List<Asked> asked) {
+      this.leader = leader;
+      this.claim = claim;
+      this.asked = asked;
+      // Now and then all are asked: another majority may have become the quickest.
+      boolean asksAll = rounds % ROUNDS_PER_CHOICE == 0;
+      this.lastMajority = asksAll ? null : lastMajorities.get(leader.shard());
+    }
+
+    boolean isAskedFirst(String voter) {
+      return lastMajority == null || lastMajority.contains(voter);
+    }
+
+    Stream<String> voters() {
+      return claim.voters().stream().flatMap(Set::stream).distinct();
+    }
+
+    synchronized void heard(String voter) {
+      heard.add(voter);
+      if (answered.getCount() > 0
+          && claim.voters().stream().allMatch(this::hasMajority)
+          && leader.stillLeads(claim.term())) {
+        lastMajorities.put(leader.shard(), Set.copyOf(heard));
+        answer(new Confirmation.Confirmed(claim.readIndex()));
+      }
+    }
+
+    private boolean hasMajority(Set<String> voters) {
+      return voters.stream().filter(heard::contains).count() * 2 > voters.size();
+    }
+
+    /// Everybody who would answer has; a ballot that is still open has failed.
+    synchronized void close() {
+      answer(
+          denied(
+              Refusal.Reason.NO_LEADER,
+              "this node cannot reach a majority of shard %d to confirm that it still leads it; the read was not served"
+                  .formatted(leader.shard())));
+    }
+
+    private void answer(Confirmation confirmation) {
+      asked.forEach(read -> read.answer().complete(confirmation));
+      answered.countDown();
+    }
+  }
+
+  private static Confirmation denied(Refusal.Reason reason, String message) {
+    return new Confirmation.Denied(Refusal.of(reason, message));
+  }
+
+  @Override
+  public void close() {
+    dispatcher.interrupt();
+  }
+}

@@ -1,0 +1,6 @@
+/// Makes a read wait until it is fresh enough ([Freshness]). For a linearizable one, the leader
+/// confirms its term with its peers ([TermConfirmation]).
+@NullMarked
+package io.ringhold.server.raft.reads;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,165 @@
+package io.ringhold.server.raft.replica;
+
+import io.ringhold.server.raft.group.ShardGroup;
+import io.ringhold.server.raft.group.VotersOf;
+import io.ringhold.server.raft.ratis.RaftGroups;
+import io.ringhold.server.raft.ratis.RootCause;
+import io.ringhold.server.shard.Command;
+import io.ringhold.server.shard.Outcome;
+import io.ringhold.server.shard.Receipt;
+import io.ringhold.server.time.Deadline;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.SetConfigurationRequest;
+import org.apache.ratis.server.RaftServer;
+import org.jspecify.annotations.Nullable;
+
+/// Changes a shard's group, on the node that leads it: replaces voters, or splits the shard.
+///
+/// Two things make sure that an order that was given long ago, by somebody who no longer decides,
+/// changes nothing: a fence with the order's epoch goes through the shard's log first, and is
+/// refused behind a newer one; and nothing happens unless the voters are those that the order
+/// names.
+public final class GroupChange {
+  private static final ClientId CLIENT = ClientId.randomId();
+  private static final AtomicLong CALL_IDS = new AtomicLong();
+
+  private final RaftServer server;
+  private final Replica replica;
+  private final boolean fences;
+
+  public GroupChange(RaftServer server, Replica replica, boolean fences) {
+    this.server = server;
+    this.replica = replica;
+    this.fences = fences;
+  }
+
+  private interface Change {
+    @Nullable String make() throws InterruptedException;
+  }
+
+  /// Ratis lets the new peers catch up without a vote before the voters change.
+  ///
+  /// @return what is in the way; null when it is done
+  public @Nullable String replaceVoters(
+      long epoch, List<String> before, List<ShardGroup.Member> after, Deadline deadline)
+      throws InterruptedException {
+    return alone(
+        deadline,
+        () ->
+            switch (fence(epoch, deadline)) {
+              case Outcome.Fenced(var _, var newest) when newest > epoch -> tooOld(epoch, newest);
+              case Outcome.Fenced(var receipt, var _)
+                  when fences && !replica.seat().stillLeads(receipt.term()) ->
+                  "another node led the shard meanwhile";
+              case Outcome.Fenced _ -> change(before, after, deadline);
+              case Outcome other -> notConfirmed(other);
+            });
+  }
+
+  /// @param flush makes durable what is in memory now, so that it need not be while the shard
+  ///   stands still
+  /// @return what is in the way; null when it is done
+  public @Nullable String split(Command.Split order, Runnable flush, Deadline deadline)
+      throws InterruptedException {
+    return alone(
+        deadline,
+        () -> {
+          List<String> voters = order.voters().stream().map(Command.Voter::peerId).toList();
+          if (!votersAre(voters)) {
+            return "the voters are not those that the order names: " + voters;
+          }
+          flush.run();
+          return switch (replica.write(order, deadline)) {
+            case Outcome.Fenced(var _, var newest) when newest > order.fence() ->
+                tooOld(order.fence(), newest);
+            case Outcome.Fenced _ -> {
+              // Followers hear only with the next entry that this one is committed.
+              var _ = fence(order.fence(), deadline);
+              yield null;
+            }
+            case Outcome other -> notConfirmed(other);
+          };
+        });
+  }
+
+  /// One order at a time on this node, so that none slips between another's fence and its change.
+  private @Nullable String alone(Deadline deadline, Change change) throws InterruptedException {
+    ReentrantLock turn = replica.votersChange();
+    if (!turn.tryLock(deadline.remainingNanos(), TimeUnit.NANOSECONDS)) {
+      return "another change of its group is under way";
+    }
+    try {
+      return change.make();
+    } finally {
+      turn.unlock();
+    }
+  }
+
+  private String tooOld(long epoch, long newest) {
+    return "the order is of epoch %d, and shard %d has been fenced by epoch %d"
+        .formatted(epoch, replica.shard(), newest);
+  }
+
+  private static String notConfirmed(Outcome outcome) {
+    return outcome instanceof Outcome.Refused(var refusal)
+        ? refusal.message()
+        : "it was not confirmed: " + outcome;
+  }
+
+  private Outcome fence(long epoch, Deadline deadline) throws InterruptedException {
+    return fences
+        ? replica.write(new Command.Fence(epoch), deadline)
+        : new Outcome.Fenced(new Receipt(replica.shard(), 0, 0), epoch);
+  }
+
+  private boolean votersAre(List<String> named) {
+    try {
+      return VotersOf.halves(replica.seat().division().getRaftConf())
+          .equals(List.of(new HashSet<>(named)));
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  private @Nullable String change(
+      List<String> before, List<ShardGroup.Member> after, Deadline deadline)
+      throws InterruptedException {
+    try {
+      Collection<RaftPeer> current = replica.seat().division().getRaftConf().getCurrentPeers();
+      if (!votersAre(before)) {
+        return "the voters are not those that the order names: " + before;
+      }
+      SetConfigurationRequest request =
+          new SetConfigurationRequest(
+              CLIENT,
+              server.getId(),
+              replica.seat().groupId(),
+              CALL_IDS.incrementAndGet(),
+              SetConfigurationRequest.Arguments.newBuilder()
+                  .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
+                  .setServersInCurrentConf(List.copyOf(current))
+                  .setServersInNewConf(after.stream().map(RaftGroups::peer).toList())
+                  .build());
+      RaftClientReply reply =
+          server
+              .setConfigurationAsync(request)
+              .get(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
+      return reply.isSuccess() ? null : String.valueOf(reply.getException());
+    } catch (TimeoutException _) {
+      return "the new replica is still catching up";
+    } catch (ExecutionException | IOException | RuntimeException e) {
+      return RootCause.message(e);
+    }
+  }
+}

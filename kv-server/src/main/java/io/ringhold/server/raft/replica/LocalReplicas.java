@@ -1,0 +1,83 @@
+package io.ringhold.server.raft.replica;
+
+import io.ringhold.bytes.Bytes;
+import io.ringhold.server.raft.group.ShardGroup;
+import io.ringhold.server.shard.Command;
+import io.ringhold.storage.Shard;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
+/// What a node has of each shard that it has ever heard of.
+public final class LocalReplicas {
+  private final Function<ShardGroup, LocalReplica> absent;
+  private final Map<Integer, LocalReplica> byShard = new ConcurrentSkipListMap<>();
+
+  /// The same, for Ratis, which knows no shards.
+  private final Map<ByteString, LocalReplica> byGroup = new ConcurrentHashMap<>();
+
+  public LocalReplicas(Function<ShardGroup, LocalReplica> absent) {
+    this.absent = absent;
+  }
+
+  public LocalReplica of(ShardGroup group) {
+    LocalReplica local = byShard.computeIfAbsent(group.shard(), _ -> absent.apply(group));
+    byGroup.put(RaftGroupId.valueOf(group.id()).toByteString(), local);
+    return local;
+  }
+
+  public @Nullable LocalReplica of(int shard) {
+    return byShard.get(shard);
+  }
+
+  public @Nullable LocalReplica of(ByteString groupId) {
+    return byGroup.get(groupId);
+  }
+
+  /// See [LocalReplica#splitOff].
+  public void splitOff(Command.Split split, long term, Shard store, Bytes attachment)
+      throws IOException {
+    of(new ShardGroup(split.child(), split.group(), List.of()))
+        .splitOff(split, term, store, attachment);
+  }
+
+  public List<Replica> replicas() {
+    return byShard.values().stream().flatMap(local -> Stream.ofNullable(local.replica())).toList();
+  }
+
+  public Map<Integer, String> quarantined() {
+    Map<Integer, String> quarantined = new TreeMap<>();
+    byShard.forEach((shard, local) -> {
+      String why = local.state().quarantine();
+      if (why != null) {
+        quarantined.put(shard, why);
+      }
+    });
+    return quarantined;
+  }
+
+  public void copyOnly(Set<Integer> shards) {
+    byShard.forEach((shard, local) -> {
+      if (!shards.contains(shard)) {
+        local.stopCopying();
+      }
+    });
+  }
+
+  public Set<Integer> damaged() {
+    return byShard.entrySet().stream()
+        .filter(local -> local.getValue().state() instanceof ReplicaState.Damaged)
+        .map(Map.Entry::getKey)
+        .collect(Collectors.toSet());
+  }
+}

@@ -1,0 +1,375 @@
+package io.ringhold.server.raft.replica;
+
+import io.ringhold.ring.Arc;
+import io.ringhold.server.raft.clock.EntryStopwatch;
+import io.ringhold.server.raft.clock.LeaderClock;
+import io.ringhold.server.raft.clock.MedianTime;
+import io.ringhold.server.raft.group.GroupReport;
+import io.ringhold.server.raft.group.ReplicaReport;
+import io.ringhold.server.raft.group.Seat;
+import io.ringhold.server.raft.group.ShardGroup;
+import io.ringhold.server.raft.group.Standing;
+import io.ringhold.server.raft.group.VotersOf;
+import io.ringhold.server.raft.log.AppliedIndex;
+import io.ringhold.server.raft.log.CommandLane;
+import io.ringhold.server.raft.log.Digests;
+import io.ringhold.server.raft.log.LogDirectories;
+import io.ringhold.server.raft.log.RatisProposer;
+import io.ringhold.server.raft.log.ShardStateMachine;
+import io.ringhold.server.raft.ratis.RaftGroups;
+import io.ringhold.server.raft.ratis.RefusedWrites;
+import io.ringhold.server.raft.reads.Confirmation;
+import io.ringhold.server.raft.reads.Freshness;
+import io.ringhold.server.raft.reads.TermConfirmation;
+import io.ringhold.server.shard.Answer;
+import io.ringhold.server.shard.Command;
+import io.ringhold.server.shard.Outcome;
+import io.ringhold.server.shard.Query;
+import io.ringhold.server.shard.ReadLevel;
+import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.shard.ShardMachine;
+import io.ringhold.server.time.Deadline;
+import io.ringhold.storage.Shard;
+import io.ringhold.storage.Snapshot;
+import io.ringhold.storage.StorageException;
+import io.ringhold.storage.Versioned;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
+import org.apache.ratis.server.RaftServer;
+import org.jspecify.annotations.Nullable;
+
+/// This node's replica of one shard: writes through the log, reads at the level asked for.
+public final class Replica implements ShardReplica {
+  private final ShardGroup group;
+  private final Seat seat;
+  private final Parts parts;
+  private final AppliedIndex applied;
+  private final RatisProposer proposer;
+  private final LogDirectories logs;
+  private final LeaderClock clock;
+  private final TermConfirmation confirmation;
+  private final Freshness freshness;
+  private final CommandLane lane;
+  private final RefusedWrites refusedWrites;
+  private final ReentrantLock votersChange = new ReentrantLock();
+
+  /// Of its group; only for who closes it, one thread at a time.
+  private @Nullable CompletableFuture<Void> removal;
+
+  /// What is this replica's alone.
+  record Parts(
+      LocalReplica.Incarnation incarnation,
+      Shard store,
+      ShardMachine machine,
+      ShardStateMachine stateMachine,
+      AppliedIndex applied,
+      Digests digests) {}
+
+  Replica(ReplicaAssembly common, ShardGroup group, Parts parts) {
+    this.group = group;
+    this.seat = new Seat(group, common.self(), common.timing(), parts.incarnation()::problem);
+    this.refusedWrites = new RefusedWrites(common.timing().handover());
+    this.parts = parts;
+    this.applied = parts.applied();
+    this.logs = common.logs();
+    this.clock =
+        new LeaderClock(
+            seat.peerId(),
+            common.clocks(),
+            this::appliedAtMs,
+            new EntryStopwatch(System::nanoTime, parts.stateMachine()::appliedAtNanos),
+            common.allowed());
+    this.confirmation = common.confirmation();
+    this.freshness = new Freshness(seat, applied, confirmation, common.peers());
+    this.proposer = new RatisProposer(shard(), seat.node(), refusedWrites);
+    this.lane = new CommandLane(shard(), common.proposers().apply(proposer), clock::stamp);
+  }
+
+  public int shard() {
+    return group.shard();
+  }
+
+  /// See [io.ringhold.server.shard.ShardMachine#arc].
+  public Arc arc() {
+    return parts.machine().arc();
+  }
+
+  /// See [io.ringhold.server.shard.ShardMachine#bytes].
+  public OptionalLong bytes() {
+    return parts.machine().bytes();
+  }
+
+  @Override
+  public Outcome write(Command command, Deadline deadline) throws InterruptedException {
+    if (awaitTime(deadline) instanceof Refusal refusal) {
+      return new Outcome.Refused(refusal);
+    }
+    return pressure() >= 1.0
+        ? new Outcome.Refused(
+            Refusal.of(
+                Refusal.Reason.OVERLOADED,
+                "shard %d flushes more slowly than it is written on node %s; not applied, try again later"
+                    .formatted(shard(), seat.node())))
+        : lane.submit(command, deadline);
+  }
+
+  /// Only a leader knows the time. Returns why this replica does not, or null.
+  private @Nullable Refusal awaitTime(Deadline deadline) throws InterruptedException {
+    return switch (seat.standing()) {
+      case Standing.NotLeading(var refusal) -> refusal;
+      case Standing.Claim claim when !clock.await(claim, deadline) ->
+          Refusal.of(
+              Refusal.Reason.NO_LEADER,
+              "node %s leads shard %d, but could not ask a majority of its voters for the time; nothing was done, try again"
+                  .formatted(seat.node(), shard()));
+      case Standing.Claim _ -> null;
+    };
+  }
+
+  @Override
+  public Answer read(Query query, ReadLevel level, Deadline deadline) throws InterruptedException {
+    Refusal refusal = freshness.await(level, deadline);
+    if (refusal != null) {
+      return new Answer.Refused(refusal);
+    }
+    Answer answer = answer(query);
+    return level instanceof ReadLevel.Linearizable && answer.expiresAtMs() != Versioned.NEVER
+        ? atThisTime(query, answer, deadline)
+        : answer;
+  }
+
+  private Answer atThisTime(Query query, Answer logged, Deadline deadline)
+      throws InterruptedException {
+    if (awaitTime(deadline) instanceof Refusal refusal) {
+      return new Answer.Refused(refusal);
+    }
+    MedianTime now = clock.now();
+    Answer answer = now.earliestMs() < logged.expiresAtMs() ? logged : answerLater(query, deadline);
+    // What is still there by the earliest time may have expired by the latest.
+    return answer.expiresAtMs() < now.latestMs() - MedianTime.TOLERANCE_MS
+        ? new Answer.Refused(parts.machine().clocksDiffer(now.doubtMs()))
+        : answer;
+  }
+
+  /// A shard's time is that of its log and stands still while nobody writes: an entry that does
+  /// nothing moves it on. Looking at the clock instead would show a value again after another
+  /// leader, whose clock is ahead, had called it expired.
+  private Answer answerLater(Query query, Deadline deadline) throws InterruptedException {
+    return switch (write(Command.Write.NOTHING, deadline)) {
+      case Outcome.Written _ -> answer(query);
+      case Outcome.Refused(var refusal) -> new Answer.Refused(refusal);
+      default -> new Answer.Refused(seat.noLeader());
+    };
+  }
+
+  private Answer answer(Query query) {
+    try {
+      return parts.machine().answer(query);
+    } catch (StorageException e) {
+      return new Answer.Refused(unreadable(e));
+    }
+  }
+
+  /// A read index of this shard that a majority confirms after this call; for the followers.
+  public CompletableFuture<Confirmation> confirmation() {
+    return confirmation
+        .ask(seat)
+        .thenApply(answer -> {
+          if (answer instanceof Confirmation.Confirmed(var readIndex)) {
+            parts.stateMachine().appenders().forEach(appender -> appender.tell(readIndex));
+          }
+          return answer;
+        });
+  }
+
+  /// The group as its leader knows it, confirmed by a majority after this call began.
+  public GroupReport confirmedGroup(Deadline deadline) throws InterruptedException {
+    return confirmation.confirm(seat, deadline) instanceof Confirmation.Denied(var refusal)
+        ? new GroupReport.Unconfirmed(refusal.message())
+        : seat.report(bytes());
+  }
+
+  /// Whether this replica takes itself for the leader.
+  public boolean leads() {
+    return seat.standing() instanceof Standing.Claim;
+  }
+
+  /// See [Seat#term].
+  public long term() {
+    return seat.term();
+  }
+
+  /// See [Seat#leader].
+  public @Nullable String leader() {
+    return seat.leader();
+  }
+
+  public Seat seat() {
+    return seat;
+  }
+
+  /// The group has read its log, and how it voted. Ratis shows it to everybody long before, and
+  /// says that its term is 0.
+  void opened(RaftServer.Division group) {
+    proposer.opened(group);
+    seat.opened(group);
+  }
+
+  ShardGroup group() {
+    return group;
+  }
+
+  public LocalReplica.Incarnation incarnation() {
+    return parts.incarnation();
+  }
+
+  public ShardStateMachine stateMachine() {
+    return parts.stateMachine();
+  }
+
+  /// How the replica stands; asks nobody.
+  public ReplicaReport report() {
+    String problem = problem();
+    RaftServer.Division division = problem == null ? seat.divisionOrNull() : null;
+    return new ReplicaReport(
+        shard(),
+        division == null
+            ? ReplicaReport.Role.QUARANTINED
+            : ReplicaReport.Role.of(division.getInfo()),
+        division == null ? -1 : division.getInfo().getCurrentTerm(),
+        leader(),
+        division == null ? -1 : division.getRaftLog().getLastCommittedIndex(),
+        applied.get(),
+        lag(),
+        parts.store().durable(),
+        lastVersion(),
+        logs.bytes(group.id()),
+        parts.store().stats(),
+        problem,
+        division == null ? List.of() : VotersOf.peerIds(division.getRaftConf()),
+        division == null ? List.of() : ReplicaReport.PeerProgress.of(division.getInfo()));
+  }
+
+  /// Held for as long as a change of the voters takes, up to a minute. Not the monitor: a replica
+  /// can fail meanwhile, and whoever tells it so must not wait.
+  ReentrantLock votersChange() {
+    return votersChange;
+  }
+
+  /// Begun once: who closes its group again waits for the same.
+  CompletableFuture<Void> removal(RaftGroups groups) {
+    CompletableFuture<Void> begun = removal == null ? groups.beginRemoval(seat.groupId()) : removal;
+    removal = begun;
+    return begun;
+  }
+
+  public RefusedWrites refusedWrites() {
+    return refusedWrites;
+  }
+
+  public Digests.@Nullable Digest digest(long index, Deadline deadline)
+      throws InterruptedException {
+    return applied.await(index, deadline) ? parts.digests().await(index, deadline) : null;
+  }
+
+  /// The version of the newest change.
+  public long lastVersion() {
+    return parts.store().lastSequence();
+  }
+
+  /// The shard's time: that of the last entry applied.
+  public long appliedAtMs() {
+    return parts.store().applied().timestampMs();
+  }
+
+  /// From 1 on, the store is written faster than it flushes.
+  public double pressure() {
+    return parts.store().pressure();
+  }
+
+  public int leases() {
+    return parts.machine().leases();
+  }
+
+  /// Holds the state still until the caller closes it.
+  public Snapshot snapshot() {
+    return parts.store().snapshot();
+  }
+
+  public Shard store() {
+    return parts.store();
+  }
+
+  /// Entries that the shard has committed, as far as this replica has heard, and that it has not
+  /// applied; -1 when it is closed or just being opened.
+  public long lag() {
+    try {
+      long committed =
+          seat.division().getCommitInfos().stream()
+              .mapToLong(CommitInfoProto::getCommitIndex)
+              .max()
+              .orElse(0);
+      return Math.max(0, committed - applied.get());
+    } catch (IOException _) {
+      return -1;
+    }
+  }
+
+  public ShardMachine machine() {
+    return parts.machine();
+  }
+
+  /// Waits until the state is as fresh as the level asks. Returns why that failed, or null.
+  public @Nullable Refusal awaitFresh(ReadLevel level, Deadline deadline)
+      throws InterruptedException {
+    return freshness.await(level, deadline);
+  }
+
+  /// Waits until a condition on the state holds, or the deadline passes.
+  public void awaitState(BooleanSupplier condition, Deadline deadline) throws InterruptedException {
+    for (long seen = applied.get();
+        !condition.getAsBoolean() && !deadline.isOver();
+        seen = applied.get()) {
+      applied.await(seen + 1, deadline);
+    }
+  }
+
+  /// Reports that the store could not be read, which closes the replica.
+  public Refusal unreadable(StorageException cause) {
+    parts.stateMachine().unreadable(cause);
+    return seat.unavailable();
+  }
+
+  /// Only a log entry ends a lease, and an idle shard has none.
+  public void endDueLeases() throws InterruptedException {
+    long endMs = parts.machine().nextLeaseEndMs();
+    Deadline deadline = Deadline.in(Duration.ofMillis(250));
+    if (endMs != Long.MAX_VALUE && awaitTime(deadline) == null && clock.needsEntry(endMs)) {
+      var _ = write(Command.Write.NOTHING, deadline); // the next round tries again
+    }
+  }
+
+  public long appliedIndex() {
+    return applied.get();
+  }
+
+  public void requestFlush() {
+    parts.stateMachine().requestFlush();
+  }
+
+  /// Why the replica has stopped for good; null while it serves, or is being opened.
+  public @Nullable String problem() {
+    return parts.incarnation().problem();
+  }
+
+  public void close() {
+    proposer.closed();
+    lane.close();
+  }
+}

@@ -1,0 +1,100 @@
+package io.ringhold.server.raft.replica;
+
+import io.ringhold.server.raft.group.VotersOf;
+import io.ringhold.server.raft.log.LogDirectories;
+import io.ringhold.server.time.Timing;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.LifeCycle;
+
+/// Looks at the Raft groups of this node's replicas, and says which have closed themselves.
+public final class ReplicaSupervisor implements AutoCloseable {
+  private static final Logger LOG = System.getLogger(ReplicaSupervisor.class.getName());
+
+  private final Supplier<List<Replica>> replicas;
+  private final LogDirectories logs;
+  private final long periodMs;
+
+  /// What the last look saw; only its own thread uses it.
+  private final Map<Integer, Committed> committed = new HashMap<>();
+
+  private final ScheduledExecutorService timer =
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().name("replica-supervisor").daemon().factory());
+
+  public ReplicaSupervisor(Supplier<List<Replica>> replicas, LogDirectories logs, Timing timing) {
+    this.periodMs = timing.replicaPeriod().toMillis();
+    this.replicas = replicas;
+    this.logs = logs;
+  }
+
+  public void start() {
+    var _ =
+        timer.scheduleWithFixedDelay(
+            () -> replicas.get().forEach(this::look), periodMs, periodMs, TimeUnit.MILLISECONDS);
+  }
+
+  /// Ratis closes a group by itself, for instance when it could not apply or flush, and says so
+  /// only in its log.
+  ///
+  /// It also closes the group of a replica without a vote when it hears no leader any more: of one
+  /// that has been voted out, but also of one that catches up to get its vote, or is just given it,
+  /// when the leader dies under it.
+  private void look(Replica replica) {
+    try {
+      RaftServer.Division division = replica.seat().division();
+      LifeCycle.State state = division.getInfo().getLifeCycleState();
+      if (replica.problem() == null
+          && (state.isClosingOrClosed()
+              || state == LifeCycle.State.EXCEPTION
+              || (state == LifeCycle.State.RUNNING && !division.getRaftLog().isOpened()))) {
+        if (votes(division.getRaftConf(), division.getId())) {
+          replica.incarnation().failed(new IOException("its Raft group has closed itself"));
+        } else {
+          replica.incarnation().hasNoVote();
+        }
+      } else if (replica.problem() == null && state == LifeCycle.State.RUNNING) {
+        noteSynced(replica, division.getRaftLog().getLastCommittedIndex());
+      }
+    } catch (IOException | RuntimeException e) {
+      LOG.log(Level.DEBUG, "shard={0} not looked at: {1}", replica.shard(), e.getMessage());
+    }
+  }
+
+  private record Committed(long index, boolean noted) {}
+
+  /// Ratis commits only what is synced here. While a log is written to, it shows by itself that all
+  /// but its last few entries were synced (see `LogTailRepair`). Once it has come to rest, a note
+  /// says so of these few as well.
+  private void noteSynced(Replica replica, long index) throws IOException {
+    Committed before = committed.put(replica.shard(), new Committed(index, false));
+    if (before != null && before.index() == index) {
+      if (!before.noted()) {
+        logs.noteSynced(replica.group().id(), index);
+      }
+      committed.put(replica.shard(), new Committed(index, true));
+    }
+  }
+
+  /// While voters change, a vote counts only for those who are in both configurations. A replica
+  /// that was copied here knows none until its shard's leader has added it.
+  static boolean votes(RaftConfiguration configuration, RaftPeerId self) {
+    return VotersOf.halves(configuration).stream().allMatch(half -> half.contains(self.toString()));
+  }
+
+  @Override
+  public void close() {
+    timer.shutdownNow();
+  }
+}

@@ -1,0 +1,18 @@
+package io.ringhold.server.raft.replica;
+
+import io.ringhold.server.shard.Answer;
+import io.ringhold.server.shard.Command;
+import io.ringhold.server.shard.Outcome;
+import io.ringhold.server.shard.Query;
+import io.ringhold.server.shard.ReadLevel;
+import io.ringhold.server.time.Deadline;
+
+/// What a shard's replica does for clients. It refuses what only the leader may do when it does not
+/// lead.
+public interface ShardReplica {
+  /// Blocks until the command is applied or surely will not be, or the deadline passes.
+  Outcome write(Command command, Deadline deadline) throws InterruptedException;
+
+  /// Blocks until the state is as fresh as the level asks, then answers from it.
+  Answer read(Query query, ReadLevel level, Deadline deadline) throws InterruptedException;
+}

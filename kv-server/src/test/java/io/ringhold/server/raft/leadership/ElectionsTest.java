@@ -1,0 +1,107 @@
+package io.ringhold.server.raft.leadership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.ringhold.server.raft.CatchUpTest;
+import io.ringhold.server.raft.SideBySide;
+import io.ringhold.server.raft.TestCluster;
+import io.ringhold.server.raft.replica.Replica;
+import io.ringhold.server.shard.Outcome;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A node leads only when it can serve, unless nobody else can.
+@SideBySide
+class ElectionsTest {
+  @TempDir Path root;
+
+  @Test
+  void aLeaderThatDoesNotGetToItsClientsHandsOverToOneThatDoes() throws Exception {
+    try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
+      String leader = settled(cluster);
+      List<String> others = TestCluster.othersThan(leader);
+      cluster.stuck.addAll(List.of(others.getFirst(), leader));
+      String next = cluster.awaitLeader(others);
+      assertThat(next).isEqualTo(others.getLast());
+      assertThat(cluster.put(next, "key", "value", TestCluster.TIMEOUT))
+          .isInstanceOf(Outcome.Written.class);
+    }
+  }
+
+  @Test
+  void withoutTheWatchdogItKeepsTheShard() throws Exception {
+    var weakness = new TestCluster.Weakness(UnaryOperator.identity(), false, false);
+    try (TestCluster cluster = new TestCluster(root, weakness)) {
+      String leader = settled(cluster);
+      cluster.stuck.add(leader);
+      await()
+          .during(TestCluster.TIMING.majoritySilence())
+          .atMost(TestCluster.TIMEOUT)
+          .until(() -> cluster.replica(leader).leads());
+    }
+  }
+
+  @Test
+  void aReplicaThatCouldNotServeYieldsOnlyToAFitOneAndNotForEver() throws Exception {
+    try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
+      String cold = TestCluster.othersThan(settled(cluster)).getFirst();
+      Replica replica = cluster.replica(cold);
+      var fitness = new Fitness(() -> !cluster.stuck.contains(cold));
+      var elections = new Elections(cluster.peersOf(cold), fitness, TestCluster.TIMING);
+      assertThat(elections.yields(replica)).isFalse();
+      cluster.stuck.addAll(TestCluster.NAMES);
+      assertThat(elections.yields(replica)).isFalse();
+      cluster.stuck.retainAll(List.of(cold));
+      elections.look(List.of(replica));
+      assertThat(elections.yields(replica)).isTrue();
+      await().atMost(TestCluster.TIMEOUT).until(() -> !elections.yields(replica));
+    }
+  }
+
+  /// The watchdog would also mend a wrong choice, so it is off.
+  @Test
+  void theFitFollowerSucceedsADeadLeaderAndOneThatIsNotFitStillCan() throws Exception {
+    var weakness = new TestCluster.Weakness(UnaryOperator.identity(), false, false);
+    try (TestCluster cluster = new TestCluster(root, weakness)) {
+      String leader = settled(cluster);
+      List<String> others = TestCluster.othersThan(leader);
+      cluster.stuck.addAll(List.of(others.getLast(), leader));
+      cluster.stop(leader);
+      assertThat(cluster.awaitLeader(others)).isEqualTo(others.getFirst());
+      cluster.start(leader);
+      cluster.stop(others.getFirst());
+      assertThat(cluster.awaitLeader()).isIn(cluster.stuck);
+    }
+  }
+
+  @Test
+  void followersWhoseConnectionsBreakKeepALeaderThatAnswers() throws Exception {
+    try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
+      String leader = settled(cluster);
+      long term = cluster.replica(leader).term();
+      cluster.firewall().breakConnections();
+      for (String follower : TestCluster.othersThan(leader)) {
+        await()
+            .pollDelay(Duration.ZERO)
+            .atMost(TestCluster.TIMEOUT)
+            .until(() -> cluster.raft(follower).candidate(TestCluster.SHARD).hasLostLeader());
+      }
+      assertThat(cluster.put(leader, "key", "value", TestCluster.TIMEOUT))
+          .isInstanceOf(Outcome.Written.class);
+      assertThat(cluster.replica(leader).term()).isEqualTo(term);
+    }
+  }
+
+  /// All have the same log, and have applied it.
+  private static String settled(TestCluster cluster) {
+    String leader = cluster.awaitLeader();
+    cluster.awaitFirstEntries();
+    TestCluster.NAMES.forEach(node -> CatchUpTest.awaitCaughtUp(cluster, node));
+    return leader;
+  }
+}

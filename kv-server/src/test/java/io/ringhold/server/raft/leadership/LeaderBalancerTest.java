@@ -1,0 +1,47 @@
+package io.ringhold.server.raft.leadership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.ringhold.server.raft.SideBySide;
+import io.ringhold.server.raft.TestCluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@SideBySide
+class LeaderBalancerTest {
+  @Test
+  void theNextPreferredNodeTakesOverWhenTheFirstIsDown(@TempDir Path root) throws IOException {
+    try (var cluster = new TestCluster(root, TestCluster.Weakness.none())) {
+      cluster.awaitFirstEntries();
+      String leader = cluster.awaitLeader();
+      List<String> others = TestCluster.othersThan(leader);
+      List<String> peerIds =
+          others.stream().map(name -> cluster.replica(name).seat().peerId()).toList();
+      cluster.stop(others.getFirst());
+
+      cluster.raft(leader).preferLeaders(Map.of(TestCluster.SHARD, peerIds));
+
+      await()
+          .atMost(TestCluster.TIMEOUT)
+          .until(() -> others.getLast().equals(cluster.replica(leader).leader()));
+    }
+  }
+
+  @Test
+  void oneNodeGetsItsShardsOneAfterTheOther() {
+    List<String> young = List.of("new");
+    List<String> old = List.of("old");
+    Map<Integer, List<String>> wishes = Map.of(1, young, 4, old, 7, young, 10, young, 11, old);
+    assertThat(List.of(1, 7, 10).stream().map(shard -> LeaderBalancer.checksBefore(shard, wishes)))
+        .isSorted()
+        .doesNotHaveDuplicates();
+    assertThat(LeaderBalancer.checksBefore(4, wishes))
+        .as("another node does not wait for it")
+        .isEqualTo(LeaderBalancer.checksBefore(1, wishes));
+  }
+}

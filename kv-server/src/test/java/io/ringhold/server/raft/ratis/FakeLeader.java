@@ -1,0 +1,130 @@
+package io.ringhold.server.raft.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringhold.server.raft.TestCluster;
+import io.ringhold.server.raft.group.ShardGroup;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.MetadataProto;
+import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.TermIndexProto;
+import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
+import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
+
+/// Sends a replica entries over its Raft port, in any order and as often as a test wants; and asks
+/// for its vote, as a rival of that leader.
+final class FakeLeader implements AutoCloseable {
+  /// No real one gets this far.
+  private static final long TERM = 1_000;
+
+  private final RaftRpcRequestProto addressed;
+  private final ByteString rival;
+  private final ManagedChannel channel;
+  private final StreamObserver<AppendEntriesRequestProto> requests;
+  private final BlockingQueue<AppendEntriesReplyProto> replies = new LinkedBlockingQueue<>();
+
+  FakeLeader(TestCluster cluster, String follower) {
+    ShardGroup founders = cluster.founders(follower);
+    this.addressed =
+        RaftRpcRequestProto.newBuilder()
+            .setRequestorId(ByteString.copyFromUtf8(founders.members().getLast().peerId()))
+            .setReplyId(cluster.server(follower).getId().toByteString())
+            .setRaftGroupId(
+                RaftGroupIdProto.newBuilder()
+                    .setId(RaftGroupId.valueOf(founders.id()).toByteString()))
+            .build();
+    this.rival = ByteString.copyFromUtf8(founders.members().get(1).peerId());
+    this.channel =
+        NettyChannelBuilder.forTarget(founders.members().getFirst().raftAddress())
+            .usePlaintext()
+            .build();
+    this.requests =
+        RaftServerProtocolServiceGrpc.newStub(channel)
+            .appendEntries(
+                new StreamObserver<>() {
+                  @Override
+                  public void onNext(AppendEntriesReplyProto reply) {
+                    replies.add(reply);
+                  }
+
+                  @Override
+                  public void onError(Throwable cause) {}
+
+                  @Override
+                  public void onCompleted() {}
+                });
+  }
+
+  void append(long first, long last) {
+    var request =
+        AppendEntriesRequestProto.newBuilder()
+            .setServerRequest(addressed)
+            .setLeaderTerm(TERM)
+            .addAllEntries(
+                LongStream.rangeClosed(first, last).mapToObj(FakeLeader::entry).toList());
+    if (first > 0) {
+      request.setPreviousLog(TermIndexProto.newBuilder().setTerm(TERM).setIndex(first - 1));
+    }
+    requests.onNext(request.build());
+  }
+
+  /// Returns when the replica has taken in all that was sent: a heartbeat is answered out of turn.
+  void awaitArrival() throws InterruptedException {
+    append(0, -1);
+    assertThat(confirmed()).isNegative();
+  }
+
+  /// Of a candidate of the next term, whose log ends at this entry.
+  RequestVoteRequestProto candidacy(long last) {
+    return RequestVoteRequestProto.newBuilder()
+        .setServerRequest(addressed.toBuilder().setRequestorId(rival))
+        .setCandidateTerm(TERM + 1)
+        .setCandidateLastEntry(TermIndexProto.newBuilder().setTerm(TERM).setIndex(last))
+        .build();
+  }
+
+  boolean isGranted(RequestVoteRequestProto candidacy) {
+    try {
+      return RaftServerProtocolServiceGrpc.newBlockingStub(channel)
+          .requestVote(candidacy)
+          .getServerReply()
+          .getSuccess();
+    } catch (StatusRuntimeException _) {
+      return false;
+    }
+  }
+
+  private static LogEntryProto entry(long index) {
+    return LogEntryProto.newBuilder()
+        .setTerm(TERM)
+        .setIndex(index)
+        .setMetadataEntry(MetadataProto.getDefaultInstance())
+        .build();
+  }
+
+  /// What the next reply says: the last entry that the replica has.
+  long confirmed() throws InterruptedException {
+    AppendEntriesReplyProto reply = replies.poll(TestCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    assertThat(reply).isNotNull().returns(AppendResult.SUCCESS, AppendEntriesReplyProto::getResult);
+    return reply.getMatchIndex();
+  }
+
+  @Override
+  public void close() {
+    channel.shutdownNow();
+  }
+}
