@@ -26,6 +26,7 @@
     <module>kv-server</module>
     <module>kv-client</module>
     <module>kv-backup</module>
+    <module>kv-tooling</module>
     <module>kv-cli</module>
     <module>kv-operator</module>
     <module>kv-verify</module>
@@ -155,6 +156,11 @@
       <dependency>
         <groupId>io.ringhold</groupId>
         <artifactId>kv-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.ringhold</groupId>
+        <artifactId>kv-tooling</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -24,6 +24,10 @@
       <artifactId>kv-storage</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.ringhold</groupId>
+      <artifactId>kv-tooling</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.rocksdb</groupId>
       <artifactId>rocksdbjni</artifactId>
       <version>11.8.1</version>

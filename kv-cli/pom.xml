@@ -28,6 +28,10 @@
       <artifactId>kv-storage</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.ringhold</groupId>
+      <artifactId>kv-tooling</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
       <version>${picocli.version}</version>
@@ -36,11 +40,6 @@
       <groupId>org.jline</groupId>
       <artifactId>jline</artifactId>
       <version>4.6.0</version>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-core</artifactId>
-      <version>${jackson.version}</version>
     </dependency>
   </dependencies>
 

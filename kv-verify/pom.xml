@@ -13,7 +13,17 @@
   <dependencies>
     <dependency>
       <groupId>io.ringhold</groupId>
+      <artifactId>kv-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.ringhold</groupId>
+      <artifactId>kv-tooling</artifactId>
+    </dependency>
+    <!-- Tests run commands and backups in their own JVM. -->
+    <dependency>
+      <groupId>io.ringhold</groupId>
       <artifactId>kv-cli</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.awaitility</groupId>

@@ -1,5 +1,6 @@
 package io.ringhold.bench;
 
+import io.ringhold.tooling.launch.Ports;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;

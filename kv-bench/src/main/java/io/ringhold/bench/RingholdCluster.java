@@ -1,6 +1,7 @@
 package io.ringhold.bench;
 
 import io.ringhold.client.KvClientOptions;
+import io.ringhold.tooling.launch.Ports;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;

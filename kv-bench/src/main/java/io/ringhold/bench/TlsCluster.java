@@ -12,6 +12,7 @@ import io.ringhold.client.KvException;
 import io.ringhold.client.Login;
 import io.ringhold.client.ScanRange;
 import io.ringhold.client.TlsFiles;
+import io.ringhold.tooling.launch.Ports;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;

@@ -1,6 +1,7 @@
 package io.ringhold.bench;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -11,6 +12,9 @@ import com.tngtech.archunit.lang.ArchRule;
     packages = "io.ringhold.bench",
     importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
+  @ArchTest
+  static final ArchRule noCycles = slices().matching("io.ringhold.(**)").should().beFreeOfCycles();
+
   @ArchTest
   static final ArchRule measuresWhatUsersUse =
       noClasses()

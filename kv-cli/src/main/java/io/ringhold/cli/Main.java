@@ -1,6 +1,6 @@
 package io.ringhold.cli;
 
-import io.ringhold.cli.console.Console;
+import io.ringhold.tooling.console.Console;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 

@@ -3,7 +3,7 @@ package io.ringhold.cli;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
-
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
@@ -11,6 +11,9 @@ import com.tngtech.archunit.lang.ArchRule;
 
 @AnalyzeClasses(packages = "io.ringhold.cli", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
+  @ArchTest
+  static final ArchRule noCycles = slices().matching("io.ringhold.(**)").should().beFreeOfCycles();
+
   @ArchTest
   static final ArchRule theCommandLineStandsOnTheClient =
       classes()
@@ -21,11 +24,11 @@ class ArchitectureTest {
               "org.jspecify..",
               "picocli..",
               "org.jline..",
-              "com.fasterxml.jackson.core..",
               "io.ringhold.cli..",
               "io.ringhold.client",
               "io.ringhold.backup",
               "io.ringhold.bytes",
+              "io.ringhold.tooling..",
               "io.ringhold.storage..");
 
   @ArchTest
@@ -57,8 +60,8 @@ class ArchitectureTest {
           .definedBy("io.ringhold.cli.shell")
           .whereLayer("shell")
           .mayOnlyBeAccessedByLayers("run")
-          .layer("console")
-          .definedBy("io.ringhold.cli.console")
+          .layer("display")
+          .definedBy("io.ringhold.cli.display")
           .whereLayer("run")
           .mayNotBeAccessedByAnyLayer()
           .whereLayer("commands")
@@ -66,7 +69,7 @@ class ArchitectureTest {
           .whereLayer("cluster")
           .mayOnlyBeAccessedByLayers("run")
           .whereLayer("local")
-          .mayOnlyBeAccessedByLayers("run", "commands")
+          .mayOnlyBeAccessedByLayers("run", "commands", "shell")
           .whereLayer("store")
           .mayOnlyBeAccessedByLayers("run")
           .whereLayer("moves")

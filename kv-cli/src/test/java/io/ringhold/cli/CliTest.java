@@ -4,10 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
-import io.ringhold.cli.console.Consoles;
-import io.ringhold.cli.console.Consoles.Recording;
-import io.ringhold.cli.console.ExitCode;
-import io.ringhold.cli.console.Utf8;
+import io.ringhold.cli.Consoles.Recording;
+import io.ringhold.tooling.console.ExitCode;
+import io.ringhold.tooling.console.Utf8;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.net.ServerSocket;

@@ -5,8 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
 import io.ringhold.api.v1.Entry;
-import io.ringhold.cli.console.Consoles;
-import io.ringhold.cli.console.Consoles.Recording;
+import io.ringhold.cli.Consoles.Recording;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

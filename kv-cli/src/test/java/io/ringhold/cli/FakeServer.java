@@ -34,7 +34,7 @@ import io.ringhold.api.v1.PutResponse;
 import io.ringhold.api.v1.Receipt;
 import io.ringhold.api.v1.ScanPage;
 import io.ringhold.api.v1.ScanRequest;
-import io.ringhold.cli.console.Utf8;
+import io.ringhold.tooling.console.Utf8;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.LinkedHashMap;

@@ -2,8 +2,7 @@ package io.ringhold.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringhold.cli.console.Consoles;
-import io.ringhold.cli.console.ExitCode;
+import io.ringhold.tooling.console.ExitCode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -1,5 +1,6 @@
 package io.ringhold.verify;
 
+import io.ringhold.tooling.launch.Ports;
 import java.io.IOException;
 import java.util.List;
 

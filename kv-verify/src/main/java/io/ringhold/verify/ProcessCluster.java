@@ -2,6 +2,7 @@ package io.ringhold.verify;
 
 import io.ringhold.client.KvClient;
 import io.ringhold.client.KvClientOptions;
+import io.ringhold.tooling.launch.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

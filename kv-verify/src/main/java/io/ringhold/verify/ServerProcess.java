@@ -1,6 +1,6 @@
 package io.ringhold.verify;
 
-import io.ringhold.cli.server.ServerCommand;
+import io.ringhold.tooling.launch.ServerCommand;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringhold.cli.Cli;
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.Json;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.json.Json;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

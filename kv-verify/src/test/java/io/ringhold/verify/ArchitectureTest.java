@@ -1,6 +1,7 @@
 package io.ringhold.verify;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -12,6 +13,9 @@ import com.tngtech.archunit.lang.ArchRule;
     importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
   @ArchTest
+  static final ArchRule noCycles = slices().matching("io.ringhold.(**)").should().beFreeOfCycles();
+
+  @ArchTest
   static final ArchRule theSystemIsUsedThroughItsPublicApisOnly =
       noClasses()
           .should()
@@ -19,9 +23,8 @@ class ArchitectureTest {
           .resideInAnyPackage(
               "io.ringhold.server..",
               "io.ringhold.storage..",
-              "io.ringhold.cli",
-              "io.ringhold.cli.command..",
-              "io.ringhold.cli.local..");
+              "io.ringhold.backup..",
+              "io.ringhold.cli..");
 
   @ArchTest
   static final ArchRule checkersSeeNothingButHistories =

@@ -1,10 +1,10 @@
 package io.ringhold.cli.access;
 
 import io.ringhold.cli.cluster.ChangeCommand;
-import io.ringhold.cli.console.Console;
 import io.ringhold.client.Access;
 import io.ringhold.client.KvAccess;
 import io.ringhold.client.KvAdmin;
+import io.ringhold.tooling.console.Console;
 
 /// A change of users or roles. Says which nodes do not know of it yet.
 abstract class AccessChange extends ChangeCommand<Access.Change> {

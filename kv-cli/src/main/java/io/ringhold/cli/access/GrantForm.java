@@ -1,11 +1,11 @@
 package io.ringhold.cli.access;
 
 import io.ringhold.cli.command.RecordForm;
-import io.ringhold.cli.console.Json;
-import io.ringhold.cli.console.Utf8;
 import io.ringhold.client.Access.Grant;
 import io.ringhold.client.Access.Role;
 import io.ringhold.client.ScanRange;
+import io.ringhold.tooling.console.Utf8;
+import io.ringhold.tooling.json.Json;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;

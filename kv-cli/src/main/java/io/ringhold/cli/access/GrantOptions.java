@@ -1,9 +1,9 @@
 package io.ringhold.cli.access;
 
 import io.ringhold.cli.command.RangeOption;
-import io.ringhold.cli.console.Failure;
 import io.ringhold.client.Access.Grant;
 import io.ringhold.client.Access.Permission;
+import io.ringhold.tooling.console.Failure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

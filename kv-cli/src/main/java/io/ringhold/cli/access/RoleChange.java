@@ -1,11 +1,11 @@
 package io.ringhold.cli.access;
 
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.Json;
 import io.ringhold.client.Access;
 import io.ringhold.client.Access.Grant;
 import io.ringhold.client.Access.Role;
 import io.ringhold.client.KvAccess;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.json.Json;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;

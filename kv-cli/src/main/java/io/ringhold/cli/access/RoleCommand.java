@@ -1,8 +1,8 @@
 package io.ringhold.cli.access;
 
-import io.ringhold.cli.console.Console;
 import io.ringhold.client.Access;
 import io.ringhold.client.Access.Role;
+import io.ringhold.tooling.console.Console;
 import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;

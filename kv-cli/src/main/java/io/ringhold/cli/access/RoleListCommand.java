@@ -1,9 +1,9 @@
 package io.ringhold.cli.access;
 
 import io.ringhold.cli.command.Connection;
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.ExitCode;
-import io.ringhold.cli.console.Table;
+import io.ringhold.cli.display.Table;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.ExitCode;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

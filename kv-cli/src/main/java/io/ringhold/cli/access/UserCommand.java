@@ -1,9 +1,9 @@
 package io.ringhold.cli.access;
 
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.Json;
-import io.ringhold.cli.console.Units;
 import io.ringhold.client.Access;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.Units;
+import io.ringhold.tooling.json.Json;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;

@@ -1,9 +1,9 @@
 package io.ringhold.cli.access;
 
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.Json;
 import io.ringhold.client.Access;
 import io.ringhold.client.KvAccess;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.json.Json;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

@@ -2,9 +2,9 @@ package io.ringhold.cli.backup;
 
 import io.ringhold.backup.Replay;
 import io.ringhold.backup.Repository;
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.ExitCode;
-import io.ringhold.cli.console.Json;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.ExitCode;
+import io.ringhold.tooling.json.Json;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;

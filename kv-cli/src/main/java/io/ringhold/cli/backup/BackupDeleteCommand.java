@@ -1,10 +1,10 @@
 package io.ringhold.cli.backup;
 
 import io.ringhold.backup.Retention;
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.ExitCode;
-import io.ringhold.cli.console.Json;
-import io.ringhold.cli.console.JsonOption;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.ExitCode;
+import io.ringhold.tooling.console.JsonOption;
+import io.ringhold.tooling.json.Json;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;

@@ -2,9 +2,9 @@ package io.ringhold.cli.backup;
 
 import io.ringhold.backup.LogShipper;
 import io.ringhold.cli.command.Connection;
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.Json;
-import io.ringhold.cli.console.Units;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.Units;
+import io.ringhold.tooling.json.Json;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,7 +1,7 @@
 package io.ringhold.cli.backup;
 
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.JsonOption;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.JsonOption;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

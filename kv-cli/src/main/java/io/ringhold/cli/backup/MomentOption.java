@@ -3,7 +3,7 @@ package io.ringhold.cli.backup;
 import io.ringhold.backup.Replay;
 import io.ringhold.backup.Repository;
 import io.ringhold.backup.Write;
-import io.ringhold.cli.console.Failure;
+import io.ringhold.tooling.console.Failure;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;

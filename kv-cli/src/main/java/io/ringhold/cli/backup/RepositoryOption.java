@@ -2,9 +2,9 @@ package io.ringhold.cli.backup;
 
 import io.ringhold.backup.Bucket;
 import io.ringhold.backup.Repository;
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.Failure;
-import io.ringhold.cli.console.Utf8;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.Failure;
+import io.ringhold.tooling.console.Utf8;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.ringhold.cli.backup;
 
-import io.ringhold.cli.console.Console;
+import io.ringhold.tooling.console.Console;
 import java.time.Duration;
 import java.util.function.Consumer;
 

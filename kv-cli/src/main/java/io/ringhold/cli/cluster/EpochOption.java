@@ -1,9 +1,9 @@
 package io.ringhold.cli.cluster;
 
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.moves.EpochRetry;
 import io.ringhold.client.KvAdmin;
 import io.ringhold.client.KvException;
+import io.ringhold.tooling.connection.EpochRetry;
+import io.ringhold.tooling.console.Console;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;

@@ -1,15 +1,15 @@
 package io.ringhold.cli.cluster;
 
 import io.ringhold.cli.command.Connection;
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.ExitCode;
-import io.ringhold.cli.console.Json;
-import io.ringhold.cli.console.Table;
+import io.ringhold.cli.display.Table;
 import io.ringhold.cli.moves.MoveForm;
 import io.ringhold.client.ClusterHealth;
 import io.ringhold.client.ClusterHealth.Level;
 import io.ringhold.client.ClusterHealth.Replica;
 import io.ringhold.client.ClusterHealth.Shard;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.ExitCode;
+import io.ringhold.tooling.json.Json;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;

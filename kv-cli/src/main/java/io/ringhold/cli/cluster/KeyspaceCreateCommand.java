@@ -1,10 +1,10 @@
 package io.ringhold.cli.cluster;
 
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.Failure;
-import io.ringhold.cli.console.Json;
 import io.ringhold.client.Keyspace;
 import io.ringhold.client.KvAdmin;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.Failure;
+import io.ringhold.tooling.json.Json;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;

@@ -1,11 +1,11 @@
 package io.ringhold.cli.cluster;
 
 import io.ringhold.cli.command.Connection;
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.ExitCode;
-import io.ringhold.cli.console.Table;
-import io.ringhold.cli.console.Units;
+import io.ringhold.cli.display.Table;
 import io.ringhold.client.Keyspace;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.ExitCode;
+import io.ringhold.tooling.console.Units;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

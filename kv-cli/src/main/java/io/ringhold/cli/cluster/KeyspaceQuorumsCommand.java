@@ -1,9 +1,9 @@
 package io.ringhold.cli.cluster;
 
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.Json;
 import io.ringhold.client.Keyspace;
 import io.ringhold.client.KvAdmin;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.json.Json;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;

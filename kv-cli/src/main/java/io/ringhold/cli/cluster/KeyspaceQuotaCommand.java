@@ -1,10 +1,10 @@
 package io.ringhold.cli.cluster;
 
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.Json;
-import io.ringhold.cli.console.Sizes;
+import io.ringhold.cli.display.Sizes;
 import io.ringhold.client.Keyspace;
 import io.ringhold.client.KvAdmin;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.json.Json;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

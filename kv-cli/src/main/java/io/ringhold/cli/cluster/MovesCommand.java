@@ -1,11 +1,7 @@
 package io.ringhold.cli.cluster;
 
 import io.ringhold.cli.command.Connection;
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.ExitCode;
-import io.ringhold.cli.console.Json;
-import io.ringhold.cli.console.Table;
-import io.ringhold.cli.console.Units;
+import io.ringhold.cli.display.Table;
 import io.ringhold.cli.moves.Drain;
 import io.ringhold.cli.moves.MoveForm;
 import io.ringhold.cli.moves.MoveSpeed;
@@ -13,6 +9,10 @@ import io.ringhold.client.Answer;
 import io.ringhold.client.ClusterState;
 import io.ringhold.client.KvAdmin;
 import io.ringhold.client.Move;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.ExitCode;
+import io.ringhold.tooling.console.Units;
+import io.ringhold.tooling.json.Json;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;

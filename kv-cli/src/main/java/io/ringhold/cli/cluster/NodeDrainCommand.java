@@ -1,10 +1,10 @@
 package io.ringhold.cli.cluster;
 
 import io.ringhold.cli.command.Connection;
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.ExitCode;
-import io.ringhold.cli.console.Json;
 import io.ringhold.cli.moves.Drain;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.ExitCode;
+import io.ringhold.tooling.json.Json;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -1,8 +1,8 @@
 package io.ringhold.cli.cluster;
 
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.Json;
 import io.ringhold.client.KvAdmin;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.json.Json;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 

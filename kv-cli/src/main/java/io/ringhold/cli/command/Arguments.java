@@ -1,8 +1,8 @@
 package io.ringhold.cli.command;
 
-import io.ringhold.cli.console.Json;
-import io.ringhold.cli.console.Utf8;
 import io.ringhold.client.Receipt;
+import io.ringhold.tooling.console.Utf8;
+import io.ringhold.tooling.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

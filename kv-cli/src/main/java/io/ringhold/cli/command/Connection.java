@@ -1,12 +1,12 @@
 package io.ringhold.cli.command;
 
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.CredentialOptions;
-import io.ringhold.cli.console.Failure;
-import io.ringhold.cli.console.JsonOption;
 import io.ringhold.cli.local.LastCluster;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.KvClientOptions;
+import io.ringhold.tooling.connection.CredentialOptions;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.Failure;
+import io.ringhold.tooling.console.JsonOption;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,12 +1,12 @@
 package io.ringhold.cli.command;
 
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.ExitCode;
-import io.ringhold.cli.console.Json;
-import io.ringhold.cli.console.Utf8;
 import io.ringhold.client.Deleted;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.Siblings;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.ExitCode;
+import io.ringhold.tooling.console.Utf8;
+import io.ringhold.tooling.json.Json;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

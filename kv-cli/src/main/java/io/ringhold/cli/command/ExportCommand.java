@@ -1,15 +1,15 @@
 package io.ringhold.cli.command;
 
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.ExitCode;
-import io.ringhold.cli.console.Interruption;
-import io.ringhold.cli.console.Json;
-import io.ringhold.cli.console.Meter;
-import io.ringhold.cli.console.Progress;
-import io.ringhold.cli.console.Units;
-import io.ringhold.cli.console.Utf8;
+import io.ringhold.cli.display.Interruption;
+import io.ringhold.cli.display.Meter;
+import io.ringhold.cli.display.Progress;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.NodeStatus.Replica;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.ExitCode;
+import io.ringhold.tooling.console.Units;
+import io.ringhold.tooling.console.Utf8;
+import io.ringhold.tooling.json.Json;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

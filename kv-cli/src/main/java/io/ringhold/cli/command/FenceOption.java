@@ -1,8 +1,8 @@
 package io.ringhold.cli.command;
 
-import io.ringhold.cli.console.Failure;
 import io.ringhold.client.Fence;
 import io.ringhold.client.KvClient;
+import io.ringhold.tooling.console.Failure;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 

@@ -1,6 +1,6 @@
 package io.ringhold.cli.command;
 
-import io.ringhold.cli.console.Failure;
+import io.ringhold.tooling.console.Failure;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;

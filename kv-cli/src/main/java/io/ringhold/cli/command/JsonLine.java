@@ -1,7 +1,7 @@
 package io.ringhold.cli.command;
 
-import io.ringhold.cli.console.Json;
-import io.ringhold.cli.console.Utf8;
+import io.ringhold.tooling.console.Utf8;
+import io.ringhold.tooling.json.Json;
 import java.util.List;
 
 /// One line of a file as JSON.

@@ -1,16 +1,16 @@
 package io.ringhold.cli.command;
 
 import io.ringhold.cli.command.Loader.Trouble;
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.ExitCode;
-import io.ringhold.cli.console.Failure;
-import io.ringhold.cli.console.Interruption;
-import io.ringhold.cli.console.Json;
-import io.ringhold.cli.console.Meter;
-import io.ringhold.cli.console.Progress;
-import io.ringhold.cli.console.Units;
+import io.ringhold.cli.display.Interruption;
+import io.ringhold.cli.display.Meter;
+import io.ringhold.cli.display.Progress;
 import io.ringhold.client.ClusterMap;
 import io.ringhold.client.KvException;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.ExitCode;
+import io.ringhold.tooling.console.Failure;
+import io.ringhold.tooling.console.Units;
+import io.ringhold.tooling.json.Json;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -1,6 +1,6 @@
 package io.ringhold.cli.command;
 
-import io.ringhold.cli.console.Meter;
+import io.ringhold.cli.display.Meter;
 import io.ringhold.client.ClusterMap;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.KvException;

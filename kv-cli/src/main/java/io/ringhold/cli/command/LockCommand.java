@@ -2,18 +2,18 @@ package io.ringhold.cli.command;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.ExitCode;
-import io.ringhold.cli.console.Failure;
-import io.ringhold.cli.console.Interruption;
-import io.ringhold.cli.console.Units;
-import io.ringhold.cli.console.Utf8;
+import io.ringhold.cli.display.Interruption;
 import io.ringhold.cli.lock.CallerEnvironment;
 import io.ringhold.cli.lock.Keeper;
 import io.ringhold.cli.lock.Keeper.Ending;
 import io.ringhold.cli.lock.Launch;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.Lease;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.ExitCode;
+import io.ringhold.tooling.console.Failure;
+import io.ringhold.tooling.console.Units;
+import io.ringhold.tooling.console.Utf8;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

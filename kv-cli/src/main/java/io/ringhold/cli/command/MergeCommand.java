@@ -1,9 +1,9 @@
 package io.ringhold.cli.command;
 
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.Utf8;
 import io.ringhold.client.AvailableKeyspace;
 import io.ringhold.client.Siblings;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.Utf8;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

@@ -1,11 +1,11 @@
 package io.ringhold.cli.command;
 
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.ExitCode;
-import io.ringhold.cli.console.Failure;
-import io.ringhold.cli.console.Json;
 import io.ringhold.client.KvException;
 import io.ringhold.client.Siblings;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.ExitCode;
+import io.ringhold.tooling.console.Failure;
+import io.ringhold.tooling.json.Json;
 import java.util.List;
 import java.util.function.IntSupplier;
 

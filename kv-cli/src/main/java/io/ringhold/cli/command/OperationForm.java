@@ -1,8 +1,8 @@
 package io.ringhold.cli.command;
 
-import io.ringhold.cli.console.Json;
 import io.ringhold.client.Condition;
 import io.ringhold.client.Operation;
+import io.ringhold.tooling.json.Json;
 import java.time.Duration;
 
 /// A line of a file for `batch`: `{"put":{...}}` or `{"delete":{...}}`, keys and values as in

@@ -6,8 +6,8 @@ import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static java.util.Objects.requireNonNull;
 
-import io.ringhold.cli.console.Failure;
-import io.ringhold.cli.console.Interruption;
+import io.ringhold.cli.display.Interruption;
+import io.ringhold.tooling.console.Failure;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.FileChannel;

@@ -1,7 +1,7 @@
 package io.ringhold.cli.command;
 
-import io.ringhold.cli.console.Utf8;
 import io.ringhold.client.ScanRange;
+import io.ringhold.tooling.console.Utf8;
 import java.util.Arrays;
 import picocli.CommandLine.Option;
 

@@ -1,9 +1,9 @@
 package io.ringhold.cli.command;
 
-import io.ringhold.cli.console.Json;
-import io.ringhold.cli.console.Utf8;
 import io.ringhold.client.Condition;
 import io.ringhold.client.Operation;
+import io.ringhold.tooling.console.Utf8;
+import io.ringhold.tooling.json.Json;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;

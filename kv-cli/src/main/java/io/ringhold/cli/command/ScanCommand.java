@@ -1,12 +1,12 @@
 package io.ringhold.cli.command;
 
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.ExitCode;
-import io.ringhold.cli.console.Failure;
-import io.ringhold.cli.console.Json;
-import io.ringhold.cli.console.Utf8;
 import io.ringhold.client.Entry;
 import io.ringhold.client.ScanRange;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.ExitCode;
+import io.ringhold.tooling.console.Failure;
+import io.ringhold.tooling.console.Utf8;
+import io.ringhold.tooling.json.Json;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.concurrent.Callable;

@@ -1,12 +1,12 @@
 package io.ringhold.cli.command;
 
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.ExitCode;
-import io.ringhold.cli.console.Json;
-import io.ringhold.cli.console.Table;
-import io.ringhold.cli.console.Units;
+import io.ringhold.cli.display.Table;
 import io.ringhold.client.ClusterMap.Shard;
 import io.ringhold.client.NodeStatus.Replica;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.ExitCode;
+import io.ringhold.tooling.console.Units;
+import io.ringhold.tooling.json.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,15 +1,15 @@
 package io.ringhold.cli.command;
 
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.ExitCode;
-import io.ringhold.cli.console.Failure;
-import io.ringhold.cli.console.Interruption;
-import io.ringhold.cli.console.Json;
-import io.ringhold.cli.console.Table;
-import io.ringhold.cli.console.Units;
-import io.ringhold.cli.console.Utf8;
+import io.ringhold.cli.display.Interruption;
+import io.ringhold.cli.display.Table;
 import io.ringhold.client.KvException;
 import io.ringhold.client.SqlResult;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.ExitCode;
+import io.ringhold.tooling.console.Failure;
+import io.ringhold.tooling.console.Units;
+import io.ringhold.tooling.console.Utf8;
+import io.ringhold.tooling.json.Json;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.Callable;

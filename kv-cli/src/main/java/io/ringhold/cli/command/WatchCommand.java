@@ -1,15 +1,15 @@
 package io.ringhold.cli.command;
 
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.Failure;
-import io.ringhold.cli.console.Interruption;
-import io.ringhold.cli.console.Json;
-import io.ringhold.cli.console.Utf8;
+import io.ringhold.cli.display.Interruption;
 import io.ringhold.client.Change;
 import io.ringhold.client.Entry;
 import io.ringhold.client.KvException;
 import io.ringhold.client.ScanRange;
 import io.ringhold.client.Watch;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.Failure;
+import io.ringhold.tooling.console.Utf8;
+import io.ringhold.tooling.json.Json;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

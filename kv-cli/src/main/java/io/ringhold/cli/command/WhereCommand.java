@@ -1,16 +1,16 @@
 package io.ringhold.cli.command;
 
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.ExitCode;
-import io.ringhold.cli.console.Failure;
-import io.ringhold.cli.console.Json;
-import io.ringhold.cli.console.Utf8;
 import io.ringhold.client.ClusterMap;
 import io.ringhold.client.ClusterMap.Node;
 import io.ringhold.client.ClusterMap.Shard;
 import io.ringhold.client.Keyspace;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.KvException;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.ExitCode;
+import io.ringhold.tooling.console.Failure;
+import io.ringhold.tooling.console.Utf8;
+import io.ringhold.tooling.json.Json;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.ringhold.cli.local;
 
-import io.ringhold.cli.console.Failure;
-import io.ringhold.cli.console.Json;
+import io.ringhold.tooling.console.Failure;
+import io.ringhold.tooling.json.Json;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -4,9 +4,9 @@ import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.Failure;
-import io.ringhold.cli.console.Json;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.Failure;
+import io.ringhold.tooling.json.Json;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;

@@ -1,7 +1,7 @@
 package io.ringhold.cli.local;
 
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.Failure;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.Failure;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
 

@@ -1,6 +1,5 @@
 package io.ringhold.cli.local;
 
-import io.ringhold.cli.console.StateDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,14 +1,14 @@
 package io.ringhold.cli.local;
 
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.ExitCode;
-import io.ringhold.cli.console.Failure;
-import io.ringhold.cli.console.Interruption;
-import io.ringhold.cli.console.JsonOption;
-import io.ringhold.cli.moves.EpochRetry;
+import io.ringhold.cli.display.Interruption;
 import io.ringhold.cli.moves.MoveWait;
 import io.ringhold.client.KvAdmin;
 import io.ringhold.client.Move;
+import io.ringhold.tooling.connection.EpochRetry;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.ExitCode;
+import io.ringhold.tooling.console.Failure;
+import io.ringhold.tooling.console.JsonOption;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;

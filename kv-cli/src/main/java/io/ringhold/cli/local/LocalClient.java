@@ -1,11 +1,11 @@
 package io.ringhold.cli.local;
 
-import io.ringhold.cli.console.Failure;
 import io.ringhold.client.Answer;
 import io.ringhold.client.ClusterState;
 import io.ringhold.client.ClusterState.MemberState;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.KvClientOptions;
+import io.ringhold.tooling.console.Failure;
 import java.time.Duration;
 
 /// Connects to the running nodes of a local cluster.

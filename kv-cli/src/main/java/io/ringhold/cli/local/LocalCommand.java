@@ -1,6 +1,6 @@
 package io.ringhold.cli.local;
 
-import io.ringhold.cli.console.Console;
+import io.ringhold.tooling.console.Console;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 

@@ -1,11 +1,11 @@
 package io.ringhold.cli.local;
 
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.ExitCode;
-import io.ringhold.cli.console.Json;
-import io.ringhold.cli.console.JsonOption;
-import io.ringhold.cli.console.Table;
-import io.ringhold.cli.console.Units;
+import io.ringhold.cli.display.Table;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.ExitCode;
+import io.ringhold.tooling.console.JsonOption;
+import io.ringhold.tooling.console.Units;
+import io.ringhold.tooling.json.Json;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

@@ -1,15 +1,15 @@
 package io.ringhold.cli.local;
 
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.ExitCode;
-import io.ringhold.cli.console.Failure;
-import io.ringhold.cli.console.Interruption;
-import io.ringhold.cli.console.JsonOption;
-import io.ringhold.cli.console.Units;
+import io.ringhold.cli.display.Interruption;
 import io.ringhold.client.Answer;
 import io.ringhold.client.ClusterHealth;
 import io.ringhold.client.ClusterHealth.Level;
 import io.ringhold.client.KvAdmin;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.ExitCode;
+import io.ringhold.tooling.console.Failure;
+import io.ringhold.tooling.console.JsonOption;
+import io.ringhold.tooling.console.Units;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.ringhold.cli.local;
 
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.ExitCode;
-import io.ringhold.cli.console.Failure;
-import io.ringhold.cli.console.Interruption;
-import io.ringhold.cli.console.JsonOption;
+import io.ringhold.cli.display.Interruption;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.ExitCode;
+import io.ringhold.tooling.console.Failure;
+import io.ringhold.tooling.console.JsonOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

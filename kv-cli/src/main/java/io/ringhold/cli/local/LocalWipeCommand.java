@@ -1,8 +1,8 @@
 package io.ringhold.cli.local;
 
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.ExitCode;
-import io.ringhold.cli.console.JsonOption;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.ExitCode;
+import io.ringhold.tooling.console.JsonOption;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

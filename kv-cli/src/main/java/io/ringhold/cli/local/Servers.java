@@ -1,8 +1,8 @@
 package io.ringhold.cli.local;
 
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.Failure;
-import io.ringhold.cli.server.ServerCommand;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.Failure;
+import io.ringhold.tooling.launch.ServerCommand;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

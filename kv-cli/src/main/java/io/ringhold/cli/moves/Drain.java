@@ -1,11 +1,11 @@
 package io.ringhold.cli.moves;
 
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.Failure;
-import io.ringhold.cli.console.Interruption;
+import io.ringhold.cli.display.Interruption;
 import io.ringhold.client.ClusterState;
 import io.ringhold.client.ClusterState.MemberState;
 import io.ringhold.client.KvAdmin;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.Failure;
 import java.util.List;
 
 /// Waits until a node that drains is proven to hold nothing. Ctrl-C ends the waiting, not the

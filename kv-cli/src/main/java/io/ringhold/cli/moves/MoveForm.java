@@ -1,9 +1,9 @@
 package io.ringhold.cli.moves;
 
-import io.ringhold.cli.console.Json;
-import io.ringhold.cli.console.Units;
 import io.ringhold.client.ClusterState;
 import io.ringhold.client.Move;
+import io.ringhold.tooling.console.Units;
+import io.ringhold.tooling.json.Json;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

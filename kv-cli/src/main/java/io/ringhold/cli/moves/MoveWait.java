@@ -1,11 +1,11 @@
 package io.ringhold.cli.moves;
 
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.Units;
 import io.ringhold.client.Answer;
 import io.ringhold.client.ClusterState;
 import io.ringhold.client.KvAdmin;
 import io.ringhold.client.Move;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.Units;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.function.Predicate;

@@ -1,6 +1,6 @@
 package io.ringhold.cli.shell;
 
-import io.ringhold.cli.console.Console;
+import io.ringhold.tooling.console.Console;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Model.CommandSpec;

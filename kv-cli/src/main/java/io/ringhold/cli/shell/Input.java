@@ -1,6 +1,6 @@
 package io.ringhold.cli.shell;
 
-import io.ringhold.cli.console.Failure;
+import io.ringhold.tooling.console.Failure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;

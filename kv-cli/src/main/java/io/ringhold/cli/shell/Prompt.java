@@ -2,10 +2,10 @@ package io.ringhold.cli.shell;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.ExitCode;
-import io.ringhold.cli.console.Failure;
-import io.ringhold.cli.console.StateDirectory;
+import io.ringhold.cli.local.StateDirectory;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.ExitCode;
+import io.ringhold.tooling.console.Failure;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.ringhold.cli.shell;
 
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.ExitCode;
-import io.ringhold.cli.console.Failure;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.ExitCode;
+import io.ringhold.tooling.console.Failure;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

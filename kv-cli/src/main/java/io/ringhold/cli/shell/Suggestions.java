@@ -1,10 +1,10 @@
 package io.ringhold.cli.shell;
 
 import io.ringhold.cli.command.Connection;
-import io.ringhold.cli.console.Utf8;
 import io.ringhold.client.Keyspace;
 import io.ringhold.client.KvException;
 import io.ringhold.client.ScanRange;
+import io.ringhold.tooling.console.Utf8;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

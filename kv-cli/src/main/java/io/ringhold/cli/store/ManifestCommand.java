@@ -1,16 +1,16 @@
 package io.ringhold.cli.store;
 
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.ExitCode;
-import io.ringhold.cli.console.Failure;
-import io.ringhold.cli.console.Json;
-import io.ringhold.cli.console.JsonOption;
-import io.ringhold.cli.console.Table;
-import io.ringhold.cli.console.Utf8;
+import io.ringhold.cli.display.Table;
 import io.ringhold.storage.io.DiskFileSystem;
 import io.ringhold.storage.manifest.LiveTables;
 import io.ringhold.storage.manifest.Manifest;
 import io.ringhold.storage.manifest.VersionEdit;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.ExitCode;
+import io.ringhold.tooling.console.Failure;
+import io.ringhold.tooling.console.JsonOption;
+import io.ringhold.tooling.console.Utf8;
+import io.ringhold.tooling.json.Json;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;

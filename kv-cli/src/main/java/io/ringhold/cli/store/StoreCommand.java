@@ -1,14 +1,14 @@
 package io.ringhold.cli.store;
 
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.ExitCode;
-import io.ringhold.cli.console.Failure;
-import io.ringhold.cli.console.JsonOption;
 import io.ringhold.storage.Durability;
 import io.ringhold.storage.EngineListener;
 import io.ringhold.storage.LocalStore;
 import io.ringhold.storage.LocalStoreOptions;
 import io.ringhold.storage.io.DiskFileSystem;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.ExitCode;
+import io.ringhold.tooling.console.Failure;
+import io.ringhold.tooling.console.JsonOption;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

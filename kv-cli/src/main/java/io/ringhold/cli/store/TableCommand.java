@@ -1,17 +1,17 @@
 package io.ringhold.cli.store;
 
 import io.ringhold.cli.command.RecordForm;
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.ExitCode;
-import io.ringhold.cli.console.Json;
-import io.ringhold.cli.console.JsonOption;
-import io.ringhold.cli.console.Utf8;
 import io.ringhold.storage.Versioned;
 import io.ringhold.storage.entry.EntryCursor;
 import io.ringhold.storage.entry.Span;
 import io.ringhold.storage.io.DiskFileSystem;
 import io.ringhold.storage.sstable.Table;
 import io.ringhold.storage.sstable.TableInfo;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.ExitCode;
+import io.ringhold.tooling.console.JsonOption;
+import io.ringhold.tooling.console.Utf8;
+import io.ringhold.tooling.json.Json;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;

@@ -1,14 +1,14 @@
 package io.ringhold.cli.store;
 
 import io.ringhold.cli.command.RecordForm;
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.ExitCode;
-import io.ringhold.cli.console.JsonOption;
-import io.ringhold.cli.console.Utf8;
 import io.ringhold.storage.WriteBatch;
 import io.ringhold.storage.io.DiskFileSystem;
 import io.ringhold.storage.wal.Frame;
 import io.ringhold.storage.wal.LogReader;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.ExitCode;
+import io.ringhold.tooling.console.JsonOption;
+import io.ringhold.tooling.console.Utf8;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;

@@ -3,8 +3,8 @@ package io.ringhold.cli.local;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ringhold.cli.console.Consoles;
-import io.ringhold.cli.console.Failure;
+import io.ringhold.cli.Consoles;
+import io.ringhold.tooling.console.Failure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

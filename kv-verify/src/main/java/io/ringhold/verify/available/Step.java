@@ -1,6 +1,6 @@
 package io.ringhold.verify.available;
 
-import io.ringhold.cli.console.Json;
+import io.ringhold.tooling.json.Json;
 import java.util.List;
 
 /// One operation of a client, with its answer.

@@ -1,9 +1,9 @@
 package io.ringhold.verify.history;
 
-import io.ringhold.cli.console.Json;
 import io.ringhold.client.Condition;
 import io.ringhold.client.ReadLevel;
 import io.ringhold.client.Receipt;
+import io.ringhold.tooling.json.Json;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

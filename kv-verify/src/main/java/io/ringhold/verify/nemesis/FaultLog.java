@@ -1,6 +1,6 @@
 package io.ringhold.verify.nemesis;
 
-import io.ringhold.cli.console.Json;
+import io.ringhold.tooling.json.Json;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,6 +1,6 @@
 package io.ringhold.verify.report;
 
-import io.ringhold.cli.console.Units;
+import io.ringhold.tooling.console.Units;
 import io.ringhold.verify.check.Violation;
 import io.ringhold.verify.history.Operation;
 import java.time.Duration;

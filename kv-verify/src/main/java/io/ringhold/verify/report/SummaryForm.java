@@ -1,8 +1,8 @@
 package io.ringhold.verify.report;
 
-import static io.ringhold.cli.console.Json.texts;
+import static io.ringhold.tooling.json.Json.texts;
 
-import io.ringhold.cli.console.Json;
+import io.ringhold.tooling.json.Json;
 import io.ringhold.verify.check.Violation;
 import java.time.Duration;
 import java.util.Locale;

@@ -2,8 +2,6 @@ package io.ringhold.verify.run;
 
 import static org.awaitility.Awaitility.await;
 
-import io.ringhold.cli.console.Json;
-import io.ringhold.cli.console.Units;
 import io.ringhold.client.AvailableKeyspace;
 import io.ringhold.client.ClusterState;
 import io.ringhold.client.Keyspace;
@@ -11,6 +9,8 @@ import io.ringhold.client.KvAdmin;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.KvException;
 import io.ringhold.client.NodeStatus.AvailableReplica;
+import io.ringhold.tooling.console.Units;
+import io.ringhold.tooling.json.Json;
 import io.ringhold.verify.ProcessCluster;
 import io.ringhold.verify.available.Clients;
 import io.ringhold.verify.available.KeyCheck;

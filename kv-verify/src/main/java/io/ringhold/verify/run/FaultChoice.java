@@ -2,7 +2,7 @@ package io.ringhold.verify.run;
 
 import static java.util.stream.Collectors.joining;
 
-import io.ringhold.cli.console.Failure;
+import io.ringhold.tooling.console.Failure;
 import io.ringhold.verify.nemesis.Kind;
 import io.ringhold.verify.nemesis.Need;
 import java.util.ArrayList;

@@ -1,14 +1,16 @@
 package io.ringhold.verify.run;
 
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.ExitCode;
-import io.ringhold.cli.console.Failure;
-import io.ringhold.cli.console.Json;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.ExitCode;
+import io.ringhold.tooling.console.Failure;
+import io.ringhold.tooling.json.Json;
+import java.lang.invoke.MethodHandleProxies;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
 import java.time.Duration;
 import java.util.List;
 import java.util.logging.Level;
 import java.util.logging.Logger;
-import org.jline.utils.Signals;
 import picocli.CommandLine;
 
 /// The process behind `./kv verify`.
@@ -32,9 +34,29 @@ public final class Main {
   /// it to them.
   private static Halt bySignals() {
     var halt = new Halt();
-    Signals.register("INT", () -> signalled(halt, INTERRUPTED));
-    Signals.register("TERM", () -> signalled(halt, TERMINATED));
+    onSignal("INT", () -> signalled(halt, INTERRUPTED));
+    onSignal("TERM", () -> signalled(halt, TERMINATED));
     return halt;
+  }
+
+  /// By reflection, because javac warns of `sun.misc.Signal` and no annotation silences that.
+  static void onSignal(String name, Runnable action) {
+    try {
+      Class<?> signal = Class.forName("sun.misc.Signal");
+      Class<?> handler = Class.forName("sun.misc.SignalHandler");
+      var run =
+          MethodHandles.publicLookup()
+              .findVirtual(Runnable.class, "run", MethodType.methodType(void.class));
+      var handle = MethodHandles.dropArguments(run.bindTo(action), 0, signal);
+      signal
+          .getMethod("handle", signal, handler)
+          .invoke(
+              null,
+              signal.getConstructor(String.class).newInstance(name),
+              MethodHandleProxies.asInterfaceInstance(handler, handle));
+    } catch (ReflectiveOperationException _) {
+      // With -Xrs the JVM hands out no signals. Then one ends the run without a verdict.
+    }
   }
 
   private static void signalled(Halt halt, int exitCode) {

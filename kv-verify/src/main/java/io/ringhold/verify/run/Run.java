@@ -2,13 +2,13 @@ package io.ringhold.verify.run;
 
 import static java.time.temporal.ChronoUnit.SECONDS;
 
-import io.ringhold.cli.moves.EpochRetry;
 import io.ringhold.client.Keyspace;
 import io.ringhold.client.KvAdmin;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.KvClientOptions;
 import io.ringhold.client.KvException;
 import io.ringhold.client.ReadLevel;
+import io.ringhold.tooling.connection.EpochRetry;
 import io.ringhold.verify.ProcessCluster;
 import io.ringhold.verify.ReplicaComparison;
 import io.ringhold.verify.check.Judgement;

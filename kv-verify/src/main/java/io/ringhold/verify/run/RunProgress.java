@@ -1,7 +1,7 @@
 package io.ringhold.verify.run;
 
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.Units;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.Units;
 import io.ringhold.verify.history.Operation;
 import java.time.Duration;
 import java.util.Map;

@@ -1,14 +1,14 @@
 package io.ringhold.verify.run;
 
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.CredentialOptions;
-import io.ringhold.cli.console.ExitCode;
-import io.ringhold.cli.console.Failure;
-import io.ringhold.cli.console.Json;
-import io.ringhold.cli.console.JsonOption;
-import io.ringhold.cli.console.Units;
 import io.ringhold.client.KvClientOptions;
 import io.ringhold.client.ReadLevel;
+import io.ringhold.tooling.connection.CredentialOptions;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.ExitCode;
+import io.ringhold.tooling.console.Failure;
+import io.ringhold.tooling.console.JsonOption;
+import io.ringhold.tooling.console.Units;
+import io.ringhold.tooling.json.Json;
 import io.ringhold.verify.available.KeyCheck;
 import io.ringhold.verify.check.Judgement;
 import io.ringhold.verify.check.SplitHistory;

@@ -2,13 +2,12 @@ package io.ringhold.verify.compatibility;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.ExitCode;
 import io.ringhold.client.KvException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
@@ -25,6 +24,7 @@ import picocli.CommandLine.Model.CommandSpec;
 /// `kv`, `kv verify` and the settings of a node as [Lines]. By reflection, because this also runs
 /// on released classes.
 final class Commands {
+  private static final String CLI = "io.ringhold.cli.Cli";
   private static final String VERIFY = "io.ringhold.verify.run.VerifyCommand";
   private static final Pattern JSON_FIELD = Pattern.compile("\\.with\\(\\s*\"(\\w+)\",");
   private static final Pattern VARIABLE = Pattern.compile("\"(RINGHOLD_[A-Z_]+)\"");
@@ -34,7 +34,7 @@ final class Commands {
 
   /// @param checkout whose classes are on the class path
   static SortedSet<String> of(Path checkout) throws IOException, ReflectiveOperationException {
-    Object cli = create("io.ringhold.cli.Cli");
+    Object cli = create(CLI);
     // Most commands are added only when they are needed.
     cli.getClass().getMethod("run", String[].class).invoke(cli, (Object) new String[] {"--help"});
     Field commands = cli.getClass().getDeclaredField("commands");
@@ -43,19 +43,27 @@ final class Commands {
     SortedSet<String> lines = lines("kv", ((CommandLine) commands.get(cli)).getCommandSpec());
     lines.addAll(lines("kv verify", new CommandLine(create(VERIFY)).getCommandSpec()));
     lines.addAll(exitCodes());
-    lines.addAll(names("JSON field of kv", JSON_FIELD, checkout, "cli"));
     lines.addAll(names("JSON field of kv verify", JSON_FIELD, checkout, "verify"));
-    lines.addAll(names("variable of kv", VARIABLE, checkout, "cli"));
+    for (String part : List.of("cli", "tooling")) {
+      lines.addAll(names("JSON field of kv", JSON_FIELD, checkout, part));
+      lines.addAll(names("variable of kv", VARIABLE, checkout, part));
+    }
     lines.addAll(names("setting of a node", SETTING, checkout, "server/ServerConfig.java"));
     return lines;
   }
 
+  /// Its package differs between releases.
+  private static Class<?> console() throws ClassNotFoundException {
+    return Class.forName(CLI).getConstructors()[0].getParameterTypes()[0];
+  }
+
   private static Object create(String type) throws ReflectiveOperationException {
-    var constructor = Class.forName(type).getDeclaredConstructor(Console.class);
+    var constructor = Class.forName(type).getDeclaredConstructor(console());
     constructor.setAccessible(true);
+    Constructor<?> console = console().getConstructors()[0];
     var nowhere = new PrintStream(OutputStream.nullOutputStream(), false, UTF_8);
     return constructor.newInstance(
-        new Console(
+        console.newInstance(
             InputStream.nullInputStream(),
             nowhere,
             nowhere,
@@ -104,11 +112,13 @@ final class Commands {
 
   private static SortedSet<String> exitCodes() throws ReflectiveOperationException {
     SortedSet<String> lines = new TreeSet<>();
-    for (Field code : ExitCode.class.getFields()) {
+    Class<?> codes = Class.forName(console().getPackageName() + ".ExitCode");
+    Method ofKind = codes.getMethod("of", KvException.Kind.class);
+    for (Field code : codes.getFields()) {
       lines.add("exit code %s = %s".formatted(code.getName(), code.get(null)));
     }
     for (KvException.Kind kind : KvException.Kind.values()) {
-      lines.add("exit code of the failure %s = %d".formatted(kind, ExitCode.of(kind)));
+      lines.add("exit code of the failure %s = %s".formatted(kind, ofKind.invoke(null, kind)));
     }
     for (Method method : Class.forName(VERIFY).getDeclaredMethods()) {
       if (method.getName().equals("exitCode")) {

@@ -2,8 +2,8 @@ package io.ringhold.verify.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.ExitCode;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.ExitCode;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;

@@ -3,7 +3,7 @@ package io.ringhold.verify.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.ringhold.cli.console.ExitCode;
+import io.ringhold.tooling.console.ExitCode;
 import io.ringhold.verify.history.HistoryReader;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,9 +2,9 @@ package io.ringhold.verify.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringhold.cli.console.Console;
-import io.ringhold.cli.console.ExitCode;
-import io.ringhold.cli.console.Json;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.ExitCode;
+import io.ringhold.tooling.json.Json;
 import io.ringhold.verify.Seeds;
 import io.ringhold.verify.Soak;
 import java.io.ByteArrayOutputStream;

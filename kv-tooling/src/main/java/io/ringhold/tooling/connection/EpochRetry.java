@@ -1,0 +1,34 @@
+package io.ringhold.tooling.connection;
+
+import io.ringhold.client.KvAdmin;
+import io.ringhold.client.KvException;
+import java.util.function.LongFunction;
+
+/// Makes changes for which the user has given no epoch.
+public final class EpochRetry {
+  private static final String EPOCH_OLD = "EPOCH_OLD";
+
+  /// The epoch also rises with each step of a move, so a change may be refused once or twice.
+  private static final int ATTEMPTS = 10;
+
+  private EpochRetry() {}
+
+  /// Makes a change on the epoch that is read just before.
+  public static <R> R change(KvAdmin admin, LongFunction<R> change) {
+    for (int attempt = 1; ; attempt++) {
+      long epoch = admin.cluster().known().epoch();
+      try {
+        return change.apply(epoch);
+      } catch (KvException e) {
+        if (!isOld(e) || attempt == ATTEMPTS) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /// Whether a change was refused, since the cluster has changed after the epoch that it named.
+  public static boolean isOld(KvException e) {
+    return e.kind() == KvException.Kind.REFUSED && e.reason().equals(EPOCH_OLD);
+  }
+}
