@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A JSON value, read strictly and written in exactly one way.
 ///
-/// [#parse] followed by [#toString] gives the *canonical text*: members of objects sorted by the
+/// [#parse] followed by `toString` gives the *canonical text*: members of objects sorted by the
 /// code points of their names, no whitespace, only quotation marks, backslashes and control
 /// characters escaped (in the short form if there is one), and numbers as they were written, so
 /// that none is rounded: `1.0`, `1` and `1e0` stay three different texts.
@@ -15,7 +15,7 @@ public sealed interface Json {
   record Text(String text) implements Json {
     @Override
     public String toString() {
-      return JsonWriter.write(this);
+      return JsonText.write(this);
     }
   }
 
@@ -48,14 +48,14 @@ public sealed interface Json {
   record Array(List<Json> elements) implements Json {
     @Override
     public String toString() {
-      return JsonWriter.write(this);
+      return JsonText.write(this);
     }
   }
 
   record Struct(Map<String, Json> members) implements Json {
     @Override
     public String toString() {
-      return JsonWriter.write(this);
+      return JsonText.write(this);
     }
 
     public @Nullable Json get(String name) {
@@ -95,6 +95,6 @@ public sealed interface Json {
   }
 
   static Json parse(String text) throws SyntaxException {
-    return JsonReader.read(text);
+    return JsonText.read(text);
   }
 }

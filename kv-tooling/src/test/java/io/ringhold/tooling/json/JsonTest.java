@@ -58,6 +58,12 @@ class JsonTest {
   }
 
   @Test
+  void writesTheDeepestValueInsideARecord() throws Exception {
+    String deepest = "[".repeat(1_000) + "]".repeat(1_000);
+    assertThat(Json.object().with("v", Json.parse(deepest))).hasToString("{\"v\":" + deepest + "}");
+  }
+
+  @Test
   void writesMembersInTheOrderInWhichTheyWereAdded() {
     assertThat(Json.object().with("z", 1).with("a", true).with("m", "x"))
         .hasToString("{\"z\":1,\"a\":true,\"m\":\"x\"}");

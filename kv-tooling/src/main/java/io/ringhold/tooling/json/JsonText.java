@@ -2,11 +2,14 @@ package io.ringhold.tooling.json;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonFactoryBuilder;
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.StreamWriteConstraints;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import io.ringhold.tooling.json.Json.Array;
 import io.ringhold.tooling.json.Json.Flag;
 import io.ringhold.tooling.json.Json.Null;
@@ -15,22 +18,62 @@ import io.ringhold.tooling.json.Json.Struct;
 import io.ringhold.tooling.json.Json.SyntaxException;
 import io.ringhold.tooling.json.Json.Text;
 import java.io.IOException;
+import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.TreeMap;
 
-/// Builds [Json] from text. Refuses what RFC 8259 leaves open: doubled names and halves of
-/// surrogate pairs.
-final class JsonReader {
+/// [Json] from text and to text, with Jackson. Refuses to read what RFC 8259 leaves open: doubled
+/// names and halves of surrogate pairs.
+final class JsonText {
   private static final JsonFactory STRICT =
       new JsonFactoryBuilder()
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
           // A literal is only copied, never computed with, so a long one costs no more than a
           // string.
           .streamReadConstraints(StreamReadConstraints.builder().maxNumberLength(1 << 20).build())
+          // Stored values are canonical text, so its bytes must never change.
+          .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE)
+          // A value that is as deep as may be read is printed inside a record.
+          .streamWriteConstraints(
+              StreamWriteConstraints.builder().maxNestingDepth(Integer.MAX_VALUE).build())
           .build();
 
-  private JsonReader() {}
+  private JsonText() {}
+
+  static String write(Json value) {
+    var text = new StringWriter();
+    try (JsonGenerator to = STRICT.createGenerator(text)) {
+      write(value, to);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return text.toString();
+  }
+
+  private static void write(Json value, JsonGenerator to) throws IOException {
+    switch (value) {
+      case Text(var text) -> to.writeString(text);
+      case Numeral(var literal) -> to.writeNumber(literal);
+      case Flag(var flag) -> to.writeBoolean(flag);
+      case Null() -> to.writeNull();
+      case Array(var elements) -> {
+        to.writeStartArray();
+        for (Json element : elements) {
+          write(element, to);
+        }
+        to.writeEndArray();
+      }
+      case Struct(var members) -> {
+        to.writeStartObject();
+        for (var member : members.entrySet()) {
+          to.writeFieldName(member.getKey());
+          write(member.getValue(), to);
+        }
+        to.writeEndObject();
+      }
+    }
+  }
 
   static Json read(String text) throws SyntaxException {
     try (JsonParser parser = STRICT.createParser(text)) {
@@ -77,7 +120,7 @@ final class JsonReader {
   }
 
   private static Struct objectOf(JsonParser parser) throws IOException, SyntaxException {
-    var members = new TreeMap<String, Json>(JsonReader::byCodePoint);
+    var members = new TreeMap<String, Json>(JsonText::byCodePoint);
     while (parser.nextToken() != JsonToken.END_OBJECT) {
       String name = wellFormed(parser.currentName());
       parser.nextToken();
