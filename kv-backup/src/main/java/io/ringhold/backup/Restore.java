@@ -294,8 +294,8 @@ public final class Restore {
         });
   }
 
-  private BatchWriter writer(Keyspace target, String done) {
-    return new BatchWriter(
+  private KeyspaceWriter writer(Keyspace target, String done) {
+    return new KeyspaceWriter(
         client,
         target,
         tooLarge::add,
@@ -323,7 +323,7 @@ public final class Restore {
   }
 
   /// Deletes the keys in front of a saved key, and skips that key.
-  private static void deleteBefore(byte[] saved, PeekingIterator<Entry> left, BatchWriter writer)
+  private static void deleteBefore(byte[] saved, PeekingIterator<Entry> left, KeyspaceWriter writer)
       throws InterruptedException {
     while (left.hasNext() && Arrays.compareUnsigned(left.peek().key(), saved) <= 0) {
       byte[] key = left.next().key();

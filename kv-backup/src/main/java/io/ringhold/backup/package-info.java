@@ -2,7 +2,7 @@
 ///
 /// [Backup] copies checkpoints into a [Repository], and [LogShipper] copies the changes behind
 /// them. [Replay] rebuilds a moment from both in a scratch directory, and [Restore] writes that to
-/// a cluster.
+/// a cluster, through the [BulkWriter] that `kv load` uses too.
 @NullMarked
 package io.ringhold.backup;
 

@@ -1,0 +1,194 @@
+package io.ringhold.backup;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/// Gathers items into batches, and stores those as fast as the cluster takes them: for a restore
+/// and for `kv load`.
+///
+/// The batches of a lane begin in the order of their items. After the first failure no further
+/// batch begins. One thread adds and finishes.
+public final class BulkWriter<T> implements AutoCloseable {
+  /// Of the items in all lanes. In a pod `kv` has 128 MiB of memory, and a value can have 1 MiB.
+  private static final int BYTES_MAX = 16 << 20;
+
+  /// Small batches cost the cluster almost as much as full ones, so a lane waits for more items.
+  private static final Duration LINGER = Duration.ofMillis(100);
+
+  /// The limits of each lane.
+  ///
+  /// @param atOnce batches that are under way. With one, a later item never overtakes an earlier
+  ///   one
+  /// @param waiting full batches that wait behind those
+  /// @param itemsMax of a batch
+  /// @param bytesMax of a batch, unless one item alone has more
+  public record Limits(int atOnce, int waiting, int itemsMax, int bytesMax) {}
+
+  /// Is called by several threads at once.
+  public interface Store<T> {
+    void store(List<T> batch) throws InterruptedException;
+  }
+
+  private record Item<T>(T value, long bytes) {}
+
+  private record Batch<T>(List<T> values, long bytes) {}
+
+  private enum State {
+    OPEN,
+    FINISHING,
+    STOPPED
+  }
+
+  private final Limits limits;
+  private final Store<T> store;
+  private final Consumer<Throwable> failed;
+  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+
+  /// Guards the fields below, and those of the lanes.
+  private final ReentrantLock lock = new ReentrantLock();
+
+  private final Condition room = lock.newCondition();
+  private final List<Lane> lanes;
+  private State state = State.OPEN;
+  private long heldBytes;
+
+  /// @param failed is told at once of what `store` throws
+  public BulkWriter(int lanes, Limits limits, Store<T> store, Consumer<Throwable> failed) {
+    this.limits = limits;
+    this.store = store;
+    this.failed = failed;
+    this.lanes = Stream.generate(() -> new Lane()).limit(lanes).toList();
+    for (Lane lane : this.lanes) {
+      for (int i = 0; i < limits.atOnce(); i++) {
+        threads.execute(lane::run);
+      }
+    }
+  }
+
+  /// Waits for a place in the lane. Returns false after a failure, when nothing more is taken.
+  public boolean add(int lane, T item, long bytes) throws InterruptedException {
+    lock.lock();
+    try {
+      Lane to = lanes.get(lane);
+      while (state == State.OPEN
+          && (to.has(limits.waiting()) || (heldBytes > 0 && heldBytes + bytes > BYTES_MAX))) {
+        room.await();
+      }
+      if (state == State.OPEN) {
+        to.add(new Item<>(item, bytes));
+      }
+      return state == State.OPEN;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Waits until all that was added is stored, or given up.
+  public void finish() throws InterruptedException {
+    become(State.FINISHING);
+    threads.shutdown();
+    var _ = threads.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
+  }
+
+  /// Waits for the batches that are under way, and drops the other items.
+  @Override
+  public void close() {
+    become(State.STOPPED);
+    threads.close();
+  }
+
+  private void become(State next) {
+    lock.lock();
+    try {
+      state = state == State.STOPPED ? state : next;
+      room.signal();
+      lanes.forEach(lane -> lane.work.signalAll());
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private final class Lane {
+    private final Queue<Item<T>> queue = new ArrayDeque<>();
+    private final Condition work = lock.newCondition();
+    private long queuedBytes;
+
+    boolean has(long batches) {
+      return queue.size() >= batches * limits.itemsMax()
+          || queuedBytes >= batches * limits.bytesMax();
+    }
+
+    /// When memory is short, to wait for more items would only hold up the one who adds them.
+    private boolean isDue() {
+      return has(1) || heldBytes > BYTES_MAX / 2;
+    }
+
+    void add(Item<T> item) {
+      queue.add(item);
+      queuedBytes += item.bytes();
+      heldBytes += item.bytes();
+      if (queue.size() == 1 || isDue()) {
+        work.signal();
+      }
+    }
+
+    void run() {
+      try {
+        for (Batch<T> batch = next(0); !batch.values().isEmpty(); batch = next(batch.bytes())) {
+          store.store(batch.values());
+        }
+      } catch (InterruptedException | RuntimeException | Error e) {
+        failed.accept(e); // else its items would be missing without a word
+        become(State.STOPPED);
+      }
+    }
+
+    /// At least one item, and those that come soon after it; none at the end.
+    private Batch<T> next(long storedBytes) throws InterruptedException {
+      lock.lock();
+      try {
+        heldBytes -= storedBytes;
+        room.signal();
+        long nanos = LINGER.toNanos();
+        while (state == State.OPEN && (queue.isEmpty() || (nanos > 0 && !isDue()))) {
+          if (queue.isEmpty()) {
+            work.await();
+            nanos = LINGER.toNanos();
+          } else {
+            nanos = work.awaitNanos(nanos);
+          }
+        }
+        return state == State.STOPPED ? new Batch<>(List.of(), 0) : take();
+      } finally {
+        lock.unlock();
+      }
+    }
+
+    private Batch<T> take() {
+      var values = new ArrayList<T>();
+      long bytes = 0;
+      while (values.size() < limits.itemsMax()
+          && queue.peek() instanceof Item<T> item
+          && (values.isEmpty() || bytes + item.bytes() <= limits.bytesMax())) {
+        values.add(queue.remove().value());
+        bytes += item.bytes();
+      }
+      queuedBytes -= bytes;
+      room.signal();
+      if (!queue.isEmpty()) {
+        work.signal();
+      }
+      return new Batch<>(values, bytes);
+    }
+  }
+}

@@ -1,0 +1,135 @@
+package io.ringhold.backup;
+
+import io.ringhold.api.admin.v1.Keyspace;
+import io.ringhold.client.KvClient;
+import io.ringhold.client.KvException;
+import io.ringhold.client.Operation;
+import io.ringhold.client.Scope;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// Applies the operations of a restore to one keyspace. Each key comes once, so batches may
+/// overtake each other. An AVAILABLE keyspace has no batches, so it gets a few single keys at a
+/// time.
+final class KeyspaceWriter implements AutoCloseable {
+  /// Only one batch waits, because the times to live in it do not run down meanwhile.
+  private static final BulkWriter.Limits STRONG = new BulkWriter.Limits(4, 1, 1_000, 512 << 10);
+
+  private static final BulkWriter.Limits AVAILABLE = new BulkWriter.Limits(4, 1, 32, 512 << 10);
+
+  private final KvClient client;
+  private final Keyspace keyspace;
+  private final Consumer<String> tooLarge;
+  private final LongConsumer progress;
+  private final AtomicLong applied = new AtomicLong();
+  private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+  private final BulkWriter<List<Operation>> keys;
+  private final List<Operation> ofKey = new ArrayList<>();
+  private long reported;
+
+  /// @param tooLarge see [AvailableWriter]
+  KeyspaceWriter(
+      KvClient client, Keyspace keyspace, Consumer<String> tooLarge, LongConsumer progress) {
+    this.tooLarge = tooLarge;
+    this.client = client;
+    this.keyspace = keyspace;
+    this.progress = progress;
+    keys =
+        new BulkWriter<>(
+            1,
+            keyspace.hasAvailable() ? AVAILABLE : STRONG,
+            this::apply,
+            e -> failure.compareAndSet(null, e));
+  }
+
+  /// The values of one key must follow each other. They stay in one batch.
+  void add(Operation operation) throws InterruptedException {
+    if (!ofKey.isEmpty() && !Arrays.equals(ofKey.getLast().key(), operation.key())) {
+      endKey();
+      report();
+    }
+    ofKey.add(operation);
+  }
+
+  /// Waits for all answers, and returns the number of operations.
+  long finish() throws InterruptedException {
+    if (!ofKey.isEmpty()) {
+      endKey();
+    }
+    keys.finish();
+    report();
+    return reported;
+  }
+
+  private void endKey() throws InterruptedException {
+    long bytes = 0;
+    for (Operation one : ofKey) {
+      bytes += one.key().length + (one instanceof Operation.Put put ? put.value().length : 0);
+    }
+    var _ = keys.add(0, List.copyOf(ofKey), bytes);
+    ofKey.clear();
+  }
+
+  private void report() {
+    if (failure.get() instanceof Throwable e) {
+      throw unchecked(e);
+    }
+    if (applied.get() > reported) {
+      reported = applied.get();
+      progress.accept(reported);
+    }
+  }
+
+  private void apply(List<List<Operation>> batch) throws InterruptedException {
+    List<Operation> operations = batch.stream().flatMap(List::stream).toList();
+    if (keyspace.hasAvailable()) {
+      singly(
+          batch,
+          new AvailableWriter(client.available(keyspace.getName()), keyspace, tooLarge)::apply);
+    } else if (!isApplied(operations)) {
+      // An earlier attempt of the restore has written some of the keys. They stay as they are.
+      singly(batch, this::isApplied);
+    }
+    applied.addAndGet(operations.size());
+  }
+
+  private static void singly(List<List<Operation>> batch, Consumer<List<Operation>> apply)
+      throws InterruptedException {
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (var call : batch.stream().map(key -> threads.submit(() -> apply.accept(key))).toList()) {
+        var _ = call.get();
+      }
+    } catch (ExecutionException e) {
+      throw unchecked(e.getCause());
+    }
+  }
+
+  private boolean isApplied(List<Operation> operations) {
+    try {
+      client.batch(keyspace.getName(), operations, Scope.PER_SHARD);
+      return true;
+    } catch (KvException e) {
+      if (!e.metadata().getOrDefault("part_reason", e.reason()).equals("CONDITION_FAILED")) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
+  private static RuntimeException unchecked(@Nullable Throwable e) {
+    return e instanceof KvException failure ? failure : new IllegalStateException(e);
+  }
+
+  @Override
+  public void close() {
+    keys.close();
+  }
+}
