@@ -1,6 +1,6 @@
 package io.ringhold.cli.access;
 
-import io.ringhold.cli.command.RecordForm;
+import io.ringhold.cli.records.RecordForm;
 import io.ringhold.client.Access.Grant;
 import io.ringhold.client.Access.Role;
 import io.ringhold.client.ScanRange;

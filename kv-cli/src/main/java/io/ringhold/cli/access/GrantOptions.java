@@ -1,6 +1,6 @@
 package io.ringhold.cli.access;
 
-import io.ringhold.cli.command.RangeOption;
+import io.ringhold.cli.options.RangeOption;
 import io.ringhold.client.Access.Grant;
 import io.ringhold.client.Access.Permission;
 import io.ringhold.tooling.console.Failure;

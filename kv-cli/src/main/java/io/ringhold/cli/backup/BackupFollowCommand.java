@@ -1,7 +1,7 @@
 package io.ringhold.cli.backup;
 
 import io.ringhold.backup.LogShipper;
-import io.ringhold.cli.command.Connection;
+import io.ringhold.cli.options.Connection;
 import io.ringhold.tooling.console.Console;
 import io.ringhold.tooling.console.Units;
 import io.ringhold.tooling.json.Json;

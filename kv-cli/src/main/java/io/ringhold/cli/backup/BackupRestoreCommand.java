@@ -2,8 +2,8 @@ package io.ringhold.cli.backup;
 
 import io.ringhold.backup.Replay;
 import io.ringhold.backup.Restore;
-import io.ringhold.cli.command.Connection;
 import io.ringhold.cli.display.Interruption;
+import io.ringhold.cli.options.Connection;
 import io.ringhold.tooling.console.Console;
 import io.ringhold.tooling.console.Failure;
 import io.ringhold.tooling.console.Units;

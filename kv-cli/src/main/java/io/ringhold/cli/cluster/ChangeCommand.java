@@ -1,6 +1,6 @@
 package io.ringhold.cli.cluster;
 
-import io.ringhold.cli.command.Connection;
+import io.ringhold.cli.options.Connection;
 import io.ringhold.client.KvAdmin;
 import io.ringhold.tooling.console.Console;
 import io.ringhold.tooling.console.ExitCode;

@@ -1,8 +1,8 @@
 package io.ringhold.cli.cluster;
 
-import io.ringhold.cli.command.Connection;
 import io.ringhold.cli.display.Table;
 import io.ringhold.cli.moves.MoveForm;
+import io.ringhold.cli.options.Connection;
 import io.ringhold.client.ClusterHealth;
 import io.ringhold.client.ClusterHealth.Level;
 import io.ringhold.client.ClusterHealth.Replica;

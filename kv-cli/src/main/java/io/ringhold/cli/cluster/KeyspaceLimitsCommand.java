@@ -1,6 +1,6 @@
 package io.ringhold.cli.cluster;
 
-import io.ringhold.cli.command.Connection;
+import io.ringhold.cli.options.Connection;
 import io.ringhold.client.ClusterState;
 import io.ringhold.client.Keyspace;
 import io.ringhold.tooling.console.Console;

@@ -1,7 +1,7 @@
 package io.ringhold.cli.cluster;
 
-import io.ringhold.cli.command.Connection;
 import io.ringhold.cli.display.Table;
+import io.ringhold.cli.options.Connection;
 import io.ringhold.client.Keyspace;
 import io.ringhold.tooling.console.Console;
 import io.ringhold.tooling.console.ExitCode;

@@ -1,10 +1,10 @@
 package io.ringhold.cli.cluster;
 
-import io.ringhold.cli.command.Connection;
 import io.ringhold.cli.display.Table;
 import io.ringhold.cli.moves.Drain;
 import io.ringhold.cli.moves.MoveForm;
 import io.ringhold.cli.moves.MoveSpeed;
+import io.ringhold.cli.options.Connection;
 import io.ringhold.client.Answer;
 import io.ringhold.client.ClusterState;
 import io.ringhold.client.KvAdmin;

@@ -1,7 +1,7 @@
 package io.ringhold.cli.cluster;
 
-import io.ringhold.cli.command.Connection;
 import io.ringhold.cli.display.Table;
+import io.ringhold.cli.options.Connection;
 import io.ringhold.client.Answer;
 import io.ringhold.client.ClusterHealth;
 import io.ringhold.client.ClusterState;

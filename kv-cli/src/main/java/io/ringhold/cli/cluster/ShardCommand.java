@@ -1,7 +1,7 @@
 package io.ringhold.cli.cluster;
 
-import io.ringhold.cli.command.Connection;
 import io.ringhold.cli.moves.MoveForm;
+import io.ringhold.cli.options.Connection;
 import io.ringhold.client.ClusterState;
 import io.ringhold.client.KvAdmin;
 import io.ringhold.client.Move;

@@ -3,7 +3,7 @@ package io.ringhold.cli.shell;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 
-import io.ringhold.cli.command.Connection;
+import io.ringhold.cli.options.Connection;
 import io.ringhold.tooling.console.Console;
 import io.ringhold.tooling.console.ExitCode;
 import io.ringhold.tooling.console.Failure;

@@ -1,6 +1,6 @@
 package io.ringhold.cli.shell;
 
-import io.ringhold.cli.command.Connection;
+import io.ringhold.cli.options.Connection;
 import io.ringhold.client.Keyspace;
 import io.ringhold.client.KvException;
 import io.ringhold.client.ScanRange;

@@ -2,7 +2,7 @@ package io.ringhold.cli.store;
 
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
-import io.ringhold.cli.command.RecordForm;
+import io.ringhold.cli.records.RecordForm;
 import io.ringhold.storage.Direction;
 import io.ringhold.storage.Durability;
 import io.ringhold.storage.LocalStore;

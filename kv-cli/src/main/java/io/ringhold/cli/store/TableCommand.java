@@ -1,6 +1,6 @@
 package io.ringhold.cli.store;
 
-import io.ringhold.cli.command.RecordForm;
+import io.ringhold.cli.records.RecordForm;
 import io.ringhold.storage.Versioned;
 import io.ringhold.storage.entry.EntryCursor;
 import io.ringhold.storage.entry.Span;

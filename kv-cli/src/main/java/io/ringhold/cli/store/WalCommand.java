@@ -1,6 +1,6 @@
 package io.ringhold.cli.store;
 
-import io.ringhold.cli.command.RecordForm;
+import io.ringhold.cli.records.RecordForm;
 import io.ringhold.storage.WriteBatch;
 import io.ringhold.storage.io.DiskFileSystem;
 import io.ringhold.storage.wal.Frame;

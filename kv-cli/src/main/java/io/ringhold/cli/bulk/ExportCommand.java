@@ -1,0 +1,163 @@
+package io.ringhold.cli.bulk;
+
+import io.ringhold.cli.display.Interruption;
+import io.ringhold.cli.display.Meter;
+import io.ringhold.cli.display.Progress;
+import io.ringhold.cli.options.Connection;
+import io.ringhold.cli.options.KeyspaceOption;
+import io.ringhold.cli.options.RangeOption;
+import io.ringhold.cli.options.ReadLevelOption;
+import io.ringhold.cli.records.RecordForm;
+import io.ringhold.cli.status.ClusterView;
+import io.ringhold.client.KvClient;
+import io.ringhold.client.NodeStatus.Replica;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.ExitCode;
+import io.ringhold.tooling.console.Units;
+import io.ringhold.tooling.console.Utf8;
+import io.ringhold.tooling.json.Json;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.zip.GZIPOutputStream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+@Command(
+    name = "export",
+    header = "Writes entries, sorted by key, in the form that load reads.",
+    description = {
+      "A value that is the canonical text of a JSON object, array, number, true, false or null is",
+      "written as JSON. Other text is written as a string. Bytes that are not UTF-8 are written as",
+      "key_base64 and value_base64. A value with a time to live gets expires_at_ms.",
+      "Leases, and the keys that are attached to them, are left out.",
+      "",
+      "This is not a snapshot: writes that happen during the export may be missing. FILE appears",
+      "only when it is complete, but a device or a pipe is written to directly. FILE is",
+      "compressed if its name ends in .gz."
+    })
+public final class ExportCommand implements Callable<Integer> {
+  private static final byte[] NEWLINE = {'\n'};
+
+  private final Console console;
+  private long leased;
+
+  @Parameters(
+      paramLabel = "FILE",
+      arity = "0..1",
+      defaultValue = "-",
+      description = "The file, or - for stdout (default).")
+  private String file = "-";
+
+  @Mixin private final RangeOption keys = new RangeOption();
+  @Mixin private final ReadLevelOption level = new ReadLevelOption();
+  @Mixin private final KeyspaceOption keyspace = new KeyspaceOption();
+  @Mixin private final Connection connection;
+
+  public ExportCommand(Console console) {
+    this.console = console;
+    connection = new Connection(console);
+  }
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    try (var client = connection.open()) {
+      long expected = keys.isAll() ? entriesAtMost(client) : 0; // of a part nobody knows
+      var written = new Meter(System::nanoTime);
+      try (var progress =
+              connection.json()
+                  ? null
+                  : Progress.start(console, "export", written, () -> fraction(written, expected));
+          var _ = Interruption.then(() -> interrupted(progress, written))) {
+        if (OutputFile.isStdout(file)) {
+          export(client, console.out(), written);
+        } else {
+          OutputFile.write(file, out -> exportToFile(client, out, written));
+        }
+      }
+      summarize(written);
+    }
+    return ExitCode.OK;
+  }
+
+  /// An upper limit for the progress bar: every write has a sequence number, but some writes were
+  /// overwritten later.
+  private static long entriesAtMost(KvClient client) throws InterruptedException {
+    ClusterView view = ClusterView.ask(client);
+    return view.map().shards().stream()
+        .flatMap(shard -> view.leader(shard.shard()).stream())
+        .map(Map.Entry::getValue)
+        .mapToLong(Replica::lastSequence)
+        .sum();
+  }
+
+  private static double fraction(Meter written, long expected) {
+    return expected <= 0 ? -1 : (double) written.done() / expected;
+  }
+
+  private void interrupted(@Nullable Progress progress, Meter written) {
+    if (progress != null) {
+      progress.close();
+    }
+    console.say("kv: interrupted; " + Units.count(written.done()) + " records were written");
+  }
+
+  private void exportToFile(KvClient client, OutputStream to, Meter written) throws IOException {
+    try (var out =
+        new BufferedOutputStream(
+            file.endsWith(".gz") ? new GZIPOutputStream(to, 1 << 16) : to, 1 << 16)) {
+      export(client, out, written);
+    }
+  }
+
+  private void export(KvClient client, OutputStream out, Meter written) {
+    try (var scan = level.scan(client, keyspace.name(), keys.range())) {
+      while (scan.hasNext()) {
+        var entry = scan.next();
+        if (scan.isLeased(entry)) {
+          leased++;
+          continue;
+        }
+        for (byte[] value : entry.values()) {
+          out.write(Utf8.bytes(RecordForm.of(entry.key(), value, entry.expiresAt()).toString()));
+          out.write(NEWLINE);
+          written.add(1);
+        }
+      }
+      out.flush();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void summarize(Meter written) {
+    if (connection.json()) {
+      String summary =
+          Json.object()
+              .with("records", written.done())
+              .with("leased_left_out", leased)
+              .with("millis", written.elapsed().toMillis())
+              .toString();
+      if (OutputFile.isStdout(file)) {
+        console.say(summary); // stdout has the records
+      } else {
+        console.line(summary);
+      }
+    } else {
+      console.say(
+          "exported %s records in %s (%s/s)%s"
+              .formatted(
+                  Units.count(written.done()),
+                  Units.duration(written.elapsed()),
+                  Units.count(written.perSecond()),
+                  leased == 0
+                      ? ""
+                      : "; leases and attached keys left out: " + Units.count(leased)));
+    }
+  }
+}

@@ -1,0 +1,161 @@
+package io.ringhold.cli.bulk;
+
+import io.ringhold.backup.BulkWriter;
+import io.ringhold.cli.display.Meter;
+import io.ringhold.cli.records.RecordForm;
+import io.ringhold.client.ClusterMap;
+import io.ringhold.client.KvClient;
+import io.ringhold.client.KvException;
+import io.ringhold.client.Operation;
+import io.ringhold.client.Scope;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executors;
+import org.jspecify.annotations.Nullable;
+
+/// Stores records as fast as the cluster takes them: in lanes, in which batches follow each other.
+/// A lane has records of one shard. If there are only a few shards, each has several lanes.
+///
+/// One batch of a lane is under way at a time, so that of two records with the same key the later
+/// one wins. A batch is retried under one request id for as long as the client's deadline allows,
+/// so a lost leader only pauses its lanes.
+///
+/// An AVAILABLE keyspace has no batches. Each record is added there to what its key holds.
+final class Loader {
+  private static final int ATTEMPTS = 5;
+  private static final BulkWriter.Limits LIMITS = new BulkWriter.Limits(1, 2, 250, 1 << 20);
+
+  /// With fewer lanes, a shard is idle between two batches. More are no faster.
+  private static final int LANES_MIN = 8;
+
+  /// A record and the line of the file that it stands in.
+  private record Numbered(long line, RecordForm.Parsed record) {}
+
+  /// Why the load ended early.
+  ///
+  /// @param line of the record that was refused; 0 when the cluster did not answer
+  record Trouble(long line, KvException cause) {}
+
+  private final KvClient client;
+  private final String keyspace;
+  private final ClusterMap map;
+  private final Meter stored;
+  private final InstantSource clock;
+  private final int lanesOfShard;
+  private final BulkWriter<Numbered> lanes;
+  private volatile @Nullable Trouble trouble;
+
+  Loader(KvClient client, String keyspace, ClusterMap map, Meter stored, InstantSource clock) {
+    this.clock = clock;
+    this.client = client;
+    this.keyspace = keyspace;
+    this.map = map;
+    this.stored = stored;
+    int shards = map.shards().size();
+    lanesOfShard = Math.ceilDiv(LANES_MIN, shards);
+    lanes = new BulkWriter<>(shards * lanesOfShard, LIMITS, this::store, this::giveUp);
+  }
+
+  /// Waits for a place in the lane. Returns false when there is [#trouble] and no further record
+  /// will be taken.
+  boolean add(long line, RecordForm.Parsed record) throws InterruptedException {
+    byte[] key = record.key();
+    int lane = map.shardOf(key) * lanesOfShard + Math.floorMod(Arrays.hashCode(key), lanesOfShard);
+    return trouble == null
+        && lanes.add(lane, new Numbered(line, record), (long) key.length + record.value().length);
+  }
+
+  /// Waits until all that was added is stored, or given up.
+  @Nullable Trouble finish() throws InterruptedException {
+    lanes.finish();
+    return trouble;
+  }
+
+  private synchronized void report(long line, KvException cause) {
+    Trouble first = trouble;
+    if (first == null || (first.line() > 0 && line > 0 && line < first.line())) {
+      trouble = new Trouble(line, cause);
+    }
+  }
+
+  /// Only when the cluster does not answer. After a refusal the lanes still store their records.
+  private void giveUp(Throwable e) {
+    report(
+        0,
+        e instanceof KvException cause
+            ? cause
+            : new KvException(
+                KvException.Kind.UNAVAILABLE, "CLIENT_FAILED", "kv failed: " + e, Map.of(), e));
+  }
+
+  private void store(List<Numbered> batch) {
+    Instant now = clock.instant();
+    try {
+      client.batch(
+          keyspace,
+          batch.stream().<Operation>map(numbered -> numbered.record().put(now)).toList(),
+          Scope.PER_SHARD);
+      stored.add(batch.size());
+    } catch (KvException e) {
+      if (e.kind() != KvException.Kind.REFUSED) {
+        throw e;
+      }
+      if (e.reason().equals("WRONG_MODE")) {
+        storeAvailable(batch);
+      } else {
+        storeSingly(batch);
+      }
+    }
+  }
+
+  private void storeAvailable(List<Numbered> batch) {
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      batch.forEach(numbered -> threads.execute(() -> storeAvailable(numbered)));
+    }
+    if (trouble instanceof Trouble(var line, var cause) && line == 0) {
+      throw cause;
+    }
+  }
+
+  private void storeAvailable(Numbered numbered) {
+    if (numbered.record().expiresAt() != null) {
+      String why = "it has a time to live, and the values of an AVAILABLE keyspace have none";
+      report(
+          numbered.line(),
+          new KvException(KvException.Kind.REFUSED, "WRONG_MODE", why, Map.of(), null));
+      return;
+    }
+    for (int attempt = 1; ; attempt++) {
+      try {
+        client.available(keyspace).put(numbered.record().key(), numbered.record().value(), "");
+        stored.add(1);
+        return;
+      } catch (KvException e) {
+        // A retry does no harm: equal values show once.
+        if (e.kind() != KvException.Kind.INDETERMINATE || attempt == ATTEMPTS) {
+          report(e.kind() == KvException.Kind.REFUSED ? numbered.line() : 0, e);
+          return;
+        }
+      }
+    }
+  }
+
+  /// The batch was refused because of one of its records. Single puts find out which one.
+  private void storeSingly(List<Numbered> batch) {
+    for (Numbered numbered : batch) {
+      try {
+        Operation.Put put = numbered.record().put(clock.instant());
+        client.put(keyspace, put.key(), put.value(), put.condition(), put.ttl());
+        stored.add(1);
+      } catch (KvException e) {
+        if (e.kind() != KvException.Kind.REFUSED) {
+          throw e;
+        }
+        report(numbered.line(), e);
+      }
+    }
+  }
+}

@@ -1,0 +1,102 @@
+package io.ringhold.cli.data;
+
+import io.ringhold.cli.options.Arguments;
+import io.ringhold.cli.options.Connection;
+import io.ringhold.cli.options.KeyspaceOption;
+import io.ringhold.cli.records.InputFile;
+import io.ringhold.cli.records.JsonLine;
+import io.ringhold.cli.records.MalformedException;
+import io.ringhold.client.BatchResult;
+import io.ringhold.client.Operation;
+import io.ringhold.client.Scope;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.ExitCode;
+import io.ringhold.tooling.console.Failure;
+import io.ringhold.tooling.json.Json;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+    name = "batch",
+    header = "Applies all operations in a file, or none of them.",
+    description = {
+      "Each line is a JSON object:",
+      "  {\"put\":{\"key\":\"{user1}name\",\"value\":\"Ada\"}}",
+      "  {\"put\":{\"key\":\"{user1}mail\",\"value\":\"a@b.c\",\"if_absent\":true}}   (or \"if_version\":N)",
+      "  {\"delete\":{\"key\":\"{user1}old\"}}",
+      "Without --per-shard all keys must have the same {tag}.",
+      "Nothing is applied when a line is malformed or a condition does not hold."
+    })
+public final class BatchCommand implements Callable<Integer> {
+  private final Console console;
+
+  @Parameters(paramLabel = "FILE", description = "The file, also in gzip, or - for stdin.")
+  private String file = "";
+
+  @Option(
+      names = "--per-shard",
+      description = "Allow any keys. Each shard applies all of its part or nothing.")
+  private boolean perShard;
+
+  @Mixin private final FenceOption fence = new FenceOption();
+  @Mixin private final KeyspaceOption keyspace = new KeyspaceOption();
+  @Mixin private final Connection connection;
+
+  public BatchCommand(Console console) {
+    this.console = console;
+    connection = new Connection(console);
+  }
+
+  @Override
+  public Integer call() {
+    List<Operation> operations = read();
+    try (var client = connection.open()) {
+      BatchResult result =
+          fence
+              .on(client)
+              .batch(keyspace.name(), operations, perShard ? Scope.PER_SHARD : Scope.ATOMIC);
+      if (connection.json()) {
+        console.line(json(result));
+      } else {
+        String receipts =
+            result.receipts().stream().map(Arguments::text).collect(Collectors.joining(" "));
+        console.line("OK " + operations.size() + " operations, receipts " + receipts);
+      }
+    }
+    return ExitCode.OK;
+  }
+
+  private List<Operation> read() {
+    var operations = new ArrayList<Operation>();
+    try (var in = InputFile.openUnpacked(file, console.in())) {
+      for (byte[] line = in.readLine(); line != null; line = in.readLine()) {
+        try {
+          operations.add(OperationForm.parse(JsonLine.parse(line)));
+        } catch (MalformedException e) {
+          throw in.malformed(e.what() + "; nothing was applied");
+        }
+      }
+      if (operations.isEmpty()) {
+        throw Failure.usage(in.name() + " contains no operation");
+      }
+    }
+    return operations;
+  }
+
+  private static Json json(BatchResult result) {
+    List<Json> receipts = result.receipts().stream().<Json>map(Arguments::json).toList();
+    List<Json> versions =
+        result.versions().stream()
+            .<Json>map(version -> new Json.Numeral(Long.toString(version)))
+            .toList();
+    return Json.object()
+        .with("receipts", new Json.Array(receipts))
+        .with("versions", new Json.Array(versions));
+  }
+}

@@ -1,0 +1,58 @@
+package io.ringhold.cli.data;
+
+import io.ringhold.cli.options.Connection;
+import io.ringhold.cli.records.RecordForm;
+import io.ringhold.client.KvException;
+import io.ringhold.client.Siblings;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.ExitCode;
+import io.ringhold.tooling.console.Failure;
+import io.ringhold.tooling.json.Json;
+import java.util.List;
+import java.util.function.IntSupplier;
+
+/// For commands that work on keyspaces of both modes.
+final class Modes {
+  private Modes() {}
+
+  /// Tries a STRONG keyspace first, so that those cost no extra request.
+  ///
+  /// @param needsStrong the user has given an option that only STRONG keyspaces have
+  /// @param needsAvailable the same for AVAILABLE ones
+  static int either(
+      boolean needsStrong, IntSupplier strong, boolean needsAvailable, IntSupplier available) {
+    if (needsStrong && needsAvailable) {
+      throw Failure.usage(
+          "--r, --w, --context and --replace are for AVAILABLE keyspaces, which have no conditions, times to live, fences or read levels");
+    }
+    if (!needsAvailable) {
+      try {
+        return strong.getAsInt();
+      } catch (KvException e) {
+        if (needsStrong || !isWrongMode(e)) {
+          throw e;
+        }
+      }
+    }
+    return available.getAsInt();
+  }
+
+  private static boolean isWrongMode(KvException e) {
+    return e.reason().equals("WRONG_MODE");
+  }
+
+  static Json.Struct json(Json.Struct record, Siblings siblings) {
+    return record.with("values", values(siblings.values())).with("context", siblings.context());
+  }
+
+  static Json values(List<byte[]> values) {
+    return new Json.Array(
+        values.stream().<Json>map(value -> RecordForm.withValue(Json.object(), value)).toList());
+  }
+
+  /// @param line what a person is told
+  static int written(Console console, Connection connection, Siblings siblings, String line) {
+    console.line(connection.json() ? json(Json.object(), siblings).toString() : line);
+    return ExitCode.OK;
+  }
+}

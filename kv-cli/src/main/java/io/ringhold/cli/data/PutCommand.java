@@ -1,0 +1,120 @@
+package io.ringhold.cli.data;
+
+import io.ringhold.cli.options.Arguments;
+import io.ringhold.cli.options.Connection;
+import io.ringhold.cli.options.KeyspaceOption;
+import io.ringhold.cli.records.InputFile;
+import io.ringhold.client.AvailableKeyspace;
+import io.ringhold.client.KvClient;
+import io.ringhold.client.Siblings;
+import io.ringhold.client.Written;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.ExitCode;
+import io.ringhold.tooling.console.Failure;
+import io.ringhold.tooling.console.Utf8;
+import io.ringhold.tooling.json.Json;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "put", header = "Writes one key.")
+public final class PutCommand implements Callable<Integer> {
+  private final Console console;
+
+  @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
+  private String key = "";
+
+  @Parameters(
+      index = "1",
+      arity = "0..1",
+      paramLabel = "VALUE",
+      description = "The value, or - to read it from stdin.")
+  private @Nullable String value;
+
+  @Option(names = "--file", paramLabel = "FILE", description = "Take the value from this file.")
+  private @Nullable String file;
+
+  @Option(
+      names = "--ttl",
+      paramLabel = "TIME",
+      description = "Time to live: 30s, 2m, 3h, 4d. The key is absent afterwards.")
+  private Duration ttl = Duration.ZERO;
+
+  @Option(
+      names = "--replace",
+      description = "AVAILABLE: read the key first, and supersede all its values.")
+  private boolean replaces;
+
+  @Mixin private final UpdateOptions update = new UpdateOptions();
+  @Mixin private final ConditionOption condition = new ConditionOption();
+  @Mixin private final FenceOption fence = new FenceOption();
+  @Mixin private final KeyspaceOption keyspace = new KeyspaceOption();
+  @Mixin private final Connection connection;
+
+  public PutCommand(Console console) {
+    this.console = console;
+    connection = new Connection(console);
+  }
+
+  @Override
+  public Integer call() {
+    byte[] bytes = bytes();
+    try (var client = connection.open()) {
+      return Modes.either(
+          condition.isGiven() || fence.isGiven() || !ttl.isZero(),
+          () -> put(client, bytes),
+          update.areGiven() || replaces,
+          () -> update(update.on(client, keyspace), bytes));
+    }
+  }
+
+  private int update(AvailableKeyspace available, byte[] bytes) {
+    if (replaces && !update.context().isEmpty()) {
+      throw Failure.usage("give either --context or --replace");
+    }
+    Siblings now =
+        replaces
+            ? available.replace(Utf8.bytes(key), bytes)
+            : available.put(Utf8.bytes(key), bytes, update.context());
+    int values = now.values().size();
+    return Modes.written(
+        console,
+        connection,
+        now,
+        values > 1
+            ? "OK; the key has %d siblings now. Resolve them with --context or --replace"
+                .formatted(values)
+            : "OK");
+  }
+
+  private int put(KvClient client, byte[] bytes) {
+    Written written =
+        fence.on(client).put(keyspace.name(), Utf8.bytes(key), bytes, condition.condition(), ttl);
+    if (connection.json()) {
+      console.line(
+          Json.object()
+              .with("version", written.version())
+              .with("receipt", Arguments.json(written.receipt())));
+    } else {
+      console.line(
+          "OK version " + written.version() + " receipt " + Arguments.text(written.receipt()));
+    }
+    return ExitCode.OK;
+  }
+
+  private byte[] bytes() {
+    if ((value == null) == (file == null)) {
+      throw Failure.usage("give either a VALUE or --file (see: kv put --help)");
+    }
+    if (value != null && !value.equals("-")) {
+      return Utf8.bytes(value);
+    }
+    try (var in = InputFile.open(file == null ? "-" : file, console.in())) {
+      return in.readAtMost(InputFile.VALUE_BYTES_MAX);
+    }
+  }
+}

@@ -1,0 +1,107 @@
+package io.ringhold.cli.data;
+
+import io.ringhold.cli.options.Connection;
+import io.ringhold.cli.options.KeyspaceOption;
+import io.ringhold.cli.options.RangeOption;
+import io.ringhold.cli.options.ReadLevelOption;
+import io.ringhold.cli.records.RecordForm;
+import io.ringhold.client.Entry;
+import io.ringhold.client.ScanRange;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.ExitCode;
+import io.ringhold.tooling.console.Failure;
+import io.ringhold.tooling.console.Utf8;
+import io.ringhold.tooling.json.Json;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+    name = "scan",
+    header = "Prints entries, sorted by key.",
+    description = {
+      "Each line is a key, a tab and a value. Keys are sorted as unsigned bytes.",
+      "Control characters, and bytes that are not text, appear as \\xNN; --json shows every byte.",
+      "To get the next page, give the last key of this one to --after (to --to with --reverse)."
+    })
+public final class ScanCommand implements Callable<Integer> {
+  private final Console console;
+
+  @Option(names = "--after", paramLabel = "KEY", description = "Start after this key.")
+  private String after = "";
+
+  @Option(
+      names = "--limit",
+      paramLabel = "N",
+      description = "At most this many entries (default: all).")
+  private long limit;
+
+  @Option(names = "--reverse", description = "Start with the last key.")
+  private boolean reverse;
+
+  @Option(names = "--keys-only", description = "Print no values.")
+  private boolean keysOnly;
+
+  @Mixin private final RangeOption keys = new RangeOption();
+  @Mixin private final ReadLevelOption level = new ReadLevelOption();
+  @Mixin private final KeyspaceOption keyspace = new KeyspaceOption();
+  @Mixin private final Connection connection;
+
+  public ScanCommand(Console console) {
+    this.console = console;
+    connection = new Connection(console);
+  }
+
+  @Override
+  public Integer call() {
+    ScanRange range = range();
+    try (var client = connection.open();
+        var scan = level.scan(client, keyspace.name(), range)) {
+      while (scan.hasNext()) {
+        print(scan.next());
+      }
+    }
+    return ExitCode.OK;
+  }
+
+  private void print(Entry entry) {
+    if (connection.json()) {
+      console.line(
+          keysOnly ? RecordForm.of(entry.key()).with("version", entry.version()) : json(entry));
+    } else {
+      String key = Utf8.visible(entry.key());
+      if (keysOnly) {
+        console.line(key);
+      } else {
+        entry.values().forEach(value -> console.line(key + "\t" + Utf8.visible(value)));
+      }
+    }
+  }
+
+  static Json.Struct json(Entry entry) {
+    Json.Struct record = RecordForm.of(entry.key(), entry.value()).with("version", entry.version());
+    if (!entry.siblings().isEmpty()) {
+      record.with("siblings", Modes.values(entry.siblings()));
+    }
+    Instant expiresAt = entry.expiresAt();
+    return expiresAt == null ? record : record.with("expires_at_ms", expiresAt.toEpochMilli());
+  }
+
+  /// All that the options have in common.
+  ScanRange range() {
+    if (limit < 0) {
+      throw Failure.usage("--limit must be 0 (all) or more, not " + limit);
+    }
+    ScanRange asked = keys.range();
+    byte[] first = asked.from();
+    if (!after.isEmpty()) {
+      byte[] last = Utf8.bytes(after);
+      // The next possible key has a zero byte more.
+      first = RangeOption.later(first, Arrays.copyOf(last, last.length + 1));
+    }
+    return new ScanRange(first, asked.to(), reverse, limit);
+  }
+}

@@ -1,0 +1,17 @@
+package io.ringhold.cli.options;
+
+import picocli.CommandLine.Option;
+
+/// Part of every command that reads or writes keys.
+public final class KeyspaceOption {
+  @Option(
+      names = "--keyspace",
+      paramLabel = "NAME",
+      defaultValue = "default",
+      description = "The keyspace (default: ${DEFAULT-VALUE}).")
+  private String name = "default";
+
+  public String name() {
+    return name;
+  }
+}

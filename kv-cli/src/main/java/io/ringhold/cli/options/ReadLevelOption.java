@@ -1,0 +1,59 @@
+package io.ringhold.cli.options;
+
+import io.ringhold.client.KvClient;
+import io.ringhold.client.ReadLevel;
+import io.ringhold.client.Receipt;
+import io.ringhold.client.Scan;
+import io.ringhold.client.ScanRange;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Option;
+
+/// Part of the commands that read. Without any of these a read is linearizable.
+public final class ReadLevelOption {
+  private static final class Choice {
+    @Option(
+        names = "--session",
+        required = true,
+        paramLabel = "S:T:I",
+        description = "From any replica that has reached this receipt.")
+    @Nullable Receipt session;
+
+    @Option(
+        names = "--bounded",
+        required = true,
+        paramLabel = "MS",
+        description = "From any replica whose state is at most this many ms old.")
+    int boundedMillis;
+
+    @Option(
+        names = "--stale",
+        required = true,
+        description = "From any replica, however old its state is.")
+    boolean stale;
+  }
+
+  @ArgGroup private @Nullable Choice choice;
+
+  public boolean isGiven() {
+    return choice != null;
+  }
+
+  /// Without a level it works in keyspaces of both modes.
+  public Scan scan(KvClient client, String keyspace, ScanRange range) {
+    return isGiven() ? client.scan(keyspace, range, level()) : client.scan(keyspace, range);
+  }
+
+  public ReadLevel level() {
+    if (choice == null) {
+      return ReadLevel.LINEARIZABLE;
+    }
+    if (choice.session != null) {
+      return ReadLevel.session(choice.session);
+    }
+    return choice.stale
+        ? ReadLevel.STALE
+        : ReadLevel.bounded(Duration.ofMillis(choice.boundedMillis));
+  }
+}

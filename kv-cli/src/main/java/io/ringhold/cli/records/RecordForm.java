@@ -1,0 +1,170 @@
+package io.ringhold.cli.records;
+
+import io.ringhold.client.Condition;
+import io.ringhold.client.Operation;
+import io.ringhold.tooling.console.Utf8;
+import io.ringhold.tooling.json.Json;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// A key and its value as one JSON object: the form of the lines that `load` reads and `export`
+/// writes.
+///
+/// ```
+/// {"key":"pkg/vim","value":{"Section":"editors"}}   the value is the canonical JSON text {"Section":"editors"}
+/// {"key":"greeting","value":"hello"}                the value is the five bytes hello
+/// {"key_base64":"/w==","value_base64":"AAE="}       bytes that are no UTF-8
+/// ```
+///
+/// Reading back what was written gives the same bytes. So a value is written as JSON only if it
+/// *is* canonical JSON text (see [Json]) of an object, array, number, `true`, `false` or `null`;
+/// all other UTF-8 is a string.
+public final class RecordForm {
+  /// Below it, a time is in another unit, and the record would be skipped as expired.
+  private static final long EXPIRY_MS_MIN = 100_000_000_000L;
+
+  /// @param expiresAt null = never
+  @SuppressWarnings("ArrayRecordComponent") // carried, never compared
+  public record Parsed(byte[] key, byte[] value, @Nullable Instant expiresAt) {
+    public boolean hasExpired(Instant now) {
+      return expiresAt != null && !expiresAt.isAfter(now);
+    }
+
+    /// With the time that is left, and never with zero, which means for ever.
+    public Operation.Put put(Instant now) {
+      Duration ttl =
+          expiresAt == null
+              ? Duration.ZERO
+              : Duration.ofMillis(Math.max(1, expiresAt.toEpochMilli() - now.toEpochMilli()));
+      return new Operation.Put(key, value, Condition.NONE, ttl);
+    }
+  }
+
+  private RecordForm() {}
+
+  /// @param now when a time to live begins
+  public static Parsed parse(Json.Struct record, Instant now) throws MalformedException {
+    JsonLine.refuseOthers(
+        record, "key", "key_base64", "value", "value_base64", "expires_at_ms", "ttl", "ttl_ms");
+    return new Parsed(key(record), value(record), expiry(record, now));
+  }
+
+  private static @Nullable Instant expiry(Json.Struct record, Instant now)
+      throws MalformedException {
+    List<String> given =
+        Stream.of("expires_at_ms", "ttl", "ttl_ms").filter(record.members()::containsKey).toList();
+    if (given.isEmpty()) {
+      return null;
+    }
+    if (given.size() > 1) {
+      throw new MalformedException("it may have only one of " + String.join(" and ", given));
+    }
+    String name = given.getFirst();
+    if (!(record.get(name) instanceof Json.Numeral(var literal))
+        || !literal.matches("[1-9]\\d{0,14}")) {
+      throw new MalformedException(
+          "\"%s\" is not a whole number of 1 to 15 digits above 0; leave it out for a value that never expires"
+              .formatted(name));
+    }
+    long number = Long.parseLong(literal);
+    if (name.equals("expires_at_ms") && number < EXPIRY_MS_MIN) {
+      throw new MalformedException(
+          "\"expires_at_ms\" is %d, which is before 1974; it counts milliseconds since 1970, not seconds"
+              .formatted(number));
+    }
+    return switch (name) {
+      case "ttl" -> now.plusSeconds(number);
+      case "ttl_ms" -> now.plusMillis(number);
+      default -> Instant.ofEpochMilli(number);
+    };
+  }
+
+  public static byte[] key(Json.Struct record) throws MalformedException {
+    byte[] key = bytes(record, "key");
+    if (key.length == 0) {
+      throw new MalformedException("the key is empty");
+    }
+    return key;
+  }
+
+  public static byte[] value(Json.Struct record) throws MalformedException {
+    return bytes(record, "value");
+  }
+
+  private static byte[] bytes(Json.Struct record, String name) throws MalformedException {
+    Json plain = record.get(name);
+    Json base64 = record.get(name + "_base64");
+    if ((plain == null) == (base64 == null)) {
+      throw new MalformedException(
+          "it must have either \"" + name + "\" or \"" + name + "_base64\"");
+    }
+    if (plain == null) {
+      return decoded(base64, name);
+    }
+    if (plain instanceof Json.Text(var text)) {
+      return Utf8.bytes(text);
+    }
+    if (name.equals("key")) {
+      throw new MalformedException("\"key\" is not a string");
+    }
+    return Utf8.bytes(plain.toString());
+  }
+
+  private static byte[] decoded(@Nullable Json base64, String name) throws MalformedException {
+    if (base64 instanceof Json.Text(var text)) {
+      try {
+        return Base64.getDecoder().decode(text);
+      } catch (IllegalArgumentException e) {
+        // said below
+      }
+    }
+    throw new MalformedException("\"" + name + "_base64\" is not base64 text");
+  }
+
+  /// The record with its key and value first; the caller may add members.
+  public static Json.Struct of(byte[] key, byte[] value) {
+    return withValue(of(key), value);
+  }
+
+  public static Json.Struct of(byte[] key, byte[] value, @Nullable Instant expiresAt) {
+    Json.Struct record = of(key, value);
+    return expiresAt == null ? record : record.with("expires_at_ms", expiresAt.toEpochMilli());
+  }
+
+  public static Json.Struct withValue(Json.Struct record, byte[] value) {
+    String text = Utf8.text(value);
+    return text == null
+        ? record.with("value_base64", Base64.getEncoder().encodeToString(value))
+        : record.with("value", canonicalOrText(text));
+  }
+
+  public static Json.Struct of(byte[] key) {
+    return with(Json.object(), "key", key);
+  }
+
+  /// Adds `name` with the text of `bytes`, or `name_base64` if they are no UTF-8.
+  public static Json.Struct with(Json.Struct json, String name, byte[] bytes) {
+    String text = Utf8.text(bytes);
+    return text == null
+        ? json.with(name + "_base64", Base64.getEncoder().encodeToString(bytes))
+        : json.with(name, text);
+  }
+
+  private static Json canonicalOrText(String text) {
+    if (!text.isEmpty() && "{[-0123456789tfn".indexOf(text.charAt(0)) >= 0) {
+      try {
+        Json value = Json.parse(text);
+        if (value.toString().equals(text)) {
+          return value;
+        }
+      } catch (Json.SyntaxException e) {
+        // then it is text
+      }
+    }
+    return new Json.Text(text);
+  }
+}
