@@ -1,5 +1,6 @@
 package io.ringhold.verify;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -18,6 +19,8 @@ import io.ringhold.client.Access.Quota;
 import io.ringhold.client.Condition;
 import io.ringhold.client.KvAccess;
 import io.ringhold.client.KvClient;
+import io.ringhold.fixtures.AccessMatrix;
+import io.ringhold.fixtures.Http2;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -185,7 +188,7 @@ class AbuseIT extends WithUsers {
   private void strangersDoNotLockOutHttp() throws Exception {
     SSLContext stranger = AUTHORITY.trusting(null, "TLSv1.3");
     for (int i = 0; i < HANDSHAKES; i++) {
-      SSLSocket socket = TlsIT.connect(port("HTTP"), stranger);
+      SSLSocket socket = Http2.connect(port("HTTP"), stranger);
       sockets.add(socket);
       socket.startHandshake();
     }
@@ -205,7 +208,7 @@ class AbuseIT extends WithUsers {
   }
 
   private void unreadMetrics() throws Exception {
-    SSLSocket socket = TlsIT.connect(port("MANAGEMENT"), AUTHORITY.trusting(null, "TLSv1.3"));
+    SSLSocket socket = Http2.connect(port("MANAGEMENT"), AUTHORITY.trusting(null, "TLSv1.3"));
     sockets.add(socket);
     SSLParameters withoutHttp2 = socket.getSSLParameters();
     withoutHttp2.setApplicationProtocols(new String[0]);
@@ -221,7 +224,7 @@ class AbuseIT extends WithUsers {
   }
 
   private Socket connect(SSLContext context) throws IOException {
-    Socket socket = TlsIT.connect(port("GRPC"), context);
+    Socket socket = Http2.connect(port("GRPC"), context);
     sockets.add(socket);
     return socket;
   }
@@ -231,7 +234,7 @@ class AbuseIT extends WithUsers {
         AUTHORITY.trusting(AUTHORITY.identity("uri:ringhold://verify/user/editor"), "TLSv1.3");
     for (int i = 0; i < 100; i++) {
       OutputStream out = connect(editor).getOutputStream();
-      out.write(TlsIT.HELLO);
+      out.write(Http2.HELLO.getBytes(US_ASCII));
       out.write(frame(SETTINGS, 0, 0, new byte[0]));
       out.write(frame(HEADERS, 0, 1, REQUEST));
     }
@@ -343,7 +346,7 @@ class AbuseIT extends WithUsers {
 
   private void flood(KvClient user, String name, IntFunction<byte[]> frames) throws Exception {
     Socket socket = connect(AUTHORITY.trusting(null, "TLSv1.3"));
-    socket.getOutputStream().write(TlsIT.HELLO);
+    socket.getOutputStream().write(Http2.HELLO.getBytes(US_ASCII));
     AtomicLong sent = new AtomicLong();
     Thread flooder =
         Thread.startVirtualThread(() -> {

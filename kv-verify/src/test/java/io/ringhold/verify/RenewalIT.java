@@ -3,6 +3,7 @@ package io.ringhold.verify;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ringhold.fixtures.Http2;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.security.cert.Certificate;
@@ -56,7 +57,7 @@ class RenewalIT extends WithUsers {
 
   private Certificate shown(String port) throws Exception {
     try (var socket =
-        TlsIT.connect(TlsIT.port(cluster.node(0), port), AUTHORITY.trusting(null, "TLSv1.3"))) {
+        Http2.connect(TlsIT.port(cluster.node(0), port), AUTHORITY.trusting(null, "TLSv1.3"))) {
       return socket.getSession().getPeerCertificates()[0];
     }
   }

@@ -1,6 +1,5 @@
 package io.ringhold.verify;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,7 +12,9 @@ import io.ringhold.client.Condition;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.ReadLevel;
 import io.ringhold.client.TlsFiles;
-import io.ringhold.verify.Authority.Identity;
+import io.ringhold.fixtures.Authority;
+import io.ringhold.fixtures.Authority.Identity;
+import io.ringhold.fixtures.Http2;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -27,8 +28,6 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLParameters;
-import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -36,12 +35,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Nodes with certificates, and everybody who has the wrong one.
 class TlsIT extends WithUsers {
   private static final byte[] KEY = "key".getBytes(UTF_8);
-
-  /// With this an HTTP/2 client begins; HTTP/1.1 answers to it, too.
-  static final byte[] HELLO = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(US_ASCII);
-
-  private static final int SETTINGS = 4;
-  private static final byte[] EMPTY_SETTINGS = {0, 0, 0, SETTINGS, 0, 0, 0, 0, 0};
 
   /// With files of its own: it must not show the unfit certificate that the nodes refuse.
   private KvClient client() {
@@ -69,13 +62,13 @@ class TlsIT extends WithUsers {
       int number = port(cluster.node(0), port.getValue());
       var let = new ArrayList<String>();
       note(let, "plain text", plain(number));
-      note(let, "TLS 1.2", secure(number, AUTHORITY.trusting(node, "TLSv1.2")));
-      note(let, "node", secure(number, AUTHORITY.trusting(node, "TLSv1.3")));
-      note(let, "no certificate", secure(number, AUTHORITY.trusting(null, "TLSv1.3")));
-      note(let, "guest", secure(number, AUTHORITY.trusting(guest, "TLSv1.3")));
-      note(let, "other cluster", secure(number, AUTHORITY.trusting(otherCluster, "TLSv1.3")));
-      note(let, "expired", secure(number, AUTHORITY.trusting(expired, "TLSv1.3")));
-      note(let, "stranger", secure(number, AUTHORITY.trusting(stranger, "TLSv1.3")));
+      note(let, "TLS 1.2", Http2.secure(number, AUTHORITY.trusting(node, "TLSv1.2")));
+      note(let, "node", Http2.secure(number, AUTHORITY.trusting(node, "TLSv1.3")));
+      note(let, "no certificate", Http2.secure(number, AUTHORITY.trusting(null, "TLSv1.3")));
+      note(let, "guest", Http2.secure(number, AUTHORITY.trusting(guest, "TLSv1.3")));
+      note(let, "other cluster", Http2.secure(number, AUTHORITY.trusting(otherCluster, "TLSv1.3")));
+      note(let, "expired", Http2.secure(number, AUTHORITY.trusting(expired, "TLSv1.3")));
+      note(let, "stranger", Http2.secure(number, AUTHORITY.trusting(stranger, "TLSv1.3")));
       answers.put(port.getKey(), let);
     }
 
@@ -110,56 +103,25 @@ class TlsIT extends WithUsers {
 
   static boolean plain(int port) throws IOException {
     try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-      return answers(socket);
+      return Http2.answers(socket);
     }
-  }
-
-  static boolean secure(int port, SSLContext context) throws IOException {
-    try (var socket = connect(port, context)) {
-      return answers(socket);
-    }
-  }
-
-  static SSLSocket connect(int port, SSLContext context) throws IOException {
-    var socket =
-        (SSLSocket) context.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), port);
-    SSLParameters parameters = socket.getSSLParameters();
-    parameters.setProtocols(new String[] {context.getProtocol()});
-    parameters.setApplicationProtocols(new String[] {"h2", "http/1.1"});
-    socket.setSSLParameters(parameters);
-    return socket;
   }
 
   /// When the TLS session of a new connection began, in milliseconds since 1970. Stays until the
   /// server has confirmed the settings: a ticket to resume the session comes before that.
   private static long sessionBegan(int port, SSLContext context) throws IOException {
-    try (var socket = connect(port, context)) {
+    try (var socket = Http2.connect(port, context)) {
       socket.setSoTimeout(10_000);
-      socket.getOutputStream().write(HELLO);
-      socket.getOutputStream().write(EMPTY_SETTINGS);
+      Http2.greet(socket);
       var frames = new DataInputStream(socket.getInputStream());
       boolean confirmed = false;
       while (!confirmed) {
         int lengthAndType = frames.readInt();
         int flags = frames.readByte();
         frames.skipNBytes(Integer.BYTES + (lengthAndType >>> 8));
-        confirmed = (lengthAndType & 0xff) == SETTINGS && flags == 1;
+        confirmed = (lengthAndType & 0xff) == Http2.SETTINGS && flags == 1;
       }
       return socket.getSession().getCreationTime();
-    }
-  }
-
-  /// Whether anything comes back that is no alert.
-  private static boolean answers(Socket socket) {
-    try {
-      socket.setSoTimeout(10_000);
-      socket.getOutputStream().write(HELLO);
-      socket.getOutputStream().write(EMPTY_SETTINGS);
-      int first = socket.getInputStream().read();
-      // 21: an alert of TLS, in plain text.
-      return first >= 0 && first != 21;
-    } catch (IOException _) {
-      return false;
     }
   }
 
@@ -214,8 +176,10 @@ class TlsIT extends WithUsers {
     try (var client = client()) {
       assertThat(client.get("", KEY, ReadLevel.LINEARIZABLE).entry()).isPresent();
     }
-    assertThat(secure(port(cluster.node(0), "RAFT"), next.trusting(renewed, "TLSv1.3"))).isTrue();
-    assertThat(secure(port(cluster.node(0), "RAFT"), next.trusting(old, "TLSv1.3"))).isFalse();
+    assertThat(Http2.secure(port(cluster.node(0), "RAFT"), next.trusting(renewed, "TLSv1.3")))
+        .isTrue();
+    assertThat(Http2.secure(port(cluster.node(0), "RAFT"), next.trusting(old, "TLSv1.3")))
+        .isFalse();
   }
 
   /// A resumed session would outlive the authority of its certificate, since nobody looks at that

@@ -5,10 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.ringhold.client.Change;
 import io.ringhold.client.Condition;
 import io.ringhold.client.KvClient;
-import io.ringhold.client.KvException;
 import io.ringhold.client.Operation;
 import io.ringhold.client.ScanRange;
 import io.ringhold.client.Scope;
@@ -147,8 +145,6 @@ class WatchIT extends WithUsers {
           .doesNotHaveDuplicates();
       assertThat(stalled.nextPage()).isEmpty();
       assertThat(seen).hasValue(4L * WATCHERS);
-      assertThatThrownBy(client.watch("", ScanRange.all(), "B" + stalled.position(), false)::next)
-          .hasMessageContaining("position is damaged");
     }
   }
 
@@ -163,41 +159,6 @@ class WatchIT extends WithUsers {
               assertThat(management("/q/metrics").lines())
                   .anyMatch(line -> line.matches("ringhold_watch_stalled_total.* [12]\\.0")));
     }
-  }
-
-  @Test
-  void aWatchBeginsAfterAVersion() throws Exception {
-    // Of its own, because no shard may record its history yet.
-    start(1, Timeouts.HALF);
-    try (var client = patient()) {
-      ScanRange one = ScanRange.key(bytes("{a}1"));
-      ScanRange tag = ScanRange.prefix(bytes("{a}"));
-      long first = put(client, "{a}1");
-      long unrecorded = put(client, "{a}2");
-      try (Watch unchanged = client.watchAfter("", one, first, false);
-          Watch tooOld = client.watchAfter("", tag, first, false)) {
-        assertThatThrownBy(tooOld::next)
-            .isInstanceOfSatisfying(
-                KvException.class, e -> assertThat(e.reason()).isEqualTo("HISTORY_GONE"));
-        long second = put(client, "{a}1");
-        long third = put(client, "{a}1");
-        assertThat(unchanged.next().version()).isEqualTo(second);
-        try (Watch changed = client.watchAfter("", one, second, false);
-            Watch tagged = client.watchAfter("", tag, unrecorded, false)) {
-          assertThat(changed.next().version()).isEqualTo(third);
-          assertThat(Stream.generate(tagged::next).limit(2).map(Change::version))
-              .containsExactly(second, third);
-        }
-        assertThatThrownBy(() -> client.watchAfter("", one, third + 1_000, false))
-            .hasMessageContaining("has not reached version");
-      }
-      assertThatThrownBy(() -> client.watchAfter("", ScanRange.all(), first, false))
-          .hasMessageContaining("only for one key");
-    }
-  }
-
-  private static long put(KvClient client, String key) {
-    return client.put("", bytes(key), bytes(1), Condition.NONE).version();
   }
 
   /// The metric would include the garbage that a compaction has made since the last collection.

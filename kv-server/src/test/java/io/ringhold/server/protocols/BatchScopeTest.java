@@ -1,14 +1,10 @@
-package io.ringhold.server;
+package io.ringhold.server.protocols;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
-import io.grpc.ManagedChannel;
-import io.grpc.ManagedChannelBuilder;
-import io.quarkus.test.common.WithTestResource;
 import io.quarkus.test.junit.QuarkusTest;
 import io.ringhold.api.v1.BatchRequest;
 import io.ringhold.api.v1.BatchRequest.Scope;
@@ -17,40 +13,23 @@ import io.ringhold.api.v1.GetRequest;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.ring.Sharding;
 import io.ringhold.server.wire.ErrorReader;
-import java.time.Duration;
+import java.io.IOException;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.eclipse.microprofile.config.inject.ConfigProperty;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// Which keys one batch may have. The clients of the first release name no scope.
 @QuarkusTest
-@WithTestResource(OneNode.class)
-class BatchScopeTest {
+@SuppressWarnings("NullAway.Init")
+class BatchScopeTest extends OnSecureNode {
   private static final Sharding SHARDS = Sharding.equal(4);
 
-  private final ManagedChannel channel;
-  private final KvGrpc.KvBlockingStub kv;
-
-  BatchScopeTest(@ConfigProperty(name = "quarkus.grpc.server.test-port") int grpcPort) {
-    this.channel = ManagedChannelBuilder.forAddress("127.0.0.1", grpcPort).usePlaintext().build();
-    this.kv = KvGrpc.newBlockingStub(channel);
-  }
+  private KvGrpc.KvBlockingStub kv;
 
   @BeforeEach
-  void untilReady() {
-    List<String> keys = List.of(keyIn(0, "ready"), keyIn(1, "ready"));
-    await()
-        .atMost(Duration.ofSeconds(60))
-        .ignoreExceptions()
-        .untilAsserted(() -> put(Scope.PER_SHARD, keys));
-  }
-
-  @AfterEach
-  void disconnect() {
-    channel.shutdownNow();
+  void asAdministrator() throws IOException {
+    kv = KvGrpc.newBlockingStub(node.channel("admin"));
   }
 
   @Test

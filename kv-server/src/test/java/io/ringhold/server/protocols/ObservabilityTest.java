@@ -1,4 +1,4 @@
-package io.ringhold.server;
+package io.ringhold.server.protocols;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,14 +8,12 @@ import com.google.protobuf.ByteString;
 import grpc.health.v1.HealthGrpc;
 import grpc.health.v1.HealthOuterClass.HealthCheckRequest;
 import grpc.health.v1.HealthOuterClass.HealthCheckResponse.ServingStatus;
-import io.grpc.ManagedChannel;
-import io.grpc.ManagedChannelBuilder;
+import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.reflection.v1.ServerReflectionResponse;
 import io.grpc.stub.StreamObserver;
-import io.quarkus.test.common.WithTestResource;
 import io.quarkus.test.junit.QuarkusTest;
 import io.ringhold.api.admin.v1.AdminGrpc;
 import io.ringhold.api.admin.v1.FlushRequest;
@@ -23,10 +21,6 @@ import io.ringhold.api.v1.GetRequest;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.api.v1.PutRequest;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,8 +32,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.eclipse.microprofile.config.inject.ConfigProperty;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -47,33 +39,17 @@ import org.junit.jupiter.api.Test;
 /// What a monitoring system sees of one real node. It counts calls, so it has the node first.
 @Order(1)
 @QuarkusTest
-@WithTestResource(OneNode.class)
-class ObservabilityTest {
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
+@SuppressWarnings("NullAway.Init")
+class ObservabilityTest extends OnSecureNode {
   private static final Path OPERATIONS = Path.of("../docs/operations.md");
 
-  private final int managementPort;
-  private final ManagedChannel channel;
-  private final KvGrpc.KvBlockingStub kv;
-
-  ObservabilityTest(
-      @ConfigProperty(name = "quarkus.grpc.server.test-port") int grpcPort,
-      @ConfigProperty(name = "quarkus.management.test-port") int managementPort) {
-    this.managementPort = managementPort;
-    this.channel = ManagedChannelBuilder.forAddress("127.0.0.1", grpcPort).usePlaintext().build();
-    this.kv = KvGrpc.newBlockingStub(channel);
-  }
+  private Channel channel;
+  private KvGrpc.KvBlockingStub kv;
 
   @BeforeEach
-  void untilReady() {
-    await()
-        .atMost(Duration.ofSeconds(60))
-        .untilAsserted(() -> assertThat(get("/q/health/ready").statusCode()).isEqualTo(200));
-  }
-
-  @AfterEach
-  void disconnect() {
-    channel.shutdownNow();
+  void asAdministrator() throws IOException {
+    channel = node.channel("admin");
+    kv = KvGrpc.newBlockingStub(channel);
   }
 
   @Test
@@ -138,11 +114,11 @@ class ObservabilityTest {
 
   @Test
   void allProbesAnswer() throws Exception {
-    assertThat(get("/q/health/started").body()).contains("\"start\"");
-    assertThat(get("/q/health/live").body()).contains("\"process\"");
-    assertThat(get("/q/health/ready").body()).contains("\"serving\"", "\"leads\": 5");
+    assertThat(node.management("/q/health/started").body()).contains("\"start\"");
+    assertThat(node.management("/q/health/live").body()).contains("\"process\"");
+    assertThat(node.management("/q/health/ready").body()).contains("\"serving\"", "\"leads\": 5");
     for (String probe : List.of("started", "live", "ready")) {
-      assertThat(get("/q/health/" + probe).statusCode()).isEqualTo(200);
+      assertThat(node.management("/q/health/" + probe).statusCode()).isEqualTo(200);
     }
   }
 
@@ -193,12 +169,6 @@ class ObservabilityTest {
   }
 
   private String scrape() throws IOException, InterruptedException {
-    return get("/q/metrics").body();
-  }
-
-  private HttpResponse<String> get(String path) throws IOException, InterruptedException {
-    return HTTP.send(
-        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + managementPort + path)).build(),
-        HttpResponse.BodyHandlers.ofString());
+    return node.management("/q/metrics").body();
   }
 }

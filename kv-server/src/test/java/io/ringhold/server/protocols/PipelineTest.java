@@ -1,15 +1,11 @@
-package io.ringhold.server;
+package io.ringhold.server.protocols;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import com.google.rpc.ErrorInfo;
-import io.grpc.ManagedChannel;
-import io.grpc.ManagedChannelBuilder;
 import io.grpc.StatusRuntimeException;
-import io.quarkus.test.common.WithTestResource;
 import io.quarkus.test.junit.QuarkusTest;
 import io.ringhold.api.v1.DeleteRequest;
 import io.ringhold.api.v1.GetRequest;
@@ -17,42 +13,25 @@ import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.api.v1.PipelineRequest;
 import io.ringhold.api.v1.PipelineResponse;
 import io.ringhold.api.v1.PutRequest;
-import java.time.Duration;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
-import org.eclipse.microprofile.config.inject.ConfigProperty;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// Many requests in one call to a real node.
 @QuarkusTest
-@WithTestResource(OneNode.class)
-class PipelineTest {
+@SuppressWarnings("NullAway.Init")
+class PipelineTest extends OnSecureNode {
   private static final int VALUE_BYTES = 900_000;
 
-  private final ManagedChannel channel;
-  private final KvGrpc.KvBlockingStub kv;
-
-  PipelineTest(@ConfigProperty(name = "quarkus.grpc.server.test-port") int grpcPort) {
-    this.channel = ManagedChannelBuilder.forAddress("127.0.0.1", grpcPort).usePlaintext().build();
-    this.kv = KvGrpc.newBlockingStub(channel);
-  }
+  private KvGrpc.KvBlockingStub kv;
 
   @BeforeEach
-  void untilReady() {
-    await().atMost(Duration.ofSeconds(60)).ignoreExceptions().until(() -> put("ready", 1) != null);
-  }
-
-  @AfterEach
-  void disconnect() {
-    channel.shutdownNow();
-  }
-
-  private Object put(String key, int valueBytes) {
-    return kv.put(putRequest(key, valueBytes));
+  void asAdministrator() throws IOException {
+    kv = KvGrpc.newBlockingStub(node.channel("admin"));
   }
 
   private static PutRequest putRequest(String key, int valueBytes) {
@@ -110,7 +89,7 @@ class PipelineTest {
 
   @Test
   void largeAnswersComeInSeveralMessages() {
-    put("large", VALUE_BYTES);
+    kv.put(putRequest("large", VALUE_BYTES));
     var request = PipelineRequest.newBuilder();
     for (int i = 0; i < 20; i++) {
       request.addRequests(getRequest("large"));

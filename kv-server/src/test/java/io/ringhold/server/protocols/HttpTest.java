@@ -1,0 +1,299 @@
+package io.ringhold.server.protocols;
+
+import static io.ringhold.server.protocols.Node.INSIDE;
+import static io.ringhold.server.protocols.Node.await;
+import static io.ringhold.server.protocols.Node.sql;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quarkus.test.junit.QuarkusTest;
+import io.ringhold.client.KvException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// The HTTP API, and SQL over it.
+@QuarkusTest
+class HttpTest extends OnSecureNode {
+  private static final String LARGEST_VALUE =
+      IntStream.range(0, 1 << 20)
+          .mapToObj(i -> Character.toString(i % 256))
+          .collect(Collectors.joining());
+  private static final List<String> PREFIXES = List.of(INSIDE, "stock:");
+
+  @AfterEach
+  void theNodeHoldsNoMemoryAndHasLoggedNoValue() {
+    await()
+        .untilAsserted(() ->
+            assertThat(node.management("/q/metrics").body())
+                .containsPattern("(?m)^ringhold_calls_memory_bytes\\S* 0\\.0$"));
+    assertThat(log.lines()).noneMatch(line -> line.contains("\tat ") || line.contains("CANARY"));
+  }
+
+  private String expect(int status, String line, String... headers) throws Exception {
+    var reply = node.send("boss", line, headers);
+    assertThat(reply.statusCode()).as("%.80s: %.300s", line, reply.body()).isEqualTo(status);
+    return reply.body();
+  }
+
+  @Test
+  void keysAndValuesAreBytes() throws Exception {
+    expect(200, "PUT kv/a//../+%ff " + LARGEST_VALUE);
+
+    // A failure shall not print two MiB.
+    assertThat(expect(200, "GET kv/?key=a//../%2b%ff").equals(LARGEST_VALUE)).isTrue();
+  }
+
+  @Test
+  void aValueAboveTheLimitIsRefused() throws Exception {
+    assertRefused("large", 413, "PUT kv/large 1" + LARGEST_VALUE);
+    assertRefused("large", 413, "PUT kv/large " + LARGEST_VALUE.repeat(6));
+  }
+
+  @Test
+  void aValueThatTheCallerHasIsNotSentAgain() throws Exception {
+    expect(200, "PUT kv/cached one");
+
+    expect(304, "GET kv/cached", "If-None-Match", tag("cached"));
+  }
+
+  @Test
+  void ifNoneMatchRefusesAKeyThatExists() throws Exception {
+    assertRefused("taken", 412, "PUT kv/taken no", "If-None-Match", "*");
+  }
+
+  @Test
+  void ifMatchLetsOnlyTheCurrentVersionWrite() throws Exception {
+    expect(200, "PUT kv/tagged one");
+    String tag = tag("tagged");
+
+    expect(200, "PUT kv/tagged two", "If-Match", tag);
+    expect(412, "DELETE kv/tagged", "If-Match", tag);
+
+    assertThat(expect(200, "GET kv/tagged")).isEqualTo("two");
+  }
+
+  private String tag(String key) throws Exception {
+    return node.send("boss", "GET kv/" + key).headers().firstValue("ETag").orElseThrow();
+  }
+
+  @Test
+  void aRetryGetsTheFirstAnswerAndIsNotAppliedAgain() throws Exception {
+    String first = expect(200, "PUT kv/retried one", "Idempotency-Key", "once");
+    expect(200, "PUT kv/retried two");
+
+    assertThat(expect(200, "PUT kv/retried one", "Idempotency-Key", "once")).isEqualTo(first);
+    assertThat(expect(200, "GET kv/retried")).isEqualTo("two");
+  }
+
+  @Test
+  void aRangeComesAsAStream() throws Exception {
+    fill("streamed");
+
+    assertThat(
+            expect(
+                200, "GET kv/range?keyspace=streamed&prefix=r", "Accept", "application/x-ndjson"))
+        .hasLineCount(1_002)
+        .startsWith("{\"key\":\"r000\",\"value\":[1.50]");
+  }
+
+  @Test
+  void aCursorLeadsFromTheLongestKeyToTheLastPage() throws Exception {
+    fill("paged");
+
+    assertThat(secondPage("GET kv/range?keyspace=paged&from=rr&limit=1"))
+        .contains("\"rs\"")
+        .doesNotContain("cursor");
+  }
+
+  @Test
+  void aCursorContinuesAReverseRange() throws Exception {
+    fill("reversed");
+
+    assertThat(secondPage("GET kv/range?keyspace=reversed&prefix=r0&to=r050&reverse=true&limit=1"))
+        .contains("r048");
+  }
+
+  /// Creates a keyspace with `r000` to `r999`, the longest key that there can be, and `rs`.
+  private void fill(String keyspace) throws Exception {
+    node.keyspace(keyspace);
+    expect(
+        200,
+        "POST kv/batch?keyspace=%s {\"scope\":\"PER_SHARD\",\"operations\":[%s]}"
+            .formatted(
+                keyspace,
+                IntStream.range(0, 1_000)
+                    .mapToObj("{\"put\":{\"key\":\"r%03d\",\"value\":[1.50]}}"::formatted)
+                    .collect(Collectors.joining(","))));
+    expect(200, "PUT kv/" + "r".repeat(4_096) + "?keyspace=" + keyspace);
+    expect(200, "PUT kv/rs?keyspace=" + keyspace);
+  }
+
+  private String secondPage(String line) throws Exception {
+    return expect(200, line + "&cursor=" + expect(200, line).split("\"", 5)[3]);
+  }
+
+  @Test
+  void aBodyThatIsNotTheJsonItClaimsToBeIsRefused() throws Exception {
+    assertRefused("k", 400, "PUT kv/k {CANARY", "Content-Type", "application/json");
+  }
+
+  @Test
+  void aMisspelledParameterIsRefused() throws Exception {
+    assertRefused("k", 400, "PUT kv/k?keyspac=other x");
+  }
+
+  @Test
+  void anEmptyConditionIsRefused() throws Exception {
+    assertRefused("k", 400, "PUT kv/k x", "If-Match", "");
+  }
+
+  @Test
+  void aPageOfAnotherSiteIsRefused() throws Exception {
+    assertRefused("k", 403, "PUT kv/k x", "Origin", "https://other.example");
+  }
+
+  @Test
+  void anUnknownKeyspaceIsRefused() throws Exception {
+    assertRefused("k", 404, "PUT kv/k?keyspace=none x");
+  }
+
+  @Test
+  void aMethodThatThePathLacksIsRefused() throws Exception {
+    assertRefused("k", 405, "GET sql");
+  }
+
+  @Test
+  void aPatchOfAValueThatIsNoJsonIsRefused() throws Exception {
+    assertRefused("k", 409, "PATCH kv/k {}");
+  }
+
+  @Test
+  void aSecondStatementInOneRequestIsRefused() throws Exception {
+    assertRefused(
+        "k", 400, sql("SELECT * FROM default WHERE key = ''; DELETE FROM default WHERE TRUE"));
+  }
+
+  private void assertRefused(String key, int status, String line, String... headers)
+      throws Exception {
+    expect(200, "PUT kv/" + key + " before");
+    expect(status, line, headers);
+    assertThat(expect(200, "GET kv/" + key)).isEqualTo("before");
+  }
+
+  @Test
+  void aStatementThatStopsHalfwaySaysSoAndIsNotRetried() throws Exception {
+    expect(200, "PUT kv/k before");
+
+    assertThatThrownBy(
+            () -> node.admin.sql("INSERT INTO default VALUES ('halfway', 1), ('k', 1)", ""))
+        .as("not retried, which would give KEY_EXISTS")
+        .isInstanceOfSatisfying(
+            KvException.class, e -> assertThat(e.metadata()).containsEntry("changed", "1"));
+
+    assertThat(expect(200, "GET kv/k")).isEqualTo("before");
+  }
+
+  @Test
+  void theSchemeOfALoginIgnoresCase() throws Exception {
+    assertThat(
+            node.send("", "GET health", "Authorization", "basic  " + Node.basic("boss"))
+                .statusCode())
+        .isEqualTo(200);
+    assertThat(node.send("", "GET health", "Authorization", "bearer a.b.c").body())
+        .contains("the token was refused");
+  }
+
+  @Test
+  void concurrentChangesOfOneValueAllCountAndKeepItsExpiry() throws Exception {
+    expect(200, "PUT kv/shared?ttl=1h {\"n\": 0}");
+    List<Callable<String>> changes = new ArrayList<>();
+    for (int i = 0; i < 20; i++) {
+      String patch = "PATCH kv/shared {\"m%d\": 1}".formatted(i);
+      changes.add(() -> expect(200, patch));
+      changes.add(() -> expect(200, sql("UPDATE default SET n = n + 1 WHERE key = 'shared'")));
+    }
+
+    try (var threads = Executors.newFixedThreadPool(4)) {
+      for (var change : threads.invokeAll(changes)) {
+        change.get();
+      }
+    }
+
+    assertThat(expect(200, "GET kv/shared?pointer=/n")).isEqualTo("20");
+    var whole = node.send("boss", "GET kv/shared");
+    assertThat(whole.body().split(",", -1)).hasSize(21);
+    assertThat(whole.headers().firstValue("Ringhold-Expires-At-Ms")).isPresent();
+  }
+
+  @Test
+  void aPutNeedsThePermissionToWriteItsKey() throws Exception {
+    for (String key : PREFIXES) {
+      assertOpenTo(
+          key.equals(INSIDE) ? "writer editor boss" : "boss",
+          "PUT kv/" + key + " {}",
+          "POST kv/batch {\"operations\":[{\"put\":{\"key\":\"%s\",\"value\":{}}}]}"
+              .formatted(key));
+    }
+  }
+
+  @Test
+  void aReadNeedsThePermissionToReadItsKeys() throws Exception {
+    for (String key : PREFIXES) {
+      expect(200, "PUT kv/" + key + " {}");
+      assertOpenTo(
+          key.equals(INSIDE) ? "reader editor boss" : "boss",
+          "GET kv/" + key,
+          "GET kv/range?prefix=" + key,
+          sql("SELECT * FROM default WHERE key = '%s'".formatted(key)));
+    }
+    assertOpenTo("boss", "GET kv/range");
+  }
+
+  @Test
+  void aChangeThatTellsWhatIsThereNeedsBothPermissions() throws Exception {
+    for (String key : PREFIXES) {
+      expect(200, "PUT kv/" + key + " {}");
+      assertOpenTo(
+          key.equals(INSIDE) ? "editor boss" : "boss",
+          "PATCH kv/" + key + " {}",
+          sql("UPDATE default SET n = 1 WHERE key = '%s'".formatted(key)),
+          "DELETE kv/" + key);
+    }
+  }
+
+  @Test
+  void onlyObserversAndAdministratorsSeeTheCluster() throws Exception {
+    assertOpenTo("observer boss", "GET stats", "GET health", "GET cluster", "GET keyspaces");
+  }
+
+  @Test
+  void onlyAdministratorsChangeTheClusterAndThatIsLogged() throws Exception {
+    assertOpenTo(
+        "boss", "PUT keyspaces/k", "DELETE keyspaces/k", "PUT drains/none", "DELETE drains/none");
+
+    assertThat(log.lines())
+        .anyMatch(line -> line.contains("Admin/DrainNode") && line.contains("boss"));
+  }
+
+  private void assertOpenTo(String users, String... lines) throws Exception {
+    for (String line : lines) {
+      var letIn = new StringJoiner(" ");
+      for (String user :
+          List.of("", "nobody", "idle", "reader", "writer", "editor", "observer", "boss")) {
+        int status = node.send(user, line).statusCode();
+        assertThat(status).as(line).isLessThan(500);
+        if (status != 401 && status != 403) {
+          letIn.add(user);
+        }
+      }
+      assertThat(letIn).as(line).hasToString(users);
+    }
+  }
+}
