@@ -2,6 +2,7 @@ package io.ringhold.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ringhold.bytes.Bytes;
 import io.ringhold.storage.Durability;
 import io.ringhold.storage.EngineListener;

@@ -28,7 +28,7 @@ final class Calls {
     this.mapCache = mapCache;
     this.options = options;
     this.places = new Semaphore(options.maxOutstanding());
-    this.patience = new Patience(options.attemptTimeout());
+    this.patience = new Patience(options.attemptTimeout(), System::nanoTime);
   }
 
   /// Which shard a call is for.

@@ -1,6 +1,7 @@
 package io.ringhold.client;
 
 import java.time.Duration;
+import java.util.function.LongSupplier;
 
 /// How long the attempts of a client may take.
 ///
@@ -10,11 +11,17 @@ import java.time.Duration;
 final class Patience {
   private static final int TIMES_AS_LONG = 3;
 
-  private final Duration usual;
-  private volatile boolean isSlow;
+  /// A timeout says nothing about the cluster after so many usual attempts.
+  private static final int ATTEMPTS_REMEMBERED = 10;
 
-  Patience(Duration usual) {
+  private final Duration usual;
+  private final LongSupplier nanos;
+  private volatile boolean isSlow;
+  private volatile long timedOutAtNanos;
+
+  Patience(Duration usual, LongSupplier nanos) {
     this.usual = usual;
+    this.nanos = nanos;
   }
 
   Duration usual() {
@@ -22,11 +29,12 @@ final class Patience {
   }
 
   void timedOut() {
+    timedOutAtNanos = nanos.getAsLong();
     isSlow = true;
   }
 
-  void answeredAfter(long nanos) {
-    if (isSlow && nanos < usual.toNanos() / 2) {
+  void answeredAfter(long tookNanos) {
+    if (isSlow && tookNanos < usual.toNanos() / 2) {
       isSlow = false;
     }
   }
@@ -37,9 +45,13 @@ final class Patience {
   /// @param hasTimedOut this call has; quick answers to others may be from another shard
   Duration next(Duration left, boolean hasTimedOut) {
     Duration spare = left.minus(usual);
-    return (isSlow || hasTimedOut) && spare.compareTo(usual) > 0
+    return (hasTimedOut || wasSlowLately()) && spare.compareTo(usual) > 0
         ? shorter(spare, usual.multipliedBy(TIMES_AS_LONG))
         : shorter(left, usual);
+  }
+
+  private boolean wasSlowLately() {
+    return isSlow && (nanos.getAsLong() - timedOutAtNanos) / ATTEMPTS_REMEMBERED < usual.toNanos();
   }
 
   private static Duration shorter(Duration one, Duration other) {

@@ -10,7 +10,15 @@ import org.junit.jupiter.api.Test;
 class PatienceTest {
   private static final Duration PLENTY = ofSeconds(60);
 
-  private final Patience patience = new Patience(ofSeconds(1));
+  private long nanos;
+  private final Patience patience = new Patience(ofSeconds(1), () -> nanos);
+
+  @Test
+  void anIdleClientForgetsATimeout() {
+    patience.timedOut();
+    nanos += ofSeconds(10).toNanos();
+    assertThat(patience.next(PLENTY, false)).isEqualTo(ofSeconds(1));
+  }
 
   @Test
   void newCallsWaitLongerFromATimeoutUntilAQuickAnswer() {

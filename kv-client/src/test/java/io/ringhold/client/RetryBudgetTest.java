@@ -38,7 +38,14 @@ class RetryBudgetTest {
       var leader = cluster.node("a").next(FakeNode.error(Errors.retry("OVERLOADED", 0, Map.of())));
       var map = new MapCache(channels, epochs, List.of(leader.address()));
       var _ =
-          new Attempts(channels, map, budget, _ -> 0, true, Deadline.in(time), new Patience(time))
+          new Attempts(
+                  channels,
+                  map,
+                  budget,
+                  _ -> 0,
+                  true,
+                  Deadline.in(time),
+                  new Patience(time, () -> 0))
               .run(KvGrpc.getRenewLeaseMethod(), RenewLeaseRequest.getDefaultInstance());
       assertThat(cluster.seen).hasSize(2);
     }

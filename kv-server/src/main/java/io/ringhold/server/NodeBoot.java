@@ -10,7 +10,6 @@ import io.ringhold.server.disk.DataDirectory;
 import io.ringhold.server.disk.DiskGuard;
 import io.ringhold.server.disk.DiskWatch;
 import io.ringhold.server.disk.StartRefused;
-import io.ringhold.server.edge.kv.Keyspaces;
 import io.ringhold.server.edge.peer.GrpcPeerCalls;
 import io.ringhold.server.edge.peer.Introductions;
 import io.ringhold.server.edge.peer.PeerQuestions;
@@ -22,6 +21,7 @@ import io.ringhold.server.membership.Founding;
 import io.ringhold.server.membership.Groups;
 import io.ringhold.server.membership.MetaGroup;
 import io.ringhold.server.membership.Mover;
+import io.ringhold.server.membership.NewestState;
 import io.ringhold.server.membership.NodeReconciler;
 import io.ringhold.server.membership.ReplicaManifest;
 import io.ringhold.server.membership.Roster;
@@ -34,11 +34,21 @@ import io.ringhold.server.raft.RaftNode;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.raft.log.LogDirectories;
 import io.ringhold.server.raft.replica.ReplicaTransfers;
+import io.ringhold.server.request.AvailableKeys;
+import io.ringhold.server.request.Gate;
+import io.ringhold.server.request.Histories;
+import io.ringhold.server.request.Keyspaces;
+import io.ringhold.server.request.Requests;
+import io.ringhold.server.request.StrongKeys;
 import io.ringhold.server.routing.GrpcForwarding;
+import io.ringhold.server.routing.LeaderCalls;
 import io.ringhold.server.routing.PeerClients;
 import io.ringhold.server.routing.RemoteCheckpoints;
 import io.ringhold.server.routing.Router;
 import io.ringhold.server.routing.ShardCalls;
+import io.ringhold.server.shard.History;
+import io.ringhold.server.sql.Statements;
+import io.ringhold.server.time.Time;
 import io.ringhold.server.time.Timing;
 import io.ringhold.server.tls.Certificates;
 import io.ringhold.storage.Engine;
@@ -54,6 +64,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /// The order in which a node comes up, and the reverse in which it goes down.
 final class NodeBoot {
@@ -272,17 +283,15 @@ final class NodeBoot {
         started(new AvailableNode(self, plan.dataDirectory(), view, parts.disk(), replicaCalls));
     available.start();
     started(new AvailableMeters(Metrics.globalRegistry, available::report));
+    Requests requests = requests(self, parts, meta, available);
     holder.serve(
         introduction(self, plan, view, roster),
         new ServingNode(
             self,
             view,
             parts.raft(),
-            new ShardCalls(
-                plan.node(),
-                new Router(plan.node(), view, parts.raft()),
-                new GrpcForwarding(parts.peers()),
-                parts.disk()),
+            requests,
+            new Statements(requests),
             parts.peers(),
             parts.disk(),
             meta,
@@ -292,6 +301,34 @@ final class NodeBoot {
             available));
     reconciler.start();
     mover.start();
+  }
+
+  private Requests requests(Member self, Parts parts, MetaGroup meta, AvailableNode available) {
+    ClusterView view = parts.view();
+    Time time = Time.SYSTEM;
+    LongSupplier nowMs = () -> System.currentTimeMillis() - parts.raft().clockAhead().toMillis();
+    var router = new Router(self.name(), view, parts.raft());
+    var shards =
+        new ShardCalls(self.name(), router, new GrpcForwarding(parts.peers()), parts.disk(), time);
+    var leaders = new LeaderCalls(shards, time);
+    // Through the holder, so that open watches end when the node stops.
+    var keyspaces =
+        new Keyspaces(
+            self.name(),
+            () -> holder.serving().view().state(),
+            new NewestState(meta, view, parts.peerCalls())::fetch);
+    var bounds =
+        new History.Bounds(
+            Duration.ofMinutes(Math.max(1, config.historyMinutes())).toMillis(),
+            Math.max(1L, config.historyMib()) << 20);
+    return new Requests(
+        keyspaces,
+        new Gate(view::state, holder.audit(), time),
+        new StrongKeys(shards, leaders),
+        new AvailableKeys(available, self.storeId(), shards::noRoom),
+        new Histories(keyspaces, leaders, bounds, time, nowMs, Metrics.globalRegistry),
+        time,
+        nowMs);
   }
 
   private static Founding.Introduction introduction(

@@ -3,22 +3,34 @@ package io.ringhold.server;
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.targetOwner;
+import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
+import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.ringhold.server.available.AvailableNode;
 import io.ringhold.server.disk.DiskGuard;
 import io.ringhold.server.raft.replica.Replica;
+import io.ringhold.server.request.AvailableKeys;
+import io.ringhold.server.request.Gate;
+import io.ringhold.server.request.StrongKeys;
+import io.ringhold.server.routing.LeaderCalls;
+import io.ringhold.server.routing.ShardCalls;
+import io.ringhold.server.time.Deadline;
 import java.io.ObjectInputStream;
 import java.time.Clock;
 import java.util.Random;
+import java.util.Set;
 
 @AnalyzeClasses(
     packages = "io.ringhold.server",
@@ -48,16 +60,72 @@ class ArchitectureTest {
           .dependOnClassesThat()
           .resideInAnyPackage(GRPC);
 
-  /// What serves one protocol serves any.
+  /// What serves one protocol serves any. [#onlyServicesAndTheirClientsKnowGrpc] holds the same for
+  /// the request layer and for SQL.
   @ArchTest
   static final ArchRule shardCallsSpeakNoGrpc =
       noClasses()
           .that()
           .haveNameMatching(
-              "io\\.ringhold\\.server\\.routing\\.(ShardCalls|Caller|Route|Routes|Router|Forwarding|ScatterScan)(\\$.*)?")
+              "io\\.ringhold\\.server\\.routing\\.(ShardCalls|LeaderCalls|Trip|Route|Routes|Router|Forwarding|ScatterScan)(\\$.*)?")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage(GRPC);
+
+  @ArchTest
+  static final ArchRule theRequestLayerKnowsNoProtocol =
+      noClasses()
+          .that()
+          .resideInAnyPackage("..server.request", "..server.failure", "..server.sql")
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage(
+              "..server.edge..",
+              "..server.wire",
+              "..server.node",
+              "com.google.protobuf..",
+              "io.vertx..",
+              "io.quarkus..",
+              "jakarta..");
+
+  @ArchTest
+  static final ArchRule theRequestLayerIsGivenItsClock =
+      noClasses()
+          .that()
+          .resideInAnyPackage("..server.request", "..server.sql")
+          .should()
+          .callMethodWhere(
+              target(owner(belongToAnyOf(System.class, Thread.class, Deadline.class)))
+                  .and(
+                      target(
+                          nameMatching(
+                              "nanoTime|currentTimeMillis|sleep|in|isOver|remainingNanos"))));
+
+  /// Only the request layer checks permissions, so no adapter may reach keys past it.
+  @ArchTest
+  static final ArchRule adaptersKnowNoBackEnd =
+      noClasses()
+          .that()
+          .resideInAnyPackage("..server.edge.http", "..server.edge.kv", "..server.sql")
+          .should()
+          .dependOnClassesThat()
+          .belongToAnyOf(
+              ShardCalls.class,
+              LeaderCalls.class,
+              AvailableNode.class,
+              StrongKeys.class,
+              AvailableKeys.class,
+              Gate.class);
+
+  @ArchTest
+  static final ArchRule httpAndGrpcDoNotCallEachOther =
+      slices()
+          .matching("io.ringhold.server.edge.(*)")
+          .that(
+              DescribedPredicate.describe(
+                  "serve keys", slice -> Set.of("http", "kv").contains(slice.getNamePart(1))))
+          .should()
+          .notDependOnEachOther();
 
   @ArchTest
   static final ArchRule quarkusStaysAtTheEdge =
@@ -152,8 +220,6 @@ class ArchitectureTest {
       noClasses()
           .that()
           .resideOutsideOfPackage("io.ringhold.server.raft..")
-          .and()
-          .haveNameNotMatching(".*\\.(Histories|LeaseCalls)(\\$.*)?")
           .should()
           .accessTargetWhere(
               targetOwner(equivalentTo(Replica.class))

@@ -6,8 +6,6 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.ringhold.api.v1.BatchRequest;
 import io.ringhold.api.v1.ScanRequest;
 import io.ringhold.bytes.Bytes;
@@ -22,15 +20,20 @@ import io.ringhold.server.cluster.Decision;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.cluster.KeyspaceVerbs;
 import io.ringhold.server.cluster.States;
-import io.ringhold.server.edge.history.PositionFuzz;
 import io.ringhold.server.edge.http.HttpFuzz;
-import io.ringhold.server.shard.Command;
+import io.ringhold.server.edge.kv.Questions;
+import io.ringhold.server.failure.Failure;
+import io.ringhold.server.request.Entry;
+import io.ringhold.server.request.Limits;
+import io.ringhold.server.request.PositionFuzz;
+import io.ringhold.server.request.Scan;
+import io.ringhold.server.request.Write;
+import io.ringhold.server.shard.Change;
 import io.ringhold.server.shard.LogEntry;
 import io.ringhold.server.shard.LogEntryCodec;
 import io.ringhold.server.shard.StorageKeys;
 import io.ringhold.server.time.Timing;
 import io.ringhold.server.tokens.TokenIssuers;
-import io.ringhold.server.wire.Requests;
 import io.ringhold.sql.Sql;
 import io.ringhold.sql.SqlException;
 import io.ringhold.sql.Store;
@@ -70,8 +73,8 @@ public class FuzzTest {
     byte[] bytes = Arrays.copyOfRange(input, 1, input.length);
     try {
       switch (input[0] & 7) {
-        case 0 -> batch(BatchRequest.parseFrom(bytes));
-        case 1 -> scan(ScanRequest.parseFrom(bytes));
+        case 0 -> batch(Questions.write(BatchRequest.parseFrom(bytes)));
+        case 1 -> scan(Questions.scan(ScanRequest.parseFrom(bytes)));
         case 2 -> name(new String(bytes, UTF_8));
         case 3 -> token(new String(bytes, ISO_8859_1));
         case 4 -> json(new String(bytes, ISO_8859_1).split("\n", 2));
@@ -84,23 +87,21 @@ public class FuzzTest {
         | JsonText.InvalidException
         | SqlException _) {
       // The node answers these with an error.
-    } catch (StatusRuntimeException e) {
-      assertThat(e.getStatus().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
+    } catch (Failure e) {
+      assertThat(e.facts().kind()).isEqualTo(Failure.Kind.INVALID_ARGUMENT);
     }
   }
 
   /// An entry that followers cannot read would close their replicas.
-  private static void batch(BatchRequest request) {
-    var write =
-        new Command.Write(Requests.identity(request), Requests.operations(KEYSPACE, request));
+  private static void batch(Write request) {
+    var write = Limits.command(KEYSPACE, request);
     write.operations().forEach(operation -> StorageKeys.hash(operation.key()));
     var entry = new LogEntry(1, List.of(write), true);
     assertThat(LogEntryCodec.decode(ByteBuffer.wrap(LogEntryCodec.encode(entry)))).isEqualTo(entry);
   }
 
-  private static void scan(ScanRequest request) {
-    Requests.level(request.getLevel());
-    KeyRange range = Requests.range(KEYSPACE, request.getStart(), request.getEnd());
+  private static void scan(Scan.Options scan) {
+    KeyRange range = Limits.range(KEYSPACE, scan.start(), scan.end());
     assertThat(range.from().compareTo(KEYSPACE.range().from())).isNotNegative();
     assertThat(requireNonNull(range.to()).compareTo(requireNonNull(KEYSPACE.range().to())))
         .isNotPositive();

@@ -115,7 +115,7 @@ class AbuseIT extends WithUsers {
   @Test
   void aNodeThatLetsStrangersSendWithoutLimitIsCaught() throws Exception {
     start(
-        new Defect("edge/calls/Connection.java", "unpaidBytes > bytesAtOnce", "false"),
+        new Defect("edge/connections/Connection.java", "unpaidBytes > bytesAtOnce", "false"),
         Timeouts.HALF);
     try (KvClient user = admin()) {
       assertThatThrownBy(

@@ -20,7 +20,7 @@ class AccessIT extends WithUsers {
   void aServerThatForgetsToLookAtScansIsCaught() throws Exception {
     start(
         new Defect(
-            "routing/ShardCalls.java", "access.requireRead(caller.who(), page.range());", ""),
+            "request/Gate.java", "if (use.reads()) {", "if (use.reads() && use.range() == null) {"),
         Timeouts.HALF);
     users();
 

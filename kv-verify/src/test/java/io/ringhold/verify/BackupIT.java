@@ -421,7 +421,7 @@ class BackupIT extends WithUsers {
 
   @Test
   void aBackupThatDiffersFromItsReplicaIsCaught() throws Exception {
-    start(new Defect("edge/history/BackupCalls.java", "digest.add(cursor);", ""), Timeouts.HALF);
+    start(new Defect("edge/admin/BackupCalls.java", "digest.add(cursor);", ""), Timeouts.HALF);
     try (var client = admin();
         var repository =
             new Repository(Bucket.at(clusters.directory().toString(), Map.of()), KEY)) {

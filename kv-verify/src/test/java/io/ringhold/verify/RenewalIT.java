@@ -29,7 +29,7 @@ class RenewalIT extends WithUsers {
   @Test
   void aNodeThatAcceptsConnectionsWhileItLoadsIsCaught() throws Exception {
     start(
-        new Defect("edge/calls/WebPorts.java", "setAutoRead(accepts)", "setAutoRead(true)"),
+        new Defect("edge/connections/WebPorts.java", "setAutoRead(accepts)", "setAutoRead(true)"),
         Timeouts.FIFTH);
     await().atMost(Duration.ofMinutes(3)).until(() -> renew().contains(DROPPED));
   }

@@ -1,11 +1,12 @@
 package io.ringhold.server.access;
 
-import com.nimbusds.jose.util.JSONObjectUtils;
+import io.ringhold.json.JsonText;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /// Who has changed the cluster, who was refused, and who used audited keys: one JSON object on each
 /// line of the log `audit`. It never has a value or a password.
@@ -16,12 +17,15 @@ public final class AuditLog {
   /// Whoever is refused all the time shall not fill the disk.
   private static final int REFUSALS_A_SECOND_MAX = 20;
 
-  private static long second;
-  private static int refusals;
+  private final LongSupplier nanos;
+  private long second;
+  private int refusals;
 
-  private AuditLog() {}
+  public AuditLog(LongSupplier nanos) {
+    this.nanos = nanos;
+  }
 
-  public static void done(Identity caller, String method, String request, String outcome) {
+  public void done(Identity caller, String method, String request, String outcome) {
     tell(
         caller,
         method,
@@ -30,14 +34,14 @@ public final class AuditLog {
         outcome);
   }
 
-  public static void refused(Identity caller, String method, String why) {
+  public void refused(Identity caller, String method, String why) {
     if (isTold()) {
       tell(caller, method, "why", why, "REFUSED");
     }
   }
 
-  private static synchronized boolean isTold() {
-    long now = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime());
+  private synchronized boolean isTold() {
+    long now = TimeUnit.NANOSECONDS.toSeconds(nanos.getAsLong());
     if (now != second) {
       second = now;
       refusals = 0;
@@ -52,6 +56,6 @@ public final class AuditLog {
     line.put("method", method);
     line.put("outcome", outcome);
     line.put(what, text);
-    LOG.log(Level.INFO, () -> JSONObjectUtils.toJSONString(line));
+    LOG.log(Level.INFO, () -> JsonText.of(line).toString());
   }
 }

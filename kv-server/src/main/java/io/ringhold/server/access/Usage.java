@@ -1,5 +1,6 @@
 package io.ringhold.server.access;
 
+import io.ringhold.server.failure.Errors;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -27,7 +28,7 @@ public final class Usage {
     this.nanoTime = nanoTime;
   }
 
-  /// @throws OverQuota when the caller has to wait
+  /// @throws io.ringhold.server.failure.Failure when the caller has to wait
   public void admit(Identity caller) {
     Quota quota = quotaOf(caller);
     Account account = accounts.get(caller.name());
@@ -40,7 +41,7 @@ public final class Usage {
   private void requirePaid(Identity caller, long paidAt, long limit, String unit) {
     long nanos = paidAt - BURST_NANOS - nanoTime.getAsLong();
     if (nanos >= 0) {
-      throw new OverQuota(
+      throw Errors.overQuota(
           "user '%s' has reached its limit of %d %s per second on this node; nothing was done. Try again later, or ask an administrator to raise the limit with: kv user limit"
               .formatted(caller.name(), limit, unit),
           Duration.ofNanos(nanos).plusMillis(1));

@@ -14,6 +14,7 @@ import io.ringhold.bytes.Bytes;
 import io.ringhold.server.cluster.Available;
 import io.ringhold.server.cluster.Member;
 import io.ringhold.server.disk.DiskGuard;
+import io.ringhold.server.failure.Errors;
 import io.ringhold.server.membership.ClusterView;
 import io.ringhold.server.time.Deadline;
 import java.io.IOException;
@@ -31,8 +32,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /// Reads and writes AVAILABLE keyspaces, with this node as the coordinator. Its methods block, and
-/// are for any thread. They throw [Overloaded] if too many are under way. They check no
-/// permissions: `edge.kv.AvailableCalls` does.
+/// are for any thread. They fail with `OVERLOADED` if too many are under way. They check no
+/// permissions: the request layer does.
 public final class AvailableNode implements AutoCloseable {
 
   private final String name;
@@ -124,7 +125,10 @@ public final class AvailableNode implements AutoCloseable {
     }
     Runnable giveBack =
         room.take(call.id().keyspaceId(), bytes, call.deadline())
-            .orElseThrow(() -> new Overloaded(name));
+            .orElseThrow(() ->
+                Errors.overloaded(
+                    "node %s has too many operations on AVAILABLE keyspaces under way; nothing was done. Send fewer at once, or use more nodes"
+                        .formatted(name)));
     var answer = new CompletableFuture<T>();
     Runnable task =
         () -> operation.accept(loop.coordinator(call.id(), call.available()), answer::complete);

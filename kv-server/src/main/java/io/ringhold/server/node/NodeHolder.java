@@ -1,5 +1,7 @@
 package io.ringhold.server.node;
 
+import io.ringhold.server.access.AuditLog;
+import io.ringhold.server.failure.Errors;
 import io.ringhold.server.membership.Founding;
 import io.ringhold.server.raft.RaftNode;
 import java.time.Duration;
@@ -11,6 +13,7 @@ public final class NodeHolder {
   /// Overload is refused long before this, so a node that takes longer is stuck.
   private static final Duration CLIENTS_WAIT_MAX = Duration.ofSeconds(1);
 
+  private final AuditLog audit = new AuditLog(System::nanoTime);
   private volatile Duration clientsWait = Duration.ZERO;
   private volatile boolean isStopping;
   private final long startedAtNanos = System.nanoTime();
@@ -97,7 +100,7 @@ public final class NodeHolder {
   public Founding.Introduction introduction() {
     Founding.Introduction self = introduction;
     if (self == null) {
-      throw new NotServing(waitingFor);
+      throw Errors.notReady(waitingFor);
     }
     return self;
   }
@@ -105,13 +108,18 @@ public final class NodeHolder {
   public ServingNode serving() {
     ServingNode node = serving;
     if (node == null) {
-      throw new NotServing(waitingFor);
+      throw Errors.notReady(waitingFor);
     }
     return node;
   }
 
   public @Nullable ServingNode servingOrNull() {
     return serving;
+  }
+
+  /// It also notes who is refused before the node serves.
+  public AuditLog audit() {
+    return audit;
   }
 
   public String waitingFor() {

@@ -9,15 +9,17 @@ import io.ringhold.server.membership.Mover;
 import io.ringhold.server.membership.NodeReconciler;
 import io.ringhold.server.membership.PeerCalls;
 import io.ringhold.server.raft.RaftNode;
+import io.ringhold.server.request.Requests;
 import io.ringhold.server.routing.PeerClients;
-import io.ringhold.server.routing.ShardCalls;
+import io.ringhold.server.sql.Statements;
 
 /// The parts of a node that serves.
 public record ServingNode(
     Member self,
     ClusterView view,
     RaftNode raft,
-    ShardCalls calls,
+    Requests requests,
+    Statements statements,
     PeerClients peers,
     DiskGuard disk,
     MetaGroup meta,
@@ -27,10 +29,5 @@ public record ServingNode(
     AvailableNode available) {
   public String name() {
     return self.name();
-  }
-
-  /// The time that most nodes agree on, in ms since 1970.
-  public long nowMs() {
-    return System.currentTimeMillis() - raft.clockAhead().toMillis();
   }
 }

@@ -4,13 +4,15 @@ import io.ringhold.bytes.Bytes;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
+import io.ringhold.server.shard.History;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.time.Deadline;
 
-/// Passes requests on to another node, where they end.
-interface Forwarding {
+/// Passes requests on to another node, where they end. What it says beyond an outcome or an answer
+/// is thrown as a [io.ringhold.server.failure.Failure].
+public interface Forwarding {
   Outcome write(String node, Keyspace keyspace, Command.Write write, Deadline deadline)
       throws NoAnswer;
 
@@ -19,6 +21,15 @@ interface Forwarding {
 
   Answer scan(String node, int shard, Query.Scan page, ReadLevel level, Deadline deadline)
       throws NoAnswer;
+
+  Outcome.Written acquire(
+      String node, Keyspace keyspace, Command.Write write, long waitMs, Deadline deadline)
+      throws NoAnswer;
+
+  Outcome.Written renew(String node, Keyspace keyspace, Command.Renew renew, Deadline deadline)
+      throws NoAnswer;
+
+  History.Page history(String node, History.Query query, Deadline deadline) throws NoAnswer;
 
   /// The other node itself said nothing.
   final class NoAnswer extends Exception {

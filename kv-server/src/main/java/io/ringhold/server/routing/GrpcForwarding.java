@@ -6,6 +6,7 @@ import io.ringhold.bytes.Bytes;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
+import io.ringhold.server.shard.History;
 import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
@@ -13,9 +14,11 @@ import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.wire.ErrorReader;
 import io.ringhold.server.wire.ForwardedRequests;
+import io.ringhold.server.wire.HistoryPages;
 import io.ringhold.server.wire.Responses;
 import io.ringhold.server.wire.ShardPages;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /// Passes requests on through the other nodes' gRPC services, and reads their responses and errors
 /// back into outcomes and answers.
@@ -69,10 +72,40 @@ public final class GrpcForwarding implements Forwarding {
     }
   }
 
+  @Override
+  public Outcome.Written acquire(
+      String node, Keyspace keyspace, Command.Write write, long waitMs, Deadline deadline)
+      throws NoAnswer {
+    var request = ForwardedRequests.acquire(keyspace, write, waitMs);
+    return Responses.outcome(whole(() -> peers.kv(node, deadline).acquireLease(request)));
+  }
+
+  @Override
+  public Outcome.Written renew(
+      String node, Keyspace keyspace, Command.Renew renew, Deadline deadline) throws NoAnswer {
+    var request = ForwardedRequests.renew(keyspace, renew);
+    return Responses.outcome(whole(() -> peers.kv(node, deadline).renewLease(request)));
+  }
+
+  @Override
+  public History.Page history(String node, History.Query query, Deadline deadline) throws NoAnswer {
+    var request = HistoryPages.request(query);
+    return HistoryPages.page(
+        whole(() -> peers.admin(peers.node(node).storeId(), deadline).readHistory(request)));
+  }
+
+  private static <T> T whole(Supplier<T> call) throws NoAnswer {
+    try {
+      return call.get();
+    } catch (StatusRuntimeException e) {
+      return said(e, Optional.empty());
+    }
+  }
+
   private static <T> T said(StatusRuntimeException e, Optional<T> value) throws NoAnswer {
     if (ErrorReader.info(e).isEmpty()) {
       throw new NoAnswer(e.getStatus().getCode().name(), ErrorReader.isNeverSent(e));
     }
-    return value.orElseThrow(() -> new PeerError(e));
+    return value.orElseThrow(() -> ErrorReader.failure(e));
   }
 }

@@ -111,7 +111,7 @@ public final class PeerClients implements Peers, AutoCloseable {
     return stub.withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
   }
 
-  private AddressBook.Entry node(String name) {
+  AddressBook.Entry node(String name) {
     return book.node(name).orElseThrow(() -> unknown("node " + name));
   }
 

@@ -26,10 +26,6 @@ public final class Router implements Routes {
     this.raft = raft;
   }
 
-  ClusterState state() {
-    return view.state();
-  }
-
   @Override
   public Sharding sharding() {
     return view.state().sharding();

@@ -3,7 +3,7 @@ package io.ringhold.server.routing;
 import io.ringhold.ring.Sharding;
 
 /// From keys to whoever answers for them.
-interface Routes {
+public interface Routes {
   Sharding sharding();
 
   /// To the leader.

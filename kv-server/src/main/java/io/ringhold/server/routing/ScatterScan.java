@@ -7,7 +7,6 @@ import io.ringhold.ring.Sharding;
 import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.Receipt;
-import io.ringhold.server.shard.Refusal;
 import io.ringhold.storage.Direction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -39,23 +38,7 @@ public final class ScatterScan {
 
   /// Reads one page of one shard, here or on another node.
   public interface ShardReader {
-    /// @throws RefusedException when the shard cannot be read
     Answer.Page read(int shard, Query.Scan scan) throws InterruptedException;
-  }
-
-  /// Ends a scan that cannot go on.
-  public static final class RefusedException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-    private final transient Refusal refusal;
-
-    public RefusedException(Refusal refusal) {
-      super(refusal.message());
-      this.refusal = refusal;
-    }
-
-    public Refusal refusal() {
-      return refusal;
-    }
   }
 
   /// Rows in the scan's order, and the states of the shards that were asked for them.
@@ -137,9 +120,7 @@ public final class ScatterScan {
 
   /// What rows take in memory.
   public static long bytes(Collection<Answer.Row> rows) {
-    return rows.stream()
-        .mapToLong(row -> ROW_BYTES + row.key().length() + row.value().length())
-        .sum();
+    return rows.stream().mapToLong(row -> ROW_BYTES + row.bytes()).sum();
   }
 
   private Page merge(long rows, long bytes) throws InterruptedException {
@@ -154,7 +135,7 @@ public final class ScatterScan {
       Part part = heads.remove();
       Answer.Row row = part.rows.removeFirst();
       merged.add(row);
-      mergedBytes += row.key().length() + row.value().length();
+      mergedBytes += row.bytes();
       if (part.mustAsk() && merged.size() < rows && mergedBytes < bytes) {
         ask(part, perAsk, receipts);
       }

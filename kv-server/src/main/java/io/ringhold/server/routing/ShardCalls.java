@@ -1,36 +1,31 @@
 package io.ringhold.server.routing;
 
 import io.ringhold.bytes.Bytes;
-import io.ringhold.bytes.KeyRange;
 import io.ringhold.ring.Sharding;
-import io.ringhold.server.access.Usage;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.disk.DiskGuard;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.failure.Failure;
 import io.ringhold.server.raft.replica.ShardReplica;
 import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
-import io.ringhold.server.shard.Condition;
-import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.time.Deadline;
+import io.ringhold.server.time.Time;
 import java.time.Duration;
-import java.util.List;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Writes to shards and reads them, wherever they are led: on this node, or on another one that the
-/// request is passed on to, once. Every protocol that clients speak stands on this class.
+/// request is passed on to, once. It checks no permissions.
 ///
 /// The answers are values, and the two kinds of failure stay apart in them: what was refused was
 /// surely not carried out, what is indeterminate may have been. Only a refusal is tried again, and
 /// only while the shard has no leader or another one than was thought.
-///
-/// [#write], [#get] and [#scan] throw [io.ringhold.server.access.Denied] when the caller may not do
-/// all that it asks for, and [io.ringhold.server.access.OverQuota] when it has to wait; then
-/// nothing is done.
 public final class ShardCalls {
   private static final Duration ELECTION_MAX = Duration.ofSeconds(5);
   private static final Duration PAUSE = Duration.ofMillis(50);
@@ -38,45 +33,17 @@ public final class ShardCalls {
   /// Many requests may wait, and the nodes need their processors for the election.
   private static final Duration PAUSE_MAX = Duration.ofMillis(400);
 
-  /// Tests have their own.
-  interface Time {
-    long nanos();
-
-    void pass(Duration time) throws InterruptedException;
-  }
-
-  private static final class SystemTime implements Time {
-    @Override
-    public long nanos() {
-      return System.nanoTime();
-    }
-
-    @Override
-    public void pass(Duration time) throws InterruptedException {
-      Thread.sleep(time);
-    }
-  }
-
   private final String self;
   private final Routes routes;
   private final Forwarding others;
   private final DiskGuard disk;
-  private final KeyAccess access;
-  private final Usage usage;
   private final Time time;
 
-  public ShardCalls(String self, Router router, GrpcForwarding others, DiskGuard disk) {
-    this(self, router, others, disk, new KeyAccess(router::state), new SystemTime());
-  }
-
-  ShardCalls(
-      String self, Routes routes, Forwarding others, DiskGuard disk, KeyAccess access, Time time) {
+  public ShardCalls(String self, Routes routes, Forwarding others, DiskGuard disk, Time time) {
     this.self = self;
     this.routes = routes;
     this.others = others;
     this.disk = disk;
-    this.access = access;
-    this.usage = new Usage(access::current, time::nanos);
     this.time = time;
   }
 
@@ -90,68 +57,18 @@ public final class ShardCalls {
 
   /// @param write of keys of one shard. When that is split meanwhile, and the keys belong to two,
   ///   nothing is written and the answer is `SHARD_SPLIT`
-  public Outcome write(Keyspace keyspace, Command.Write write, Caller caller)
-      throws InterruptedException {
-    requirePermitted(keyspace, write, caller);
-    return counted(write, caller, () -> route(keyspace, write, caller));
-  }
-
-  /// Acquires or renews a lease, with the permissions, the quota and the audit of a write. A full
-  /// keyspace does not refuse it.
-  public Outcome lease(Command.Write write, Caller caller, Attempt<Outcome> onLeader)
-      throws InterruptedException {
-    access.requireWrite(caller.who(), write.operations());
-    BuildTooOld.check(access.state());
-    return counted(write, caller, onLeader);
-  }
-
-  /// Checks that the caller may get the next changes of a range.
-  public void admitWatch(KeyRange range, Caller caller) {
-    access.requireRead(caller.who(), range);
-    admit(caller);
-  }
-
-  public void chargeWatch(KeyRange range, Caller caller, long bytes) {
-    usage.charge(caller.who(), 1, () -> bytes);
-    if (access.current().audits(caller.who())) {
-      access.audit().range(caller.who(), "watch", range, "OK");
-    }
-  }
-
-  /// The same checks for an AVAILABLE keyspace.
-  public KeyChecks checks(Caller caller) {
-    return new KeyChecks(access, usage, caller.who());
-  }
-
-  Routes routes() {
-    return routes;
-  }
-
-  private Outcome counted(Command.Write write, Caller caller, Attempt<Outcome> attempt)
-      throws InterruptedException {
-    admit(caller);
-    usage.charge(caller.who(), write.operations().size(), () -> bytes(write));
-    Outcome outcome = null;
-    try {
-      outcome = attempt.make();
-      return outcome;
-    } finally {
-      access.audit().wrote(caller.who(), write.operations(), outcome);
-    }
-  }
-
-  private Outcome route(Keyspace keyspace, Command.Write write, Caller caller)
+  public Outcome write(Keyspace keyspace, Command.Write write, Trip trip)
       throws InterruptedException {
     Bytes userKey = Keyspace.userKey(write.operations().getFirst().key());
     return untilLed(
-        caller,
+        trip,
         () -> {
           int shard = shardOf(userKey);
-          return switch (routes.forWrite(shard, caller.endsHere())) {
-            case Route.Local(var replica) -> writeHere(replica, write, caller.deadline());
+          return switch (routes.forWrite(shard, trip.endsHere())) {
+            case Route.Local(var replica) -> writeHere(replica, write, trip.deadline());
             case Route.Remote(var node) -> {
-              requireFirst(caller, node);
-              yield writeThere(node, shard, keyspace, write, caller.deadline());
+              requireFirst(trip, node);
+              yield writeThere(node, shard, keyspace, write, trip.deadline());
             }
             case Route.Refused(var refusal) -> new Outcome.Refused(refusal);
           };
@@ -162,61 +79,9 @@ public final class ShardCalls {
                 && isOfOneShard(write));
   }
 
-  /// For whoever divides a write: it shall be refused as a whole.
-  ///
-  /// @throws io.ringhold.server.access.Denied when the caller may not do all of it
-  /// @throws KeyspaceFull when it has a put, and the keyspace has reached its quota
-  public void requirePermitted(Keyspace keyspace, Command.Write write, Caller caller) {
-    access.requireWrite(caller.who(), write.operations());
-    for (Operation operation : write.operations()) {
-      if (operation.condition() instanceof Condition.IfHeld) {
-        BuildTooOld.check(access.state());
-      }
-    }
-    if (keyspace.full() && write.operations().stream().anyMatch(Operation.Put.class::isInstance)) {
-      throw new KeyspaceFull(keyspace);
-    }
-  }
-
-  /// Checks the caller's quota. Whoever divides a request does so once for all parts: else the
-  /// first part could use up the quota for the others, at each retry.
-  public void admit(Caller caller) {
-    if (!caller.isAdmitted()) {
-      usage.admit(caller.who());
-    }
-  }
-
-  private static long bytes(Command.Write write) {
-    return write.operations().stream()
-        .mapToLong(operation ->
-            Keyspace.userKey(operation.key()).length()
-                + (operation instanceof Operation.Put put ? put.value().length() : 0L))
-        .sum();
-  }
-
-  /// How many bytes a page of a scan may have for this caller: the quota of one second.
-  public int pageBytes(Caller caller, int atMost) {
-    long quota = usage.quotaOf(caller.who()).bytesPerSecond();
-    return quota == 0 ? atMost : (int) Math.min(atMost, quota);
-  }
-
-  /// The same for a number of operations.
-  public int operationsAtOnce(Caller caller, int atMost) {
-    long quota = usage.quotaOf(caller.who()).operationsPerSecond();
-    return quota == 0 ? atMost : (int) Math.min(atMost, quota);
-  }
-
-  /// A scan is charged for the pages that its caller gets, not for what [#scan] reads ahead.
-  public void chargePage(Caller caller, List<Answer.Row> rows) {
-    usage.charge(
-        caller.who(),
-        1,
-        () -> rows.stream().mapToLong(row -> row.key().length() + row.value().length()).sum());
-  }
-
   /// Whether all keys of a write are still in one shard. After a split they may be in two, unless
   /// they have the same tag.
-  private boolean isOfOneShard(Command.Write write) {
+  public boolean isOfOneShard(Command.Write write) {
     return write.operations().stream()
             .mapToInt(operation -> shardOf(Keyspace.userKey(operation.key())))
             .distinct()
@@ -224,40 +89,29 @@ public final class ShardCalls {
         == 1;
   }
 
-  public Answer get(Keyspace keyspace, Bytes userKey, ReadLevel level, Caller caller)
+  public Answer get(Keyspace keyspace, Bytes userKey, ReadLevel level, Trip trip)
       throws InterruptedException {
-    Bytes key = keyspace.storageKey(userKey);
-    access.requireRead(caller.who(), key);
-    admit(caller);
-    usage.charge(caller.who(), 1, userKey::length);
-    Answer answer =
-        read(
-            () -> shardOf(userKey),
-            new Query.Get(key),
-            level,
-            caller,
-            (node, _, asked) -> others.get(node, keyspace, userKey, asked, caller.deadline()),
-            ShardCalls::isPassing);
-    if (answer instanceof Answer.Value(var _, var found) && found != null) {
-      usage.charge(caller.who(), 0, found.value()::length);
-    }
-    return answer;
+    return read(
+        () -> shardOf(userKey),
+        new Query.Get(keyspace.storageKey(userKey)),
+        level,
+        trip,
+        (node, _, asked) -> others.get(node, keyspace, userKey, asked, trip.deadline()),
+        ShardCalls::isPassing);
   }
 
   /// A page that is refused because the shard was split is not tried again: the scan has to go on
   /// in both halves.
   ///
   /// @param page its range is one of storage keys
-  public Answer scan(int shard, Query.Scan page, ReadLevel level, Caller caller)
+  public Answer scan(int shard, Query.Scan page, ReadLevel level, Trip trip)
       throws InterruptedException {
-    access.requireRead(caller.who(), page.range());
-    admit(caller);
     return read(
         () -> shard,
         page,
         level,
-        caller,
-        (node, _, asked) -> others.scan(node, shard, page, asked, caller.deadline()),
+        trip,
+        (node, _, asked) -> others.scan(node, shard, page, asked, trip.deadline()),
         refusal -> isPassing(refusal) && refusal.reason() != Refusal.Reason.SHARD_SPLIT);
   }
 
@@ -269,33 +123,30 @@ public final class ShardCalls {
       IntSupplier shardNow,
       Query query,
       ReadLevel level,
-      Caller caller,
+      Trip trip,
       RemoteRead remote,
       Predicate<Refusal> isPassing)
       throws InterruptedException {
-    Answer last =
-        untilLed(
-            caller,
-            () -> {
-              int shard = shardNow.getAsInt();
-              // A receipt says something about its own shard only: any other one must be fresh.
-              ReadLevel asked =
-                  level instanceof ReadLevel.Session(var receipt) && receipt.shard() != shard
-                      ? new ReadLevel.Linearizable()
-                      : level;
-              Route route = routes.forRead(shard, caller.endsHere());
-              Answer answer = read(route, shard, query, asked, caller, remote);
-              if (caller.endsHere() || !mayLeaderKnow(answer)) {
-                return answer;
-              }
-              Route toLeader = routes.forWrite(shard, false);
-              return toLeader.equals(route)
-                  ? answer
-                  : read(toLeader, shard, query, asked, caller, remote);
-            },
-            answer -> answer instanceof Answer.Refused(var refusal) && isPassing.test(refusal));
-    access.audit().read(caller.who(), query, last);
-    return last;
+    return untilLed(
+        trip,
+        () -> {
+          int shard = shardNow.getAsInt();
+          // A receipt says something about its own shard only: any other one must be fresh.
+          ReadLevel asked =
+              level instanceof ReadLevel.Session(var receipt) && receipt.shard() != shard
+                  ? new ReadLevel.Linearizable()
+                  : level;
+          Route route = routes.forRead(shard, trip.endsHere());
+          Answer answer = read(route, shard, query, asked, trip, remote);
+          if (trip.endsHere() || !mayLeaderKnow(answer)) {
+            return answer;
+          }
+          Route toLeader = routes.forWrite(shard, false);
+          return toLeader.equals(route)
+              ? answer
+              : read(toLeader, shard, query, asked, trip, remote);
+        },
+        answer -> answer instanceof Answer.Refused(var refusal) && isPassing.test(refusal));
   }
 
   /// A follower cannot answer when it is behind, when the time matters, or when it is damaged.
@@ -306,31 +157,30 @@ public final class ShardCalls {
   }
 
   private Answer read(
-      Route route, int shard, Query query, ReadLevel level, Caller caller, RemoteRead remote)
+      Route route, int shard, Query query, ReadLevel level, Trip trip, RemoteRead remote)
       throws InterruptedException {
     return switch (route) {
-      case Route.Local(var replica) -> replica.read(query, level, caller.deadline());
+      case Route.Local(var replica) -> replica.read(query, level, trip.deadline());
       case Route.Remote(var node) -> {
-        requireFirst(caller, node);
+        requireFirst(trip, node);
         yield readThere(node, shard, level, remote);
       }
       case Route.Refused(var refusal) -> new Answer.Refused(refusal);
     };
   }
 
-  public interface Attempt<T> {
+  private interface Attempt<T> {
     T make() throws InterruptedException;
   }
 
   /// Waits out an election, or the end of a split, on the caller's behalf.
-  private <T> T untilLed(Caller caller, Attempt<T> attempt, Predicate<T> isPassing)
+  private <T> T untilLed(Trip trip, Attempt<T> attempt, Predicate<T> isPassing)
       throws InterruptedException {
     long began = time.nanos();
     long timeout =
-        caller.endsHere()
+        trip.endsHere()
             ? 0
-            : Math.min(
-                ELECTION_MAX.toNanos(), caller.deadline().atNanos() - began - PAUSE.toNanos());
+            : Math.min(ELECTION_MAX.toNanos(), trip.deadline().atNanos() - began - PAUSE.toNanos());
     for (long pause = PAUSE.toNanos(); ; pause = Math.min(2 * pause, PAUSE_MAX.toNanos())) {
       T answer = attempt.make();
       long left = timeout - (time.nanos() - began);
@@ -350,15 +200,15 @@ public final class ShardCalls {
   }
 
   /// Two nodes that take each other for the leader would pass a request to and fro for ever.
-  private static void requireFirst(Caller caller, String node) {
-    if (caller.endsHere()) {
+  private static void requireFirst(Trip trip, String node) {
+    if (trip.endsHere()) {
       throw new IllegalStateException("forwarded twice, to " + node);
     }
   }
 
   private Outcome writeHere(ShardReplica replica, Command.Write write, Deadline deadline)
       throws InterruptedException {
-    Refusal noRoom = disk.refusal(self);
+    Refusal noRoom = noRoom();
     return noRoom == null ? replica.write(write, deadline) : new Outcome.Refused(noRoom);
   }
 
@@ -393,8 +243,46 @@ public final class ShardCalls {
     }
   }
 
+  public interface Here<T> {
+    T on(ShardReplica replica) throws InterruptedException;
+  }
+
+  interface There<T> {
+    T on(Forwarding others, String node) throws Forwarding.NoAnswer;
+  }
+
+  /// One attempt of a call that the leader of a shard carries out as a whole. Its client retries.
+  <T> T onLeader(int shard, boolean endsHere, Here<T> here, There<T> there)
+      throws InterruptedException {
+    return switch (routes.forWrite(shard, endsHere)) {
+      case Route.Local(var replica) -> here.on(replica);
+      case Route.Refused(var refusal) -> throw Errors.refused(refusal);
+      case Route.Remote(var node) -> {
+        try {
+          yield there.on(others, node);
+        } catch (Failure failure) {
+          if (failure.facts().outcome() instanceof Outcome.Refused(var refusal)) {
+            learn(shard, node, refusal);
+          }
+          throw failure;
+        } catch (Forwarding.NoAnswer e) {
+          routes.couldNotAnswer(shard, node);
+          throw e.neverSent()
+              ? Errors.refused(unreachable(shard, node))
+              : Errors.indeterminate(
+                  "node %s, which leads shard %d, did not answer".formatted(node, shard));
+        }
+      }
+    };
+  }
+
+  /// Null while this node has room for writes.
+  public @Nullable Refusal noRoom() {
+    return disk.refusal(self);
+  }
+
   /// Whom to ask next for the shard.
-  void learn(int shard, String asked, Refusal refusal) {
+  private void learn(int shard, String asked, Refusal refusal) {
     if (refusal.leader() != null) {
       routes.leaderIs(shard, refusal.leader());
       return;
@@ -406,7 +294,7 @@ public final class ShardCalls {
     }
   }
 
-  Refusal unreachable(int shard, String node) {
+  private Refusal unreachable(int shard, String node) {
     return Refusal.of(
         Refusal.Reason.NO_LEADER,
         "node %s, which should lead shard %d, does not answer node %s; the request was not carried out"

@@ -19,13 +19,30 @@ public sealed interface Answer {
 
   /// @param expiresAtMs [Versioned#NEVER] when it does not
   /// @param leased the key is a lease, or is attached to one
-  record Row(Bytes key, Bytes value, long version, long expiresAtMs, boolean leased) {
+  /// @param siblings the other values of a key of an AVAILABLE keyspace
+  record Row(
+      Bytes key,
+      Bytes value,
+      long version,
+      long expiresAtMs,
+      boolean leased,
+      List<Bytes> siblings) {
+    public Row(Bytes key, Bytes value, long version, long expiresAtMs, boolean leased) {
+      this(key, value, version, expiresAtMs, leased, List.of());
+    }
+
     public Row(Bytes key, Bytes value, long version, long expiresAtMs) {
       this(key, value, version, expiresAtMs, false);
     }
 
     public Row(Bytes key, Bytes value, long version) {
       this(key, value, version, Versioned.NEVER);
+    }
+
+    /// Of its key and all its values.
+    public long bytes() {
+      long bytes = (long) key.length() + value.length();
+      return siblings.isEmpty() ? bytes : bytes + siblings.stream().mapToLong(Bytes::length).sum();
     }
   }
 

@@ -27,6 +27,20 @@ public record Change(
   private static final int KNOWS_OLD = 4;
   private static final int HAS_OLD = 8;
 
+  public Change withKey(Bytes other) {
+    return new Change(other, value, version, writtenAtMs, expiresAtMs, leased, knowsOld, old);
+  }
+
+  /// For a reader that has not asked for old values, and so misses none.
+  Change withoutOld() {
+    return new Change(key, value, version, writtenAtMs, expiresAtMs, leased, true, null);
+  }
+
+  /// Of its key and its values.
+  public long bytes() {
+    return key.length() + (value == null ? 0L : value.length()) + (old == null ? 0 : old.length());
+  }
+
   Bytes encode() {
     List<Bytes> parts =
         List.of(key, requireNonNullElse(value, Bytes.EMPTY), requireNonNullElse(old, Bytes.EMPTY));

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Predicate;
 
 /// The recent changes of a shard, which it records only while somebody asks for them (ADR 19).
@@ -36,9 +37,29 @@ public final class History {
   private static final int SPAN_BYTES = 4 * Long.BYTES;
   private static final Command.KeepHistory NEVER_ASKED = new Command.KeepHistory(0, 0, 0, 0);
 
+  /// The changes that a reader follows.
+  public record Source(int shard, Arc arc, boolean oldValues) {
+    public Query after(OptionalLong version, boolean waits) {
+      return new Query(this, version, waits, 0, false, 0);
+    }
+  }
+
+  /// The fields are those of `ReadHistoryRequest` in admin.proto.
+  public record Query(
+      Source source,
+      OptionalLong afterVersion,
+      boolean waits,
+      long recordMs,
+      boolean advancesTime,
+      long archivedAtMs) {}
+
+  /// How long and how much of its changes a shard keeps at most.
+  public record Bounds(long ageMs, long bytes) {}
+
   /// @param version of the last change that was looked at
   /// @param completeAtMs no later change is written before this time
-  public record Page(List<Change> changes, long version, long completeAtMs, boolean more) {}
+  public record Page(
+      long afterVersion, List<Change> changes, long version, long completeAtMs, boolean more) {}
 
   /// Changes that are dropped together.
   private record Span(long firstAtMs, long lastAtMs, long lastVersion, long bytes) {}
@@ -130,7 +151,7 @@ public final class History {
   }
 
   /// The next changes of the keys in an arc. Empty if one of them was dropped, or never recorded.
-  public Optional<Page> read(Snapshot snapshot, Arc arc, long afterVersion) {
+  public Optional<Page> read(Snapshot snapshot, Source source, long afterVersion) {
     List<Change> changes = new ArrayList<>();
     long version = afterVersion;
     try (Cursor rows =
@@ -144,15 +165,17 @@ public final class History {
         Bytes row = rows.value();
         Change change = Change.decode(row);
         if (read >= PAGE_BYTES_MAX || version - afterVersion >= PAGE_CHANGES_MAX) {
-          return Optional.of(new Page(changes, version, change.writtenAtMs(), true));
+          return Optional.of(new Page(afterVersion, changes, version, change.writtenAtMs(), true));
         }
         read += row.length();
-        if (StorageKeys.isIn(arc, change.key())) {
+        if (StorageKeys.isIn(source.arc(), change.key())) {
+          change = source.oldValues() ? change : change.withoutOld();
           changes.add(change);
         }
       }
     }
-    return Optional.of(new Page(changes, version, snapshot.position().timestampMs(), false));
+    return Optional.of(
+        new Page(afterVersion, changes, version, snapshot.position().timestampMs(), false));
   }
 
   private static Bytes key(long version) {

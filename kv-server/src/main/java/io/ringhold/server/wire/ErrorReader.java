@@ -1,5 +1,6 @@
 package io.ringhold.server.wire;
 
+import com.google.common.base.Enums;
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
@@ -9,14 +10,17 @@ import com.google.rpc.RetryInfo;
 import com.google.rpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.failure.Failure;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Receipt;
 import io.ringhold.server.shard.Refusal;
 import java.net.ConnectException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// What errors say that [Errors] has written, here or on another node.
+/// What the errors say that [GrpcErrors] has written on another node.
 public final class ErrorReader {
   private ErrorReader() {}
 
@@ -87,16 +91,23 @@ public final class ErrorReader {
             .findFirst();
   }
 
+  /// Without an `ErrorInfo` nobody knows what became of the request.
+  public static Failure failure(StatusRuntimeException e) {
+    ErrorInfo info =
+        info(e).orElseGet(() -> ErrorInfo.newBuilder().setReason(Errors.INDETERMINATE).build());
+    return new Failure(
+        new Failure.Facts(
+            Enums.getIfPresent(Failure.Kind.class, e.getStatus().getCode().name())
+                .or(Failure.Kind.UNKNOWN),
+            info.getReason(),
+            description(e),
+            info.getMetadataMap(),
+            retryAfterMs(e).map(Duration::ofMillis).orElse(null),
+            outcome(e).orElse(null)));
+  }
+
   public static boolean isIndeterminate(Throwable e) {
-    return isBecauseOf(e, Errors.INDETERMINATE);
-  }
-
-  public static boolean isSessionExpired(Throwable e) {
-    return isBecauseOf(e, Errors.SESSION_EXPIRED);
-  }
-
-  public static boolean isBecauseOf(Throwable e, String reason) {
-    return info(e).map(ErrorInfo::getReason).filter(reason::equals).isPresent();
+    return info(e).map(ErrorInfo::getReason).filter(Errors.INDETERMINATE::equals).isPresent();
   }
 
   /// Whether asking again, or asking somebody else, would bring the same answer.
@@ -129,7 +140,7 @@ public final class ErrorReader {
   }
 
   /// Empty unless the same request can safely be sent again.
-  public static Optional<Long> retryAfterMs(Throwable e) {
+  private static Optional<Long> retryAfterMs(Throwable e) {
     return detail(e, RetryInfo.class).map(retry -> Durations.toMillis(retry.getRetryDelay()));
   }
 }

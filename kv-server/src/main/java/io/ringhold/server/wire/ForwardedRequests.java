@@ -1,11 +1,13 @@
 package io.ringhold.server.wire;
 
+import io.ringhold.api.v1.AcquireLeaseRequest;
 import io.ringhold.api.v1.BatchOperation;
 import io.ringhold.api.v1.BatchRequest;
 import io.ringhold.api.v1.DeleteRequest;
 import io.ringhold.api.v1.Fence;
 import io.ringhold.api.v1.GetRequest;
 import io.ringhold.api.v1.PutRequest;
+import io.ringhold.api.v1.RenewLeaseRequest;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.shard.Command;
@@ -14,8 +16,8 @@ import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.RequestIdentity;
 
-/// Writes and reads as a client sends them, for the node that leads their shard: what [Requests]
-/// makes of them there is what they were here.
+/// Writes and reads as a client sends them, for the node that leads their shard: what
+/// [RequestReader] makes of them there is what they were here.
 public final class ForwardedRequests {
   private ForwardedRequests() {}
 
@@ -103,6 +105,29 @@ public final class ForwardedRequests {
         .setRequestId(identity.requestId())
         .setAcknowledgedBelow(identity.acknowledgedBelow())
         .setIssuedAtMs(identity.issuedAtMs())
+        .build();
+  }
+
+  public static AcquireLeaseRequest acquire(Keyspace keyspace, Command.Write write, long waitMs) {
+    var put = (Operation.Put) write.operations().getFirst();
+    var request =
+        AcquireLeaseRequest.newBuilder()
+            .setKeyspace(keyspace.name())
+            .setKey(Responses.wrap(Keyspace.userKey(put.key())))
+            .setValue(Responses.wrap(put.value()))
+            .setTtlMs(((Condition.Acquire) put.condition()).ttlMs())
+            .setWaitMs(waitMs);
+    if (write.identity() != null) {
+      request.setIdentity(identity(write.identity()));
+    }
+    return request.build();
+  }
+
+  public static RenewLeaseRequest renew(Keyspace keyspace, Command.Renew renew) {
+    return RenewLeaseRequest.newBuilder()
+        .setKeyspace(keyspace.name())
+        .setKey(Responses.wrap(Keyspace.userKey(renew.lease())))
+        .setToken(renew.token())
         .build();
   }
 

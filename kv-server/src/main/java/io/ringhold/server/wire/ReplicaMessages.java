@@ -21,6 +21,7 @@ import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
 import io.ringhold.server.available.Ask;
 import io.ringhold.server.available.ShardId;
+import io.ringhold.server.failure.Errors;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.ringhold.server.access;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringhold.server.failure.Failure;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +27,7 @@ class UsageTest {
       try {
         usage.admit(caller);
         usage.charge(caller, 1, () -> 1);
-      } catch (OverQuota _) {
+      } catch (Failure _) {
         refused++;
       }
       nanos += pause.toNanos();
@@ -52,7 +53,8 @@ class UsageTest {
     usage.charge(ALICE, 1, () -> 50_000);
     assertThatThrownBy(() -> usage.admit(ALICE))
         .hasMessageContainingAll("alice", "10000 bytes per second", "kv user limit")
-        .isInstanceOfSatisfying(OverQuota.class, e -> assertThat(e.retryAfter()).hasMillis(4_001));
+        .isInstanceOfSatisfying(
+            Failure.class, e -> assertThat(e.facts().retryAfter()).hasMillis(4_001));
     nanos += Duration.ofMillis(4_001).toNanos();
     assertThat(admitted(ALICE, 1, Duration.ZERO)).isOne();
   }

@@ -1,5 +1,7 @@
 package io.ringhold.server.edge;
 
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.ringhold.server.access.AuditLog;
 import io.ringhold.server.available.AvailableNode;
 import io.ringhold.server.cluster.Member;
 import io.ringhold.server.cluster.States;
@@ -16,12 +18,22 @@ import io.ringhold.server.raft.PlainEdge;
 import io.ringhold.server.raft.RaftNode;
 import io.ringhold.server.raft.log.LogDirectories;
 import io.ringhold.server.raft.replica.ReplicaTransfers;
+import io.ringhold.server.request.AvailableKeys;
+import io.ringhold.server.request.Gate;
+import io.ringhold.server.request.Histories;
+import io.ringhold.server.request.Keyspaces;
+import io.ringhold.server.request.Requests;
+import io.ringhold.server.request.StrongKeys;
 import io.ringhold.server.routing.GrpcForwarding;
+import io.ringhold.server.routing.LeaderCalls;
 import io.ringhold.server.routing.PeerClients;
 import io.ringhold.server.routing.RemoteCheckpoints;
 import io.ringhold.server.routing.Router;
 import io.ringhold.server.routing.ShardCalls;
 import io.ringhold.server.routing.UnreachableNodes;
+import io.ringhold.server.shard.History;
+import io.ringhold.server.sql.Statements;
+import io.ringhold.server.time.Time;
 import io.ringhold.server.time.Timing;
 import io.ringhold.storage.Engine;
 import io.ringhold.storage.EngineListener;
@@ -72,11 +84,35 @@ public final class NodeWithoutShards implements AutoCloseable {
     MetaGroup meta = new MetaGroup(raft, view);
     GrpcPeerCalls peerCalls = new GrpcPeerCalls("shop", peers);
     Member self = States.member("a", "");
+    var available =
+        new AvailableNode(
+            self, root, view, disk, new ReplicaCalls(self.storeId(), view, peers, peerCalls));
+    var shards =
+        new ShardCalls(
+            "a", new Router("a", view, raft), new GrpcForwarding(peers), disk, Time.SYSTEM);
+    var leaders = new LeaderCalls(shards, Time.SYSTEM);
+    var keyspaces = new Keyspaces("a", view::state, _ -> false);
+    var requests =
+        new Requests(
+            keyspaces,
+            new Gate(view::state, new AuditLog(() -> 0), Time.SYSTEM),
+            new StrongKeys(shards, leaders),
+            new AvailableKeys(available, self.storeId(), shards::noRoom),
+            new Histories(
+                keyspaces,
+                leaders,
+                new History.Bounds(1, 1),
+                Time.SYSTEM,
+                () -> 0,
+                new SimpleMeterRegistry()),
+            Time.SYSTEM,
+            () -> 0);
     return new ServingNode(
         self,
         view,
         raft,
-        new ShardCalls("a", new Router("a", view, raft), new GrpcForwarding(peers), disk),
+        requests,
+        new Statements(requests),
         peers,
         disk,
         meta,
@@ -84,8 +120,7 @@ public final class NodeWithoutShards implements AutoCloseable {
             meta, view.state(), peerCalls, InstantSource.system(), raft.timing(), Mover.Seam.NONE),
         new NodeReconciler(self, view, meta, raft, ReplicaManifest.under(root), peerCalls, _ -> {}),
         peerCalls,
-        new AvailableNode(
-            self, root, view, disk, new ReplicaCalls(self.storeId(), view, peers, peerCalls)));
+        available);
   }
 
   public Router router() throws Exception {

@@ -1,6 +1,7 @@
 package io.ringhold.server.raft;
 
 import static org.awaitility.Awaitility.await;
+
 import io.ringhold.bytes.Bytes;
 import io.ringhold.ring.Sharding;
 import io.ringhold.server.access.Access;

@@ -1,6 +1,7 @@
 package io.ringhold.server.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.raft.log.CommandLane;
 import io.ringhold.server.shard.Command;

@@ -3,6 +3,7 @@ package io.ringhold.server.raft;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Decision;

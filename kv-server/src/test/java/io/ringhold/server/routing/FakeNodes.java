@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Objects;
 
 /// Other nodes that answer what they are told to, in this order.
-final class FakeNodes implements Forwarding {
+final class FakeNodes implements KeysOnly.Nodes {
   /// Of those that were asked.
   final List<String> names = new ArrayList<>();
 

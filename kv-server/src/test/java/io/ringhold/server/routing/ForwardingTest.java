@@ -1,8 +1,8 @@
 package io.ringhold.server.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ringhold.bytes.Bytes;
-import io.ringhold.server.access.Identity;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.disk.DiskGuard;
 import io.ringhold.server.edge.NodeWithoutShards;
@@ -15,6 +15,7 @@ import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Receipt;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.time.Deadline;
+import io.ringhold.server.time.Time;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -52,17 +53,10 @@ class ForwardingTest {
   @BeforeEach
   void thatHasHeardOfNoLeaders() throws Exception {
     router = fixture.router();
-    calls =
-        new ShardCalls(
-            "a",
-            router,
-            others,
-            new DiskGuard(root, 0),
-            new KeyAccess(router::state),
-            new NoTime());
+    calls = new ShardCalls("a", router, others, new DiskGuard(root, 0), new NoTime());
   }
 
-  private static final class NoTime implements ShardCalls.Time {
+  private static final class NoTime implements Time {
     @Override
     public long nanos() {
       return 0;
@@ -140,8 +134,8 @@ class ForwardingTest {
     return calls.write(KEYSPACE, new Command.Write(null, List.of(delete)), inAHurry());
   }
 
-  private static Caller inAHurry() {
-    return new Caller(Identity.NODE, new Deadline(0), false);
+  private static Trip inAHurry() {
+    return new Trip(new Deadline(0), false);
   }
 
   private void assertAskedNext(String name) {

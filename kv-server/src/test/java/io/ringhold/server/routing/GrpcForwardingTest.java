@@ -2,6 +2,7 @@ package io.ringhold.server.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
 import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerCall;
@@ -14,6 +15,7 @@ import io.grpc.stub.StreamObserver;
 import io.ringhold.api.peer.v1.PeerGrpc;
 import io.ringhold.api.peer.v1.ScanShardRequest;
 import io.ringhold.api.peer.v1.ScanShardResponse;
+import io.ringhold.api.v1.AcquireLeaseRequest;
 import io.ringhold.api.v1.BatchRequest;
 import io.ringhold.api.v1.BatchResponse;
 import io.ringhold.api.v1.DeleteRequest;
@@ -26,6 +28,12 @@ import io.ringhold.api.v1.PutResponse;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
 import io.ringhold.server.cluster.Keyspace;
+import io.ringhold.server.edge.kv.Answers;
+import io.ringhold.server.edge.kv.Questions;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.failure.Failure;
+import io.ringhold.server.request.Limits;
+import io.ringhold.server.request.Write;
 import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
@@ -37,9 +45,8 @@ import io.ringhold.server.shard.Receipt;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.shard.RequestIdentity;
 import io.ringhold.server.time.Deadline;
-import io.ringhold.server.wire.Errors;
-import io.ringhold.server.wire.Requests;
-import io.ringhold.server.wire.Responses;
+import io.ringhold.server.wire.GrpcErrors;
+import io.ringhold.server.wire.RequestReader;
 import io.ringhold.server.wire.ShardPages;
 import io.ringhold.storage.Direction;
 import io.ringhold.storage.Versioned;
@@ -114,38 +121,57 @@ class GrpcForwardingTest {
       }
       observer.onNext(response.get());
       observer.onCompleted();
-    } catch (StatusRuntimeException e) {
-      observer.onError(e);
+    } catch (StatusRuntimeException | Failure e) {
+      observer.onError(GrpcErrors.of(e));
     }
+  }
+
+  private Write.Done done() {
+    return Write.Done.of(Errors.written(outcome));
   }
 
   private final class Leader extends KvGrpc.KvImplBase {
     @Override
+    public void acquireLease(AcquireLeaseRequest request, StreamObserver<PutResponse> observer) {
+      heard.add(request.getWaitMs());
+      reply(
+          observer, Limits.command(KEYSPACE, Questions.write(request)), () -> Answers.put(done()));
+    }
+
+    @Override
     public void put(PutRequest request, StreamObserver<PutResponse> observer) {
-      reply(observer, Requests.put(KEYSPACE, request), () -> Responses.put(outcome));
+      reply(
+          observer, Limits.command(KEYSPACE, Questions.write(request)), () -> Answers.put(done()));
     }
 
     @Override
     public void delete(DeleteRequest request, StreamObserver<DeleteResponse> observer) {
-      reply(observer, Requests.delete(KEYSPACE, request), () -> Responses.delete(outcome));
+      reply(
+          observer,
+          Limits.command(KEYSPACE, Questions.write(request)),
+          () -> Answers.delete(done()));
     }
 
     @Override
     public void batch(BatchRequest request, StreamObserver<BatchResponse> observer) {
       reply(
           observer,
-          new Command.Write(Requests.identity(request), Requests.operations(KEYSPACE, request)),
-          () -> Responses.batch(outcome));
+          Limits.command(KEYSPACE, Questions.write(request)),
+          () -> Answers.batch(done()));
     }
 
     @Override
     public void get(GetRequest request, StreamObserver<GetResponse> observer) {
       assertThat(request.getKeyspace()).isEqualTo("shop");
-      heard.add(KEYSPACE.storageKey(Requests.key(KEYSPACE, request.getKey())));
+      heard.add(KEYSPACE.storageKey(RequestReader.bytes(request.getKey())));
       reply(
           observer,
-          Requests.level(request.getLevel()),
-          () -> Responses.get(request.getKey(), answer));
+          RequestReader.level(request.getLevel()),
+          () ->
+              Answers.get(
+                  io.ringhold.server.request.Entry.Found.of(
+                      RequestReader.bytes(request.getKey()),
+                      Errors.answered(answer, Answer.Value.class))));
     }
   }
 
@@ -155,8 +181,8 @@ class GrpcForwardingTest {
       heard.add(ShardPages.query(request));
       reply(
           observer,
-          Requests.level(request.getLevel()),
-          () -> ShardPages.response(Responses.page(answer)));
+          RequestReader.level(request.getLevel()),
+          () -> ShardPages.response(Errors.answered(answer, Answer.Page.class)));
     }
   }
 
@@ -236,12 +262,22 @@ class GrpcForwardingTest {
   }
 
   @Test
+  void aLeaseIsAskedForAsItWasHere() throws Exception {
+    var put = new Operation.Put(KEY, Bytes.utf8("me"), new Condition.Acquire(2_000));
+    var write =
+        new Command.Write(new RequestIdentity(Bytes.wrap(new byte[16]), 7, 5, 123), List.of(put));
+    outcome = new Outcome.Written(new Receipt(3, 2, 9), 5, List.of(false));
+    assertThat(forwarding.acquire("b", KEYSPACE, write, 300, soon())).isEqualTo(outcome);
+    assertThat(heard).containsExactly(300L, write);
+  }
+
+  @Test
   void whatNoOutcomeSaysIsThrownAsItCame() {
-    error = Errors.limit("the value", 101, 100, "bytes");
-    assertThatExceptionOfType(PeerError.class)
+    error = GrpcErrors.of(Errors.limit("the value", 101, 100, "bytes"));
+    assertThatExceptionOfType(Failure.class)
         .isThrownBy(() -> get(new ReadLevel.Linearizable()))
         .satisfies(e -> {
-          assertThat(e.received().getStatus().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
+          assertThat(e.facts().kind()).isEqualTo(Failure.Kind.INVALID_ARGUMENT);
           assertThat(e).hasMessageContaining("the limit is 100");
         });
   }

@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
 import io.ringhold.ring.Sharding;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.failure.Failure;
 import io.ringhold.server.shard.Answer;
+import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.Receipt;
 import io.ringhold.server.shard.Refusal;
@@ -183,12 +186,13 @@ class ScatterScanTest {
             Direction.FORWARD,
             (shard, _) -> {
               if (shard == 1) {
-                throw new ScatterScan.RefusedException(refusal);
+                throw Errors.refused(refusal);
               }
               return new Answer.Page(new Receipt(shard, 1, 1), List.of(), false);
             });
-    assertThatExceptionOfType(ScatterScan.RefusedException.class)
+    assertThatExceptionOfType(Failure.class)
         .isThrownBy(() -> scan.next(10, 1_000))
-        .satisfies(refused -> assertThat(refused.refusal()).isEqualTo(refusal));
+        .satisfies(refused ->
+            assertThat(refused.facts().outcome()).isEqualTo(new Outcome.Refused(refusal)));
   }
 }

@@ -2,14 +2,12 @@ package io.ringhold.server.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
 import io.ringhold.ring.Sharding;
-import io.ringhold.server.access.Identity;
 import io.ringhold.server.cluster.Keyspace;
-import io.ringhold.server.cluster.States;
 import io.ringhold.server.disk.DiskGuard;
-import io.ringhold.server.raft.replica.ShardReplica;
 import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
@@ -21,6 +19,7 @@ import io.ringhold.server.shard.Receipt;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.shard.RequestIdentity;
 import io.ringhold.server.time.Deadline;
+import io.ringhold.server.time.Time;
 import io.ringhold.storage.Direction;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -59,13 +58,7 @@ class ShardCallsTest {
   }
 
   private ShardCalls calls(long freeBytesMin) throws IOException {
-    return new ShardCalls(
-        "a",
-        routes,
-        others,
-        new DiskGuard(root, freeBytesMin),
-        new KeyAccess(() -> States.of(1, List.of("a"), List.of(List.of("a")))),
-        time);
+    return new ShardCalls("a", routes, others, new DiskGuard(root, freeBytesMin), time);
   }
 
   /// As the router: a request that must end here is for this node's replica or for nobody.
@@ -110,7 +103,7 @@ class ShardCallsTest {
   }
 
   /// Answers what `outcome` says now.
-  private static final class FakeReplica implements ShardReplica {
+  private static final class FakeReplica implements KeysOnly.Replica {
     Supplier<Outcome> outcome = () -> WRITTEN;
     Answer answer = FOUND;
     int asked;
@@ -130,7 +123,7 @@ class ShardCallsTest {
     }
   }
 
-  private static final class FakeTime implements ShardCalls.Time {
+  private static final class FakeTime implements Time {
     long nanos = -5;
 
     @Override
@@ -156,8 +149,8 @@ class ShardCallsTest {
     return new Outcome.Refused(refusal(reason));
   }
 
-  private Caller client(Duration time) {
-    return new Caller(Identity.NODE, new Deadline(this.time.nanos + time.toNanos()), false);
+  private Trip client(Duration time) {
+    return new Trip(new Deadline(this.time.nanos + time.toNanos()), false);
   }
 
   private static Command.Write command(@Nullable RequestIdentity identity) {
@@ -165,11 +158,11 @@ class ShardCallsTest {
         identity, List.of(new Operation.Delete(KEYSPACE.storageKey(KEY), new Condition.None())));
   }
 
-  private Outcome write(Caller caller) throws InterruptedException {
+  private Outcome write(Trip caller) throws InterruptedException {
     return calls.write(KEYSPACE, command(null), caller);
   }
 
-  private Answer get(Caller caller) throws InterruptedException {
+  private Answer get(Trip caller) throws InterruptedException {
     return calls.get(KEYSPACE, KEY, new ReadLevel.Linearizable(), caller);
   }
 
@@ -210,8 +203,7 @@ class ShardCallsTest {
     }
     assertThat(others.names).containsExactly("b", "b");
     assertThat(time.passed()).isZero();
-    assertThat(get(new Caller(Identity.NODE, new Deadline(LONG.toNanos()), true)))
-        .isEqualTo(here.answer);
+    assertThat(get(new Trip(new Deadline(LONG.toNanos()), true))).isEqualTo(here.answer);
   }
 
   @Test
@@ -320,7 +312,7 @@ class ShardCallsTest {
 
   @Test
   void aForwardedRequestIsNeitherForwardedNorTriedAgain() throws Exception {
-    Caller node = new Caller(Identity.NODE, new Deadline(LONG.toNanos()), true);
+    Trip node = new Trip(new Deadline(LONG.toNanos()), true);
     routes.next = new Route.Remote("b");
     assertThat(write(node)).isEqualTo(refused(Refusal.Reason.SHARD_MOVED));
     assertThat(get(node)).isEqualTo(new Answer.Refused(refusal(Refusal.Reason.SHARD_MOVED)));

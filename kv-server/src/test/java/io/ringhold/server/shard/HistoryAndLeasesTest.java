@@ -103,7 +103,7 @@ class HistoryAndLeasesTest {
     try (Snapshot snapshot = store.snapshot()) {
       return machine
           .history()
-          .read(snapshot, machine.arc(), after)
+          .read(snapshot, new History.Source(0, machine.arc(), true), after)
           .map(page ->
               page.changes().stream()
                   .map(change ->

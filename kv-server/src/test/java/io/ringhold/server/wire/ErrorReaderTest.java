@@ -6,12 +6,13 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.failure.Failure;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Receipt;
 import io.ringhold.server.shard.Refusal;
 import java.net.ConnectException;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,16 +57,15 @@ class ErrorReaderTest {
   }
 
   private static StatusRuntimeException error(Outcome failure) {
-    return Objects.requireNonNull(
-        catchThrowableOfType(StatusRuntimeException.class, () -> Responses.put(failure)));
+    return GrpcErrors.of(catchThrowableOfType(Failure.class, () -> Errors.written(failure)));
   }
 
   @Test
   void whatIsWrongWithARequestIsNoOutcome() {
     for (StatusRuntimeException error :
         List.of(
-            Errors.limit("the key", 2, 1, "bytes"),
-            Errors.unknownKeyspace("x"),
+            GrpcErrors.of(Errors.limit("the key", 2, 1, "bytes")),
+            GrpcErrors.of(Errors.unknownKeyspace("x")),
             Status.UNAVAILABLE.asRuntimeException())) {
       assertThat(ErrorReader.outcome(error)).isEmpty();
       assertThat(ErrorReader.refusal(error)).isEmpty();

@@ -12,7 +12,9 @@ import io.grpc.protobuf.StatusProto;
 import io.ringhold.api.v1.BatchOperation;
 import io.ringhold.api.v1.BatchRequest;
 import io.ringhold.api.v1.PutRequest;
-import io.ringhold.server.edge.kv.Keyspaces;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.failure.Failure;
+import io.ringhold.server.request.FromGrpc;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Receipt;
 import io.ringhold.server.shard.Refusal;
@@ -72,7 +74,7 @@ class ErrorsTest {
   }
 
   private static List<StatusRuntimeException> errors() {
-    List<StatusRuntimeException> errors = new ArrayList<>();
+    List<Failure> errors = new ArrayList<>();
     for (Refusal.Reason reason : Refusal.Reason.values()) {
       errors.add(Errors.refused(Refusal.of(reason, "why")));
     }
@@ -102,31 +104,26 @@ class ErrorsTest {
     errors.add(Errors.sessionExpired(new Outcome.SessionExpired(RECEIPT, "old")));
     errors.add(Errors.clockAhead(new Outcome.ClockAhead(RECEIPT, "by 70 s", 10_000)));
     errors.add(Errors.invalid("CROSS_SHARD_BATCH", "two shards"));
-    errors.add(refusal(() -> Requests.key(Keyspaces.DEFAULT, ByteString.EMPTY)));
-    errors.add(
-        refusal(() -> Requests.key(Keyspaces.DEFAULT, ByteString.copyFrom(new byte[5_000]))));
-    errors.add(
-        refusal(() -> Requests.operations(Keyspaces.DEFAULT, BatchRequest.getDefaultInstance())));
+    errors.add(refusal(() -> FromGrpc.key(ByteString.EMPTY)));
+    errors.add(refusal(() -> FromGrpc.key(ByteString.copyFrom(new byte[5_000]))));
+    errors.add(refusal(() -> FromGrpc.operations(BatchRequest.getDefaultInstance())));
     errors.add(
         refusal(() ->
-            Requests.operations(
-                Keyspaces.DEFAULT,
+            FromGrpc.operations(
                 BatchRequest.newBuilder()
                     .addOperations(BatchOperation.getDefaultInstance())
                     .build())));
-    errors.add(refusal(() -> Requests.range(Keyspaces.DEFAULT, KEY, ByteString.copyFromUtf8("a"))));
+    errors.add(refusal(() -> FromGrpc.range(KEY, ByteString.copyFromUtf8("a"))));
     errors.add(Errors.unknownKeyspace("nobody's"));
     var noIdentity = io.ringhold.api.v1.RequestIdentity.getDefaultInstance();
     errors.add(
         refusal(() ->
-            Requests.put(
-                Keyspaces.DEFAULT,
-                PutRequest.newBuilder().setKey(KEY).setIdentity(noIdentity).build())));
-    return errors;
+            FromGrpc.put(PutRequest.newBuilder().setKey(KEY).setIdentity(noIdentity).build())));
+    return errors.stream().map(GrpcErrors::of).toList();
   }
 
-  private static StatusRuntimeException refusal(ThrowingCallable call) {
-    return Objects.requireNonNull(catchThrowableOfType(StatusRuntimeException.class, call));
+  private static Failure refusal(ThrowingCallable call) {
+    return Objects.requireNonNull(catchThrowableOfType(Failure.class, call));
   }
 
   private static Promise promise(StatusRuntimeException error) {
@@ -139,8 +136,8 @@ class ErrorsTest {
     return detail.is(RetryInfo.class);
   }
 
-  private static Map<String, String> metadata(StatusRuntimeException error) {
-    return ErrorReader.info(error).orElseThrow().getMetadataMap();
+  private static Map<String, String> metadata(Failure failure) {
+    return ErrorReader.info(GrpcErrors.of(failure)).orElseThrow().getMetadataMap();
   }
 
   /// Rows of `| reasons | status | applied? | what to do |`; what may be retried begins with that

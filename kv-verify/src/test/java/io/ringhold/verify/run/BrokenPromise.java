@@ -108,9 +108,9 @@ record BrokenPromise(
             6,
             "a node that does not lead answers by itself",
             new Defect(
-                "wire/Requests.java",
-                "case LEVEL_NOT_SET, LINEARIZABLE -> new ReadLevel.Linearizable();",
-                "case LEVEL_NOT_SET, LINEARIZABLE -> new ReadLevel.Stale();"),
+                "request/StrongKeys.java",
+                "level == null ? new ReadLevel.Linearizable() : level",
+                "level == null || level instanceof ReadLevel.Linearizable ? new ReadLevel.Stale() : level"),
             2,
             Set.of(),
             5,

@@ -50,17 +50,16 @@ import io.ringhold.api.admin.v1.TransferLeaderResponse;
 import io.ringhold.server.edge.calls.Calls;
 import io.ringhold.server.edge.calls.MetaLeader;
 import io.ringhold.server.edge.calls.OperationTimes;
-import io.ringhold.server.edge.history.BackupCalls;
-import io.ringhold.server.edge.history.Histories;
+import io.ringhold.server.failure.Errors;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.raft.log.Digests;
 import io.ringhold.server.raft.replica.Replica;
+import io.ringhold.server.request.Limits;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Refusal;
-import io.ringhold.server.wire.Errors;
-import io.ringhold.server.wire.Limits;
+import io.ringhold.server.wire.HistoryPages;
 import io.ringhold.server.wire.Responses;
 import java.util.function.Function;
 
@@ -69,10 +68,8 @@ import java.util.function.Function;
 public class AdminService extends AdminGrpc.AdminImplBase {
   private final NodeHolder nodes;
   private final OperationTimes times;
-  private final Histories histories;
 
-  AdminService(NodeHolder nodes, OperationTimes times, Histories histories) {
-    this.histories = histories;
+  AdminService(NodeHolder nodes, OperationTimes times) {
     this.times = times;
     this.nodes = nodes;
   }
@@ -288,7 +285,14 @@ public class AdminService extends AdminGrpc.AdminImplBase {
     Calls.reading(
         answer,
         request.getWait() ? 0 : Limits.PAGE_BYTES_MAX,
-        () -> histories.read(request, Calls.caller().endsHere()));
+        () ->
+            HistoryPages.response(
+                request.getArc(),
+                nodes
+                    .serving()
+                    .requests()
+                    .histories()
+                    .read(HistoryPages.query(request), Calls.caller().endsHere())));
   }
 
   @Override

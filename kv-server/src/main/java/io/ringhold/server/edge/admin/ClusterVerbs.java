@@ -20,10 +20,10 @@ import io.ringhold.server.cluster.NextStep;
 import io.ringhold.server.cluster.Verbs;
 import io.ringhold.server.edge.calls.Calls;
 import io.ringhold.server.edge.calls.MetaLeader;
+import io.ringhold.server.failure.Errors;
 import io.ringhold.server.membership.Groups;
 import io.ringhold.server.membership.ShardLeader;
 import io.ringhold.server.node.ServingNode;
-import io.ringhold.server.wire.Errors;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -227,7 +227,7 @@ final class ClusterVerbs {
     return ChangeResponse.newBuilder().setEpoch(changed(node, epoch, verb).epoch()).build();
   }
 
-  /// @throws StatusRuntimeException when it was refused or could not be had
+  /// @throws io.ringhold.server.failure.Failure when it was refused or could not be had
   static ClusterState changed(ServingNode node, long epoch, Function<Verbs, Decision> verb)
       throws InterruptedException {
     return MetaLeader.changed(

@@ -10,7 +10,8 @@ import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Health;
 import io.ringhold.server.cluster.Member;
 import io.ringhold.server.cluster.Sizes;
-import io.ringhold.server.edge.calls.MetaLeader;
+import io.ringhold.server.edge.calls.Calls;
+import io.ringhold.server.membership.NewestState;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.raft.group.ShardGroup;
@@ -28,7 +29,8 @@ final class HealthReports {
 
   static HealthResponse of(NodeHolder nodes) throws InterruptedException {
     ServingNode node = nodes.serving();
-    boolean confirmed = MetaLeader.refreshed(node);
+    boolean confirmed =
+        new NewestState(node.meta(), node.view(), node.peerCalls()).fetch(Calls.deadline());
     Survey survey = Survey.of(node);
     Map<String, List<Health.Replica>> reports = new HashMap<>();
     survey.byStore().forEach((store, status) -> reports.put(store, replicas(store, status)));

@@ -17,7 +17,7 @@ import io.ringhold.server.cluster.KeyspaceVerbs;
 import io.ringhold.server.edge.calls.Calls;
 import io.ringhold.server.edge.calls.MetaLeader;
 import io.ringhold.server.node.ServingNode;
-import io.ringhold.server.wire.Limits;
+import io.ringhold.server.request.Limits;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;

@@ -5,11 +5,12 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.quarkus.grpc.GlobalInterceptor;
+import io.ringhold.server.failure.Errors;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.routing.PeerClients;
 import io.ringhold.server.shard.Refusal;
-import io.ringhold.server.wire.Errors;
+import io.ringhold.server.wire.GrpcErrors;
 import jakarta.enterprise.context.ApplicationScoped;
 
 /// Refuses a call between nodes that is meant for somebody else: an address may have gone over to
@@ -32,7 +33,7 @@ public class AddressedCalls implements ServerInterceptor {
     if (storeId == null || nodes.is(storeId, headers.get(PeerClients.CLUSTER_ID))) {
       return next.startCall(call, headers);
     }
-    Errors.close(
+    GrpcErrors.close(
         call,
         node == null
             ? Errors.notReady(nodes.waitingFor())

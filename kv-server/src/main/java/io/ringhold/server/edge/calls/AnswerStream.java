@@ -3,6 +3,7 @@ package io.ringhold.server.edge.calls;
 import com.google.protobuf.MessageLite;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
+import io.ringhold.server.edge.load.CallMemory;
 import java.time.Duration;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;

@@ -1,30 +1,32 @@
 package io.ringhold.server.edge.calls;
 
+import static java.util.Objects.requireNonNullElse;
+
 import com.google.protobuf.MessageLite;
 import io.grpc.Context;
-import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.ringhold.server.access.AuditLog;
-import io.ringhold.server.access.Denied;
-import io.ringhold.server.access.OverQuota;
-import io.ringhold.server.available.Overloaded;
-import io.ringhold.server.node.NotServing;
-import io.ringhold.server.routing.BuildTooOld;
-import io.ringhold.server.routing.Caller;
-import io.ringhold.server.routing.KeyspaceFull;
-import io.ringhold.server.routing.PeerError;
+import io.ringhold.server.edge.load.CallMemory;
+import io.ringhold.server.edge.load.Inflow;
+import io.ringhold.server.edge.login.Login;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.request.Caller;
+import io.ringhold.server.request.Line;
+import io.ringhold.server.request.Memory;
+import io.ringhold.server.request.Result;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.time.Deadline;
-import io.ringhold.server.wire.Errors;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
+import io.ringhold.server.wire.GrpcErrors;
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Carries calls from the event loop to virtual threads and their ends back.
 ///
@@ -34,21 +36,23 @@ public final class Calls {
   /// What a call without a deadline of its own gets.
   static final Duration DEADLINE_DEFAULT = Duration.ofSeconds(10);
 
-  /// Set for the calls that an overloaded node refuses.
-  static final Context.Key<Inflow> INFLOW = Context.key("ringhold-inflow");
-
   private static final Context.Key<Deadline> OURS = Context.key("ringhold-deadline");
   private static final Refusal ABANDONED =
       Refusal.of(
           Refusal.Reason.DEADLINE,
           "the client gave up before the node got to the request; nothing was done");
-  private static final Logger LOG = System.getLogger(Calls.class.getName());
+  static final CompletableFuture<?> ENDED = CompletableFuture.completedFuture(true);
   private static final ExecutorService VIRTUAL_THREADS =
       Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("call-", 0).factory());
 
   private Calls() {}
 
   public static <T> void unary(StreamObserver<T> observer, Callable<T> call) {
+    later(observer, () -> CompletableFuture.completedFuture(call.call()));
+  }
+
+  /// A call whose answer may come on another thread.
+  public static <T> void later(StreamObserver<T> observer, Callable<CompletableFuture<T>> call) {
     if (observer instanceof ServerCallStreamObserver<T> ours) {
       // With a handler, answering a client that has gone is no error.
       ours.setOnCancelHandler(() -> {});
@@ -56,12 +60,13 @@ public final class Calls {
     run(
         // One for all attempts together.
         Context.current().withValue(OURS, Deadline.in(DEADLINE_DEFAULT)),
-        observer::onError,
-        () -> {
-          observer.onNext(call.call());
-          observer.onCompleted();
-          return null;
-        });
+        thrown -> observer.onError(GrpcErrors.of(thrown)),
+        () ->
+            call.call()
+                .thenAccept(answer -> {
+                  observer.onNext(answer);
+                  observer.onCompleted();
+                }));
   }
 
   /// A call that changes nothing and may have a large answer: carried out again when there was no
@@ -81,11 +86,11 @@ public final class Calls {
     AnswerStream<T> stream = new AnswerStream<>((ServerCallStreamObserver<T>) observer);
     run(
         Context.current(),
-        observer::onError,
+        thrown -> observer.onError(GrpcErrors.of(thrown)),
         () -> {
           call.run(stream);
           observer.onCompleted();
-          return null;
+          return ENDED;
         });
   }
 
@@ -93,73 +98,83 @@ public final class Calls {
     void run(AnswerStream<T> stream) throws Exception;
   }
 
-  static void run(Context context, Consumer<StatusRuntimeException> onError, Callable<Void> body) {
-    Inflow inflow = INFLOW.get(context);
+  static void run(
+      Context context, Consumer<Throwable> onError, Callable<CompletableFuture<?>> body) {
+    Inflow inflow = Inflow.OF_CALL.get(context);
     if (inflow != null && !inflow.enter()) {
       onError.accept(Errors.tooManyAtOnce(inflow.limit()));
       return;
     }
     CallMemory memory = CallMemory.current();
     memory.begins();
-    VIRTUAL_THREADS.execute(
-        context.wrap(() -> {
+    BiConsumer<@Nullable Object, @Nullable Throwable> end =
+        (_, thrown) -> {
           try {
-            if (inflow != null && context.isCancelled()) {
-              throw Errors.refused(ABANDONED);
+            if (thrown != null) {
+              onError.accept(
+                  thrown instanceof CompletionException
+                      ? requireNonNullElse(thrown.getCause(), thrown)
+                      : thrown);
             }
-            body.call();
-          } catch (Throwable e) { // an Error, too, must not leave the caller without an answer
-            onError.accept(error(e));
           } finally {
             memory.ends();
             if (inflow != null) {
               inflow.leave();
             }
           }
+        };
+    VIRTUAL_THREADS.execute(
+        context.wrap(() -> {
+          try {
+            if (inflow != null && context.isCancelled()) {
+              throw Errors.refused(ABANDONED);
+            }
+            var _ = body.call().whenComplete(end);
+          } catch (Throwable e) { // an Error, too, must not leave the caller without an answer
+            end.accept(null, e);
+          }
         }));
-  }
-
-  /// What the caller of the current call is told about a failure.
-  public static StatusRuntimeException error(Throwable failure) {
-    String why = String.valueOf(failure.getMessage());
-    return switch (failure) {
-      case StatusRuntimeException e -> e;
-      case PeerError e -> e.received();
-      case Denied _ -> {
-        AuditLog.refused(Login.caller(), "keys", why);
-        yield Errors.denied(why);
-      }
-      case OverQuota e -> Errors.overQuota(why, e.retryAfter());
-      case Overloaded _ -> Errors.overloaded(why);
-      case BuildTooOld _ -> Errors.notReady(why);
-      case KeyspaceFull _ -> Errors.keyspaceFull(why);
-      case NotServing e -> Errors.notReady(e.why());
-      case InterruptedException _ ->
-          Errors.indeterminate("the node stopped while it worked on the request");
-      default -> {
-        LOG.log(Level.ERROR, "a call failed for a reason that nobody foresaw", failure);
-        yield Errors.indeterminate("internal error, see the node's log: " + failure);
-      }
-    };
   }
 
   /// The caller's; without one, that of the call, or of one page of a stream.
   public static Deadline deadline() {
-    io.grpc.Deadline callers = Context.current().getDeadline();
-    if (callers != null) {
+    return deadline(Context.current());
+  }
+
+  private static Deadline deadline(Context call) {
+    if (call.getDeadline() instanceof io.grpc.Deadline callers) {
       return Deadline.in(Duration.ofNanos(callers.timeRemaining(TimeUnit.NANOSECONDS)));
     }
-    Deadline ours = OURS.get();
-    return ours == null ? Deadline.in(DEADLINE_DEFAULT) : ours;
+    return OURS.get(call) instanceof Deadline ours ? ours : Deadline.in(DEADLINE_DEFAULT);
   }
 
-  /// For [io.ringhold.server.routing.ShardCalls].
+  /// Of the current call. Nothing below the edge looks at the thread's context.
   public static Caller caller() {
-    return caller(ForwardingHeader.mustEndHere());
+    return new Caller(
+        Login.caller(),
+        ForwardingHeader.mustEndHere(),
+        new CallLine(Context.current(), CallMemory.current()));
   }
 
-  /// @param endsHere see [Caller]
-  public static Caller caller(boolean endsHere) {
-    return new Caller(Login.caller(), deadline(), endsHere);
+  private record CallLine(Context call, Memory memory) implements Line {
+    @Override
+    public Deadline deadline() {
+      return Calls.deadline(call);
+    }
+
+    @Override
+    public boolean hasGone() {
+      return call.isCancelled();
+    }
+
+    @Override
+    public <T> T within(Result.Attempt<T> work) throws InterruptedException {
+      Context before = call.attach();
+      try {
+        return work.make();
+      } finally {
+        call.detach(before);
+      }
+    }
   }
 }

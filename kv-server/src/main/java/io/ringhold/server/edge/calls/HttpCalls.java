@@ -9,6 +9,14 @@ import io.netty.channel.Channel;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.server.access.AuditLog;
 import io.ringhold.server.access.Identity;
+import io.ringhold.server.edge.load.CallLimits;
+import io.ringhold.server.edge.load.CallMemory;
+import io.ringhold.server.edge.load.Overload;
+import io.ringhold.server.edge.login.Login;
+import io.ringhold.server.edge.login.Need;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.failure.Failure;
+import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.wire.ErrorReader;
 import jakarta.inject.Singleton;
 import java.util.Locale;
@@ -20,11 +28,14 @@ import org.jspecify.annotations.Nullable;
 @Singleton
 public class HttpCalls {
   private final Login login;
+  private final AuditLog audit;
   private final CallLimits limits;
   private final Overload overload;
   private final OperationTimes times;
 
-  HttpCalls(Login login, CallLimits limits, Overload overload, OperationTimes times) {
+  HttpCalls(
+      Login login, CallLimits limits, Overload overload, OperationTimes times, NodeHolder nodes) {
+    this.audit = nodes.audit();
     this.overload = overload;
     this.login = login;
     this.limits = limits;
@@ -32,7 +43,7 @@ public class HttpCalls {
   }
 
   /// @param abort closes the connection of a stalled client whose memory others need
-  /// @throws StatusRuntimeException when the caller may not call the method, or there is no memory
+  /// @throws Failure when the caller may not call the method, or there is no memory
   public Call begin(
       Channel channel,
       @Nullable String authorization,
@@ -42,7 +53,7 @@ public class HttpCalls {
     CallMemory memory = limits.newMemory();
     Context context = memory.filterContext(overload.limited(method.getFullMethodName(), caller));
     context.addListener(_ -> abort.run(), Runnable::run);
-    return new Call(method, context, memory, times, System.nanoTime());
+    return new Call(method, context, memory, times, audit, System.nanoTime());
   }
 
   public record Call(
@@ -50,38 +61,42 @@ public class HttpCalls {
       Context context,
       CallMemory memory,
       OperationTimes times,
+      AuditLog audit,
       long beganAtNanos) {
     /// Returns at once; the body runs on a virtual thread.
     ///
     /// @param path for the audit log
-    public void run(
-        String path, Callable<@Nullable Void> body, Consumer<StatusRuntimeException> onError) {
+    public void run(String path, Callable<@Nullable Void> body, Consumer<Failure> onError) {
       context.run(() ->
           Calls.run(
               context,
-              error -> {
+              thrown -> {
+                // The routes for administrators go through the gRPC service.
+                Failure error =
+                    thrown instanceof StatusRuntimeException e
+                        ? ErrorReader.failure(e)
+                        : Errors.of(thrown);
                 ended(path, error);
                 onError.accept(error);
               },
               () -> {
                 body.call();
                 ended(path, null);
-                return null;
+                return Calls.ENDED;
               }));
     }
 
-    private void ended(String path, @Nullable StatusRuntimeException error) {
+    private void ended(String path, @Nullable Failure error) {
       String name = method.getFullMethodName();
       if (KvGrpc.SERVICE_NAME.equals(method.getServiceName())) {
         // As in gRPC, a key that does not exist is not an error.
-        boolean isMissingKey = error != null && ErrorReader.isBecauseOf(error, "NOT_FOUND");
+        boolean isMissingKey = error != null && error.is("NOT_FOUND");
         times.ended(
             requireNonNull(method.getBareMethodName()).toLowerCase(Locale.ROOT),
             isMissingKey ? null : error,
             beganAtNanos);
       } else if (Need.of(name) == Need.ADMIN && !Login.caller().equals(Identity.EVERYBODY)) {
-        AuditLog.done(
-            Login.caller(), name, path, error == null ? "OK" : error.getStatus().getCode().name());
+        audit.done(Login.caller(), name, path, error == null ? "OK" : error.facts().kind().name());
       }
     }
 

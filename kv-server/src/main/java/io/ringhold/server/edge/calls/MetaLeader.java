@@ -4,12 +4,11 @@ import io.grpc.StatusRuntimeException;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Decision;
 import io.ringhold.server.cluster.Member;
+import io.ringhold.server.failure.Errors;
 import io.ringhold.server.membership.MetaGroup;
 import io.ringhold.server.node.ServingNode;
-import io.ringhold.server.raft.group.GroupReport;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.wire.ErrorReader;
-import io.ringhold.server.wire.Errors;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,32 +86,9 @@ public final class MetaLeader {
     return stores;
   }
 
-  /// Whether the leader of the meta group could be asked for the newest document.
-  public static boolean refreshed(ServingNode node) throws InterruptedException {
-    if (node.meta().isLedHere()) {
-      return node.meta().confirmed(Calls.deadline()) instanceof MetaGroup.Result.Done;
-    }
-    ClusterState state = node.view().state();
-    String leader = node.meta().leader();
-    List<String> voters =
-        leader == null
-            ? state.metaVoters()
-            : state.node(leader).map(Member::storeId).map(List::of).orElse(state.metaVoters());
-    for (String store : voters) {
-      Member at = state.store(store).orElse(null);
-      if (at != null
-          && at.belongs()
-          && node.peerCalls().group(at, ClusterState.META) instanceof GroupReport.Confirmed) {
-        node.peerCalls().newerState(at, state.epoch()).ifPresent(node.view()::offer);
-        return true;
-      }
-    }
-    return false;
-  }
-
   /// The state after a change that the caller decided on at `epoch`.
   ///
-  /// @throws StatusRuntimeException when it was refused or could not be had
+  /// @throws io.ringhold.server.failure.Failure when it was refused or could not be had
   public static ClusterState changed(
       ServingNode node, long epoch, Function<ClusterState, Decision> verb)
       throws InterruptedException {

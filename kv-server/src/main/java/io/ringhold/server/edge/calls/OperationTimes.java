@@ -13,6 +13,7 @@ import io.micrometer.core.instrument.Timer;
 import io.quarkus.grpc.GlobalInterceptor;
 import io.ringhold.api.admin.v1.Traffic;
 import io.ringhold.api.v1.KvGrpc;
+import io.ringhold.server.failure.Failure;
 import io.ringhold.server.wire.ErrorReader;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Duration;
@@ -148,6 +149,9 @@ public class OperationTimes implements ServerInterceptor {
   /// The reason of the `ErrorInfo`; an error that did not come from this code has only its gRPC
   /// code.
   private static String outcome(Throwable error) {
+    if (error instanceof Failure failure) {
+      return failure.facts().reason();
+    }
     return ErrorReader.info(error)
         .map(ErrorInfo::getReason)
         .orElseGet(() -> Status.fromThrowable(error).getCode().name());

@@ -2,7 +2,7 @@ package io.ringhold.server.edge.http;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.ringhold.server.wire.Errors;
+import io.ringhold.server.failure.Errors;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 

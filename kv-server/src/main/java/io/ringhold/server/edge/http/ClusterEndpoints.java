@@ -1,5 +1,7 @@
 package io.ringhold.server.edge.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.protobuf.Descriptors;
 import com.google.protobuf.Message;
 import io.grpc.StatusRuntimeException;
@@ -76,7 +78,7 @@ record ClusterEndpoints(NodeHolder nodes, AdminService admin) {
   private static String name(Request request) {
     request.refuse(
         "Look at the cluster before you retry", "Idempotency-Key", "If-Match", "If-None-Match");
-    return request.name().toStringUtf8();
+    return new String(request.name().array(), UTF_8);
   }
 
   private NodeRequest node(Request request) {

@@ -1,9 +1,8 @@
 package io.ringhold.server.edge.http;
 
-import com.google.protobuf.ByteString;
-import io.ringhold.api.v1.Entry;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.json.JsonText;
+import io.ringhold.server.request.Entry;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,21 +15,21 @@ final class Entries {
 
   static Map<String, Object> of(Entry entry, boolean keysOnly) {
     Map<String, Object> json = new LinkedHashMap<>();
-    put(json, "key", Bytes.wrap(entry.getKey().toByteArray()));
+    put(json, "key", entry.key());
     if (!keysOnly) {
-      putValue(json, "value", entry.getValue());
-      if (entry.getSiblingsCount() > 0) {
-        json.put("siblings", values(entry.getSiblingsList()));
+      putValue(json, "value", entry.value());
+      if (!entry.siblings().isEmpty()) {
+        json.put("siblings", values(entry.siblings()));
       }
     }
-    json.put("version", entry.getVersion());
-    if (entry.getExpiresAtMs() != 0) {
-      json.put("expires_at_ms", entry.getExpiresAtMs());
+    json.put("version", entry.version());
+    if (entry.expiresAtMs() != 0) {
+      json.put("expires_at_ms", entry.expiresAtMs());
     }
     return json;
   }
 
-  static List<Map<String, Object>> values(List<ByteString> values) {
+  static List<Map<String, Object>> values(List<Bytes> values) {
     return values.stream()
         .map(value -> {
           Map<String, Object> json = new LinkedHashMap<>();
@@ -40,8 +39,7 @@ final class Entries {
         .toList();
   }
 
-  static void putValue(Map<String, Object> json, String name, ByteString stored) {
-    Bytes value = Bytes.wrap(stored.toByteArray());
+  static void putValue(Map<String, Object> json, String name, Bytes value) {
     document(value)
         .filter(whole -> whole.bytes().equals(value) && whole.toString().lines().count() == 1)
         .ifPresentOrElse(whole -> json.put(name, whole), () -> put(json, name, value));

@@ -2,12 +2,12 @@ package io.ringhold.server.edge.http;
 
 import static java.util.Objects.requireNonNull;
 
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.json.JsonText;
+import io.ringhold.server.edge.calls.Calls;
 import io.ringhold.server.edge.calls.HttpCalls;
-import io.ringhold.server.wire.Errors;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.failure.Failure;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
@@ -78,7 +78,7 @@ final class Exchange {
       }
       requireNonNull(call).memory().reserve(piece.length());
       body.appendBuffer(piece);
-    } catch (StatusRuntimeException e) {
+    } catch (Failure e) {
       body = Buffer.buffer();
       fail(e);
     }
@@ -96,7 +96,10 @@ final class Exchange {
             requireNonNull(http.path()),
             () -> {
               try {
-                send(endpoint.handler().answer(new Request(http, endpoint.parameters(), whole)));
+                send(
+                    endpoint
+                        .handler()
+                        .answer(new Request(http, endpoint.parameters(), whole, Calls.caller())));
                 return null;
               } catch (JsonText.InvalidException e) {
                 throw Errors.invalid("INVALID_JSON", e.getMessage() + "; nothing was changed");
@@ -122,15 +125,13 @@ final class Exchange {
             .get(stallMax.toMillis(), TimeUnit.MILLISECONDS);
         requireNonNull(call).memory().ourTurn();
       } catch (ExecutionException | TimeoutException _) {
-        throw Status.CANCELLED
-            .withDescription("the client has stopped reading")
-            .asRuntimeException();
+        throw Errors.clientHasGone();
       }
     }
     response.end().onComplete(_ -> close());
   }
 
-  void fail(StatusRuntimeException error) {
+  void fail(Failure error) {
     if (response.headWritten()) {
       // Without the last chunk, every HTTP client reports that the stream is incomplete.
       abort(http);

@@ -2,7 +2,7 @@ package io.ringhold.server.edge.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.protobuf.ByteString;
+import io.ringhold.bytes.Bytes;
 import io.ringhold.json.JsonText;
 import java.util.Base64;
 import java.util.List;
@@ -55,15 +55,15 @@ record Fields(Map<String, JsonText> members) {
   }
 
   /// The UTF-8 of the string `name`, or the bytes of `name_base64`.
-  ByteString bytes(String name) {
+  Bytes bytes(String name) {
     String encoded = name + "_base64";
     if (members.containsKey(name) == members.containsKey(encoded)) {
       throw Problems.invalid("give either '%s' or '%s'".formatted(name, encoded));
     }
     try {
       return members.containsKey(name)
-          ? ByteString.copyFromUtf8(text(name))
-          : ByteString.copyFrom(Base64.getDecoder().decode(text(encoded)));
+          ? Bytes.utf8(text(name))
+          : Bytes.wrap(Base64.getDecoder().decode(text(encoded)));
     } catch (IllegalArgumentException _) {
       throw Problems.invalid("'%s' is not Base64".formatted(encoded));
     }

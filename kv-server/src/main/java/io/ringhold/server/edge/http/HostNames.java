@@ -2,7 +2,7 @@ package io.ringhold.server.edge.http;
 
 import static java.util.Locale.ROOT;
 
-import io.ringhold.server.wire.Errors;
+import io.ringhold.server.failure.Errors;
 import java.util.List;
 import java.util.regex.Pattern;
 

@@ -3,17 +3,16 @@ package io.ringhold.server.edge.http;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
-import io.grpc.StatusRuntimeException;
 import io.quarkus.grpc.GrpcService;
 import io.quarkus.vertx.http.ManagementInterface;
 import io.ringhold.api.admin.v1.AdminGrpc;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.server.edge.admin.AdminService;
 import io.ringhold.server.edge.calls.HttpCalls;
-import io.ringhold.server.edge.history.Histories;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.failure.Failure;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.time.Timing;
-import io.ringhold.server.wire.Errors;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.impl.ConnectionBase;
@@ -46,7 +45,6 @@ class HttpApi {
   HttpApi(
       NodeHolder nodes,
       HttpCalls calls,
-      Histories histories,
       @GrpcService AdminService admin,
       @ConfigProperty(name = "quarkus.http.host") String host,
       @ConfigProperty(name = "ringhold.http-hosts") Optional<List<String>> listed,
@@ -108,7 +106,7 @@ class HttpApi {
         "watch",
         new Endpoint(
             KvGrpc.getWatchMethod(),
-            new WatchEndpoint(nodes, histories),
+            new WatchEndpoint(nodes),
             "keyspace",
             "prefix",
             "from",
@@ -178,7 +176,7 @@ class HttpApi {
               http.getHeader("Authorization"),
               endpoint.counterpart(),
               () -> Exchange.abort(http)));
-    } catch (StatusRuntimeException e) {
+    } catch (Failure e) {
       exchange.fail(e);
     }
     exchange.readBody();

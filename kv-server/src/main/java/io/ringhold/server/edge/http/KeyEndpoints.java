@@ -1,27 +1,22 @@
 package io.ringhold.server.edge.http;
 
-import com.google.protobuf.ByteString;
-import io.grpc.StatusRuntimeException;
-import io.ringhold.api.v1.Condition;
-import io.ringhold.api.v1.DeleteRequest;
-import io.ringhold.api.v1.DeleteResponse;
-import io.ringhold.api.v1.Entry;
-import io.ringhold.api.v1.GetRequest;
-import io.ringhold.api.v1.GetResponse;
-import io.ringhold.api.v1.PutRequest;
-import io.ringhold.api.v1.PutResponse;
+import static java.util.Objects.requireNonNull;
+
 import io.ringhold.bytes.Bytes;
 import io.ringhold.json.JsonText;
 import io.ringhold.json.MergePatch;
-import io.ringhold.server.edge.calls.CallMemory;
-import io.ringhold.server.edge.calls.Calls;
-import io.ringhold.server.edge.kv.KeyValueService;
-import io.ringhold.server.edge.kv.Rewrites;
+import io.ringhold.server.edge.load.CallMemory;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.failure.Failure;
 import io.ringhold.server.node.NodeHolder;
+import io.ringhold.server.request.Entry;
+import io.ringhold.server.request.Requests;
+import io.ringhold.server.request.Result;
+import io.ringhold.server.request.Write;
+import io.ringhold.server.shard.Condition;
+import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.time.Deadline;
-import io.ringhold.server.wire.Errors;
-import io.ringhold.server.wire.Responses;
 import java.util.Locale;
 import java.util.Map;
 
@@ -31,52 +26,50 @@ record KeyEndpoints(NodeHolder nodes, SiblingEndpoints siblings) {
     if (siblings.takes(request)) {
       return siblings.get(request);
     }
-    GetResponse found = read(request);
-    Entry entry = found.getEntry();
+    Entry.Found found = read(request);
+    Entry entry = requireNonNull(found.entry());
     Reply reply =
-        request.header("If-None-Match").contains(tag(entry.getVersion()))
+        request.header("If-None-Match").contains(tag(entry.version()))
             ? new Reply(304, Map.of(), Bytes.EMPTY, null)
             : content(entry, request.text("pointer"));
     reply =
         reply
-            .with("ETag", tag(entry.getVersion()))
-            .with("Ringhold-Receipt", Reply.text(found.getReceipt()));
-    return entry.getExpiresAtMs() == 0
+            .with("ETag", tag(entry.version()))
+            .with("Ringhold-Receipt", Reply.text(found.receipt()));
+    return entry.expiresAtMs() == 0
         ? reply
-        : reply.with("Ringhold-Expires-At-Ms", entry.getExpiresAtMs());
+        : reply.with("Ringhold-Expires-At-Ms", entry.expiresAtMs());
   }
 
-  private GetResponse read(Request request) throws InterruptedException {
-    var get =
-        GetRequest.newBuilder()
-            .setKeyspace(request.keyspace())
-            .setKey(request.key())
-            .setLevel(request.level())
-            .build();
-    CallMemory memory = CallMemory.current();
-    memory.shrinksTo(0);
-    GetResponse found =
-        memory.answer(0, () -> memory.grows(KeyValueService.get(nodes.serving(), get)));
-    if (!found.hasEntry()) {
-      throw notFound(get.getKey());
+  private Requests requests() {
+    return nodes.serving().requests();
+  }
+
+  /// Fails when the key does not exist.
+  private Entry.Found read(Request request) {
+    request.caller().line().memory().shrinksTo(0);
+    Entry.Found found =
+        requests()
+            .get(request.caller(), request.keyspace(), request.key(), request.level())
+            .orThrow();
+    if (found.entry() == null) {
+      throw notFound(request.key());
     }
     return found;
   }
 
-  static StatusRuntimeException notFound(ByteString key) {
-    return Errors.invalid(
-        Problems.NOT_FOUND, "there is no key '%s'".formatted(Bytes.wrap(key.toByteArray())));
+  static Failure notFound(Bytes key) {
+    return Errors.invalid(Problems.NOT_FOUND, "there is no key '%s'".formatted(key));
   }
 
-  static Reply whole(ByteString stored) {
-    Bytes value = Bytes.wrap(stored.toByteArray());
+  static Reply whole(Bytes value) {
     return Reply.of(
         200, Entries.document(value).isPresent() ? Reply.JSON : "application/octet-stream", value);
   }
 
   private static Reply content(Entry entry, String pointer) {
     if (pointer.isEmpty()) {
-      return whole(entry.getValue());
+      return whole(entry.value());
     }
     return Reply.of(
         200,
@@ -89,7 +82,7 @@ record KeyEndpoints(NodeHolder nodes, SiblingEndpoints siblings) {
   }
 
   private static JsonText json(Entry entry) {
-    return JsonText.tryParse(Bytes.wrap(entry.getValue().toByteArray()))
+    return JsonText.tryParse(entry.value())
         .orElseThrow(() ->
             Errors.invalid(
                 Problems.NOT_JSON,
@@ -105,10 +98,9 @@ record KeyEndpoints(NodeHolder nodes, SiblingEndpoints siblings) {
     if (siblings.takes(request)) {
       return siblings.put(request);
     }
-    PutRequest.Builder put =
-        putOf(request, request.body()).setCondition(request.condition()).setTtlMs(request.ttlMs());
-    request.identity(nodes.serving().nowMs()).ifPresent(put::setIdentity);
-    return write(put);
+    var put =
+        new Operation.Put(request.key(), request.body(), request.condition(), request.ttlMs());
+    return written(write(request, put).orThrow());
   }
 
   /// Writes only if the key still has the version that was patched. Otherwise it patches the newer
@@ -118,28 +110,29 @@ record KeyEndpoints(NodeHolder nodes, SiblingEndpoints siblings) {
         "With If-Match a patch is applied at most once", "Idempotency-Key", "If-None-Match");
     JsonText patch = mergePatch(request);
     Condition asked = request.condition();
-    Deadline deadline = Calls.deadline();
+    Deadline deadline = request.caller().line().deadline();
     for (long reserved = 0; ; ) {
-      GetResponse found = read(request);
-      Entry old = found.getEntry();
-      if (asked.hasIfVersion() && asked.getIfVersion() != old.getVersion()) {
+      Entry.Found found = read(request);
+      Entry old = requireNonNull(found.entry());
+      var unchanged = new Condition.IfVersion(old.version());
+      if (asked instanceof Condition.IfVersion && !asked.equals(unchanged)) {
         throw Errors.conditionFailed(
-            new Outcome.ConditionFailed(
-                Responses.receipt(found.getReceipt()), 0, old.getVersion()));
+            new Outcome.ConditionFailed(found.receipt(), 0, old.version()));
       }
-      CallMemory.current().reserve(old.getValue().size() - reserved);
-      reserved = old.getValue().size();
-      try {
-        return write(
-            putOf(request, MergePatch.apply(json(old), patch).bytes())
-                .setTtlMs(Rewrites.ttlMs(nodes.serving(), old.getExpiresAtMs()))
-                .setCondition(Condition.newBuilder().setIfVersion(old.getVersion()).build()));
-      } catch (StatusRuntimeException e) {
-        if (!Rewrites.isConflict(e) || asked.hasIfVersion() || deadline.isOver()) {
-          throw e;
-        }
-        Rewrites.backOff();
+      CallMemory.current().reserve(old.value().length() - reserved);
+      reserved = old.value().length();
+      Bytes patched = MergePatch.apply(json(old), patch).bytes();
+      Result<Write.Done> result =
+          write(
+              request,
+              new Operation.Put(
+                  old.key(), patched, unchanged, requests().ttlMsUntil(old.expiresAtMs())));
+      boolean hasLostARace =
+          result instanceof Result.Failed<Write.Done>(var why) && why.judgement() != null;
+      if (!hasLostARace || asked instanceof Condition.IfVersion || deadline.isOver()) {
+        return written(result.orThrow());
       }
+      requests().backOff();
     }
   }
 
@@ -157,39 +150,29 @@ record KeyEndpoints(NodeHolder nodes, SiblingEndpoints siblings) {
     return patch;
   }
 
-  private static PutRequest.Builder putOf(Request request, Bytes value) {
-    return PutRequest.newBuilder()
-        .setKeyspace(request.keyspace())
-        .setKey(request.key())
-        .setValue(Responses.wrap(value));
+  private Result<Write.Done> write(Request request, Operation operation) {
+    var write =
+        new Write(request.keyspace(), operation, request.identity(requests().nowMs().getAsLong()));
+    return requests().write(request.caller(), write).join();
   }
 
-  private Reply write(PutRequest.Builder put) throws InterruptedException {
-    PutResponse written = KeyValueService.put(nodes.serving(), put.build());
-    return Reply.json(
-            Map.of("version", written.getVersion(), "receipt", Reply.text(written.getReceipt())))
-        .with("ETag", tag(written.getVersion()));
+  private static Reply written(Write.Done done) {
+    long version = done.versions().getFirst();
+    return Reply.json(Map.of("version", version, "receipt", Reply.text(done.receipts().getFirst())))
+        .with("ETag", tag(version));
   }
 
   Reply delete(Request request) throws InterruptedException {
     if (siblings.takes(request)) {
       return siblings.delete(request);
     }
-    var delete =
-        DeleteRequest.newBuilder()
-            .setKeyspace(request.keyspace())
-            .setKey(request.key())
-            .setCondition(request.condition());
-    request.identity(nodes.serving().nowMs()).ifPresent(delete::setIdentity);
-    DeleteResponse deleted = KeyValueService.delete(nodes.serving(), delete.build());
+    Write.Done done =
+        write(request, new Operation.Delete(request.key(), request.condition())).orThrow();
     return Reply.json(
         Map.of(
-            "existed",
-            deleted.getExisted(),
-            "version",
-            deleted.getVersion(),
-            "receipt",
-            Reply.text(deleted.getReceipt())));
+            "existed", done.existed(),
+            "version", done.versions().getFirst(),
+            "receipt", Reply.text(done.receipts().getFirst())));
   }
 
   private static String tag(long version) {

@@ -1,14 +1,12 @@
 package io.ringhold.server.edge.http;
 
-import com.google.rpc.ErrorInfo;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
-import io.ringhold.server.wire.ErrorReader;
-import io.ringhold.server.wire.Errors;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.failure.Failure;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// Errors as `application/problem+json` (RFC 9457), with the reasons of gRPC.
+/// Errors as `application/problem+json` (RFC 9457), with the same reasons as in gRPC.
 final class Problems {
   static final String UNKNOWN_PATH = "UNKNOWN_PATH";
   static final String WRONG_METHOD = "WRONG_METHOD";
@@ -18,25 +16,24 @@ final class Problems {
 
   private Problems() {}
 
-  static StatusRuntimeException invalid(String message) {
+  static Failure invalid(String message) {
     return Errors.invalid("INVALID_REQUEST", message);
   }
 
-  static Reply of(StatusRuntimeException error) {
-    ErrorInfo info =
-        ErrorReader.info(error)
-            .orElseGet(() -> ErrorInfo.newBuilder().setReason("INDETERMINATE").build());
-    int status = status(info.getReason(), error.getStatus().getCode());
+  static Reply of(Failure failure) {
+    Failure.Facts facts = failure.facts();
+    int status = status(facts.reason(), facts.kind());
     Map<String, Object> problem = new LinkedHashMap<>();
     problem.put("status", status);
-    problem.put("reason", info.getReason());
+    problem.put("reason", facts.reason());
     problem.put(
         "detail",
-        ErrorReader.description(error)
+        facts
+            .message()
             .replace(
                 Errors.FIND_OUT,
                 ". Retry with the same Idempotency-Key if it had one, or read the key"));
-    problem.put("metadata", info.getMetadataMap());
+    problem.put("metadata", facts.metadata());
     Reply reply = Reply.of(status, "application/problem+json", Reply.line(problem));
     if (status == 415) {
       return reply.with("Accept-Patch", "application/merge-patch+json");
@@ -44,12 +41,12 @@ final class Problems {
     return status == 401
         // Basic works too, but would make a browser open its own dialog, and remember the password.
         ? reply.with("WWW-Authenticate", "Bearer realm=\"ringhold\"")
-        : ErrorReader.retryAfterMs(error)
-            .map(ms -> reply.with("Retry-After", Math.ceilDiv(ms, 1_000)))
-            .orElse(reply);
+        : facts.retryAfter() instanceof Duration wait
+            ? reply.with("Retry-After", Math.ceilDiv(wait.toMillis(), 1_000))
+            : reply;
   }
 
-  private static int status(String reason, Status.Code code) {
+  private static int status(String reason, Failure.Kind kind) {
     return switch (reason) {
       case UNKNOWN_PATH, NOT_FOUND -> 404;
       case WRONG_METHOD -> 405;
@@ -63,7 +60,7 @@ final class Problems {
       case "INDETERMINATE" -> 500;
       case "KEYSPACE_FULL", "DISK_FULL" -> 507;
       default ->
-          switch (code) {
+          switch (kind) {
             case INVALID_ARGUMENT -> 400;
             case UNAUTHENTICATED -> 401;
             case PERMISSION_DENIED -> 403;

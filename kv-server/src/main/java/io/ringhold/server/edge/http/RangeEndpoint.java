@@ -2,12 +2,9 @@ package io.ringhold.server.edge.http;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.ringhold.api.v1.ScanPage;
-import io.ringhold.api.v1.ScanRequest;
 import io.ringhold.bytes.Bytes;
-import io.ringhold.server.edge.kv.Scan;
 import io.ringhold.server.node.NodeHolder;
-import io.ringhold.server.wire.Responses;
+import io.ringhold.server.request.Scan;
 import java.io.ByteArrayOutputStream;
 import java.util.Base64;
 import java.util.Collections;
@@ -22,62 +19,50 @@ record RangeEndpoint(NodeHolder nodes) implements Endpoint.Handler {
   private static final int PAGE_ROWS = 100;
 
   @Override
-  public Reply answer(Request request) throws InterruptedException {
+  public Reply answer(Request request) {
     boolean streams = request.header("Accept").contains(NDJSON);
     boolean keysOnly = request.flag("keys_only");
-    var scan =
-        new Scan(
-            nodes.serving(),
-            range(request)
-                .setKeyspace(request.keyspace())
-                .setLevel(request.level())
-                .setLimit(limit(request, streams ? 0 : PAGE_ROWS))
-                .build());
-    ScanPage first = scan.next();
+    Scan scan =
+        nodes
+            .serving()
+            .requests()
+            .scan(request.caller(), options(request, limit(request, streams ? 0 : PAGE_ROWS)))
+            .orThrow();
+    Scan.Page first = scan.next().orThrow();
     if (streams) {
       return new Reply(
           200,
           Map.of("Content-Type", NDJSON),
           lines(first, keysOnly),
-          () -> scan.hasNext() ? lines(scan.next(), keysOnly) : null);
+          () -> scan.hasNext() ? lines(scan.next().orThrow(), keysOnly) : null);
     }
-    var entries =
-        first.getEntriesList().stream().map(entry -> Entries.of(entry, keysOnly)).toList();
-    return first.hasResume()
+    var entries = first.entries().stream().map(entry -> Entries.of(entry, keysOnly)).toList();
+    return first.resume() instanceof Bytes resume
         ? Reply.json(
             Map.of(
                 "entries",
                 entries,
                 "cursor",
-                Base64.getUrlEncoder()
-                    .withoutPadding()
-                    .encodeToString(first.getResume().toByteArray())))
+                Base64.getUrlEncoder().withoutPadding().encodeToString(resume.array())))
         : Reply.json(Map.of("entries", entries));
   }
 
   /// The keys that `prefix`, `from`, `to` and `cursor` all allow.
-  static ScanRequest.Builder range(Request request) {
+  static Scan.Options options(Request request, long limit) {
     boolean reverse = request.flag("reverse");
     Bytes cursor = cursor(request);
-    Bytes prefix = Bytes.wrap(request.bytes("prefix").toByteArray());
+    Bytes prefix = request.bytes("prefix");
     Bytes from =
-        Collections.max(
-            List.of(
-                prefix,
-                Bytes.wrap(request.bytes("from").toByteArray()),
-                reverse ? Bytes.EMPTY : cursor));
+        Collections.max(List.of(prefix, request.bytes("from"), reverse ? Bytes.EMPTY : cursor));
     Bytes to =
         Stream.of(
                 requireNonNullElse(prefix.successorOfPrefix(), Bytes.EMPTY),
-                Bytes.wrap(request.bytes("to").toByteArray()),
+                request.bytes("to"),
                 reverse ? cursor : Bytes.EMPTY)
             .filter(end -> end.length() > 0)
             .min(Comparator.naturalOrder())
             .orElse(Bytes.EMPTY);
-    return ScanRequest.newBuilder()
-        .setStart(Responses.wrap(from))
-        .setEnd(Responses.wrap(to))
-        .setReverse(reverse);
+    return new Scan.Options(request.keyspace(), from, to, reverse, limit, request.level());
   }
 
   private static Bytes cursor(Request request) {
@@ -96,9 +81,9 @@ record RangeEndpoint(NodeHolder nodes) implements Endpoint.Handler {
     return limit.isEmpty() ? otherwise : Long.parseLong(limit);
   }
 
-  private static Bytes lines(ScanPage page, boolean keysOnly) {
+  private static Bytes lines(Scan.Page page, boolean keysOnly) {
     var lines = new ByteArrayOutputStream();
-    page.getEntriesList()
+    page.entries()
         .forEach(entry -> lines.writeBytes(Reply.line(Entries.of(entry, keysOnly)).array()));
     return Bytes.wrap(lines.toByteArray());
   }

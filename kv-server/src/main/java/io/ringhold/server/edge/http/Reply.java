@@ -1,8 +1,8 @@
 package io.ringhold.server.edge.http;
 
-import io.ringhold.api.v1.Receipt;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.json.JsonText;
+import io.ringhold.server.shard.Receipt;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -32,7 +32,7 @@ record Reply(int status, Map<String, String> headers, Bytes body, @Nullable Part
   }
 
   static String text(Receipt receipt) {
-    return receipt.getShard() + ":" + receipt.getTerm() + ":" + receipt.getIndex();
+    return receipt.shard() + ":" + receipt.term() + ":" + receipt.index();
   }
 
   Reply with(String header, Object value) {

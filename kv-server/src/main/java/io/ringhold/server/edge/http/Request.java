@@ -6,24 +6,24 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import com.google.common.hash.Hashing;
-import com.google.protobuf.ByteString;
-import io.ringhold.api.v1.Condition;
-import io.ringhold.api.v1.Fence;
-import io.ringhold.api.v1.ReadLevel;
-import io.ringhold.api.v1.Receipt;
-import io.ringhold.api.v1.RequestIdentity;
 import io.ringhold.bytes.Bytes;
-import io.ringhold.server.edge.calls.Calls;
+import io.ringhold.server.request.Caller;
+import io.ringhold.server.shard.Condition;
+import io.ringhold.server.shard.ReadLevel;
+import io.ringhold.server.shard.Receipt;
+import io.ringhold.server.shard.RequestIdentity;
 import io.vertx.core.http.HttpServerRequest;
 import java.net.URLDecoder;
+import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// Reads the path, parameters and headers of a request. `%XX` stands for one byte, so keys need not
 /// be text.
@@ -39,10 +39,12 @@ final class Request {
           "\"?(\\p{XDigit}{8})-(\\p{XDigit}{4})-7\\p{XDigit}{3}-[89abAB]\\p{XDigit}{3}-\\p{XDigit}{12}\"?");
 
   private final HttpServerRequest http;
-  private final Map<String, ByteString> parameters = new HashMap<>();
+  private final Map<String, Bytes> parameters = new HashMap<>();
   private final Bytes body;
+  private final Caller caller;
 
-  Request(HttpServerRequest http, Set<String> known, Bytes body) {
+  Request(HttpServerRequest http, Set<String> known, Bytes body, Caller caller) {
+    this.caller = caller;
     this.http = http;
     this.body = body;
     for (String pair : requireNonNullElse(http.query(), "").split("&", -1)) {
@@ -58,13 +60,17 @@ final class Request {
     }
   }
 
-  private static ByteString decode(String text) {
+  private static Bytes decode(String text) {
     try {
-      return ByteString.copyFrom(URLDecoder.decode(text, ISO_8859_1), ISO_8859_1);
+      return Bytes.wrap(URLDecoder.decode(text, ISO_8859_1).getBytes(ISO_8859_1));
     } catch (IllegalArgumentException _) {
       throw Problems.invalid(
           "a % in the URL needs two hexadecimal digits; write %25 for the sign itself");
     }
+  }
+
+  Caller caller() {
+    return caller;
   }
 
   Bytes body() {
@@ -72,27 +78,27 @@ final class Request {
   }
 
   /// The path after `kv/`, `keyspaces/` or `drains/`.
-  ByteString name() {
+  Bytes name() {
     String path = requireNonNull(http.path());
     return decode(path.substring(path.indexOf('/', HttpApi.ROOT.length()) + 1).replace("+", "%2B"));
   }
 
-  ByteString key() {
+  Bytes key() {
     if (!parameters.containsKey("key")) {
       return name();
     }
-    if (!name().isEmpty()) {
+    if (name().length() > 0) {
       throw Problems.invalid("give the key in the path or as a parameter, not both");
     }
     return bytes("key");
   }
 
-  ByteString bytes(String parameter) {
-    return parameters.getOrDefault(parameter, ByteString.EMPTY);
+  Bytes bytes(String parameter) {
+    return parameters.getOrDefault(parameter, Bytes.EMPTY);
   }
 
   String text(String parameter) {
-    return bytes(parameter).toStringUtf8();
+    return new String(bytes(parameter).array(), UTF_8);
   }
 
   String keyspace() {
@@ -141,56 +147,47 @@ final class Request {
     return unit.toMillis(Long.parseLong(ttl.group(1)));
   }
 
-  ReadLevel level() {
+  /// Null when it names none.
+  @Nullable ReadLevel level() {
     String text = text("level");
     if (!text.isEmpty() && !LEVEL.matcher(text).matches()) {
       throw Problems.invalid(
           "level must be linearizable, stale, bounded:MILLISECONDS or session:RECEIPT");
     }
     String[] parts = text.split(":", -1);
-    var level = ReadLevel.newBuilder();
-    switch (parts[0]) {
-      case "stale" -> level.setStale(true);
-      case "bounded" -> level.setBoundedMs(Long.parseLong(parts[1]));
+    return switch (parts[0]) {
+      case "stale" -> new ReadLevel.Stale();
+      case "bounded" -> new ReadLevel.Bounded(Duration.ofMillis(Long.parseLong(parts[1])));
       case "session" ->
-          level.setSession(
-              Receipt.newBuilder()
-                  .setShard(Integer.parseInt(parts[1]))
-                  .setTerm(Long.parseLong(parts[2]))
-                  .setIndex(Long.parseLong(parts[3])));
-      case "linearizable" -> level.setLinearizable(true);
-      default -> {}
-    }
-    return level.build();
+          new ReadLevel.Session(
+              new Receipt(
+                  Integer.parseInt(parts[1]), Long.parseLong(parts[2]), Long.parseLong(parts[3])));
+      case "linearizable" -> new ReadLevel.Linearizable();
+      default -> null;
+    };
   }
 
   Condition condition() {
     if (!parameters.containsKey("fence")) {
       return versionCondition();
     }
-    Matcher fence = FENCE.matcher(bytes("fence").toString(ISO_8859_1));
+    Matcher fence = FENCE.matcher(new String(bytes("fence").array(), ISO_8859_1));
     if (!fence.matches()) {
       throw Problems.invalid("fence must be a lease and its token, such as jobs:17");
     }
-    return versionCondition().toBuilder()
-        .setFence(
-            Fence.newBuilder()
-                .setLease(ByteString.copyFrom(fence.group(1), ISO_8859_1))
-                .setToken(Long.parseLong(fence.group(2))))
-        .build();
+    Bytes lease = Bytes.wrap(fence.group(1).getBytes(ISO_8859_1));
+    return new Condition.IfHeld(lease, Long.parseLong(fence.group(2)), false, versionCondition());
   }
 
   private Condition versionCondition() {
     if (!has("If-Match") && !has("If-None-Match")) {
-      return Condition.getDefaultInstance();
+      return new Condition.None();
     }
     if (!has("If-Match") && header("If-None-Match").equals("*")) {
-      return Condition.newBuilder().setIfAbsent(true).build();
+      return new Condition.IfAbsent();
     }
     if (!has("If-None-Match") && TAG.matcher(header("If-Match")).matches()) {
-      return Condition.newBuilder()
-          .setIfVersion(Long.parseLong(header("If-Match").replace("\"", "")))
-          .build();
+      return new Condition.IfVersion(Long.parseLong(header("If-Match").replace("\"", "")));
     }
     throw Problems.invalid(
         "a write takes either If-None-Match: * or If-Match with one version in double quotes");
@@ -198,16 +195,16 @@ final class Request {
 
   /// The whole request and its user go into the identity. So a key that is used again by mistake
   /// never swallows another write.
-  Optional<RequestIdentity> identity(long nowMs) {
+  @Nullable RequestIdentity identity(long nowMs) {
     String key = header("Idempotency-Key");
     if (key.isEmpty()) {
-      return Optional.empty();
+      return null;
     }
     String head =
         String.join(
             "\n",
             key,
-            Calls.caller().who().name(),
+            caller.who().name(),
             http.method().name(),
             http.uri(),
             header("If-Match"),
@@ -218,13 +215,7 @@ final class Request {
     // With the time of the first attempt, a shard can refuse a retry that it has forgotten.
     Matcher timed = UUID_7.matcher(key);
     long issuedAtMs = timed.matches() ? Long.parseLong(timed.group(1) + timed.group(2), 16) : nowMs;
-    return Optional.of(
-        RequestIdentity.newBuilder()
-            .setClientId(ByteString.copyFrom(hash, 0, 16))
-            .setRequestId(1)
-            .setAcknowledgedBelow(1)
-            .setIssuedAtMs(issuedAtMs)
-            .build());
+    return new RequestIdentity(Bytes.wrap(Arrays.copyOf(hash, 16)), 1, 1, issuedAtMs);
   }
 
   /// For headers that promise a safety which this endpoint does not give.

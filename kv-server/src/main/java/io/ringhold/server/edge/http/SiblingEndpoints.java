@@ -1,18 +1,15 @@
 package io.ringhold.server.edge.http;
 
-import io.ringhold.api.v1.GetSiblingsRequest;
-import io.ringhold.api.v1.Siblings;
-import io.ringhold.api.v1.UpdateRequest;
+import io.ringhold.available.Change;
 import io.ringhold.available.Mode;
 import io.ringhold.available.Policy;
+import io.ringhold.available.VersionVector;
 import io.ringhold.server.cluster.Available;
 import io.ringhold.server.cluster.Keyspace;
-import io.ringhold.server.edge.calls.CallMemory;
-import io.ringhold.server.edge.kv.AvailableCalls;
-import io.ringhold.server.edge.kv.Keyspaces;
+import io.ringhold.server.failure.Errors;
 import io.ringhold.server.node.NodeHolder;
-import io.ringhold.server.wire.Errors;
-import io.ringhold.server.wire.Responses;
+import io.ringhold.server.request.Update;
+import io.ringhold.server.request.Values;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -40,68 +37,64 @@ record SiblingEndpoints(NodeHolder nodes) {
   }
 
   private Keyspace keyspace(Request request) throws InterruptedException {
-    return Keyspaces.named(nodes.serving(), request.keyspace());
+    return nodes.serving().requests().keyspaces().named(request.caller(), request.keyspace());
   }
 
   Reply get(Request request) throws InterruptedException {
-    var get =
-        GetSiblingsRequest.newBuilder()
-            .setKeyspace(request.keyspace())
-            .setKey(request.key())
-            .setR(quorum(request, "r"))
-            .build();
-    CallMemory memory = CallMemory.current();
-    Siblings found = memory.answer(0, () -> memory.grows(AvailableCalls.get(nodes.serving(), get)));
-    if (found.getValuesCount() == 0) {
-      throw KeyEndpoints.notFound(get.getKey());
+    Values found =
+        nodes
+            .serving()
+            .requests()
+            .getValues(request.caller(), request.keyspace(), request.key(), quorum(request, "r"))
+            .orThrow();
+    if (found.all().isEmpty()) {
+      throw KeyEndpoints.notFound(request.key());
     }
     if (keyspace(request).available() instanceof Available available
         && available.policy() == Policy.ADD_WINS_SET) {
       return all(200, found);
     }
-    return found.getValuesCount() > 1
+    return found.all().size() > 1
         ? all(300, found)
-        : KeyEndpoints.whole(found.getValues(0)).with(CONTEXT, found.getContext());
+        : KeyEndpoints.whole(found.all().getFirst()).with(CONTEXT, found.context());
   }
 
-  Reply put(Request request) throws InterruptedException {
-    return update(
-        request,
-        UpdateRequest.newBuilder()
-            .setPut(Responses.wrap(request.body()))
-            .setReplace(request.flag("replace")));
+  Reply put(Request request) {
+    return update(request, new Change.Put(request.body(), VersionVector.EMPTY));
   }
 
-  Reply delete(Request request) throws InterruptedException {
-    return update(request, UpdateRequest.newBuilder().setDelete(true));
+  Reply delete(Request request) {
+    return update(request, new Change.Delete(VersionVector.EMPTY));
   }
 
   /// Changes a counter or a set.
-  Reply post(Request request) throws InterruptedException {
+  Reply post(Request request) {
     request.refuse("A retry is another write", "Idempotency-Key", "If-Match", "If-None-Match");
     if (Stream.of("increment", "add", "remove").filter(request::isGiven).count() != 1) {
       throw Problems.invalid("give one of the parameters increment, add and remove");
     }
-    var update = UpdateRequest.newBuilder();
     if (request.isGiven("add")) {
-      update.setAdd(request.bytes("add"));
-    } else if (request.isGiven("remove")) {
-      update.setRemove(request.bytes("remove"));
-    } else if (request.text("increment").matches("-?\\d{1,18}")) {
-      update.setIncrement(Long.parseLong(request.text("increment")));
-    } else {
+      return update(request, new Change.Add(request.bytes("add")));
+    }
+    if (request.isGiven("remove")) {
+      return update(request, new Change.Remove(request.bytes("remove"), VersionVector.EMPTY));
+    }
+    if (!request.text("increment").matches("-?\\d{1,18}")) {
       throw Problems.invalid("increment must be a whole number");
     }
-    return update(request, update);
+    return update(request, new Change.Increment(Long.parseLong(request.text("increment"))));
   }
 
-  private Reply update(Request request, UpdateRequest.Builder update) throws InterruptedException {
-    update
-        .setKeyspace(request.keyspace())
-        .setKey(request.key())
-        .setContext(request.header(CONTEXT))
-        .setW(quorum(request, "w"));
-    return all(200, AvailableCalls.update(nodes.serving(), update.build()));
+  private Reply update(Request request, Change change) {
+    var update =
+        new Update(
+            request.keyspace(),
+            request.key(),
+            change,
+            request.header(CONTEXT),
+            request.flag("replace"),
+            quorum(request, "w"));
+    return all(200, nodes.serving().requests().update(request.caller(), update).orThrow());
   }
 
   private static int quorum(Request request, String name) {
@@ -111,14 +104,9 @@ record SiblingEndpoints(NodeHolder nodes) {
     return request.isGiven(name) ? Integer.parseInt(request.text(name)) : 0;
   }
 
-  private static Reply all(int status, Siblings siblings) {
+  private static Reply all(int status, Values values) {
     var json =
-        new TreeMap<>(
-            Map.of(
-                "values",
-                Entries.values(siblings.getValuesList()),
-                "context",
-                siblings.getContext()));
-    return Reply.of(status, Reply.JSON, Reply.line(json)).with(CONTEXT, siblings.getContext());
+        new TreeMap<>(Map.of("values", Entries.values(values.all()), "context", values.context()));
+    return Reply.of(status, Reply.JSON, Reply.line(json)).with(CONTEXT, values.context());
   }
 }

@@ -1,7 +1,6 @@
 package io.ringhold.server.edge.http;
 
 import io.ringhold.json.JsonText;
-import io.ringhold.server.edge.kv.Statements;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.sql.Sql;
 import io.ringhold.sql.Value;
@@ -19,7 +18,10 @@ record SqlEndpoint(NodeHolder nodes) implements Endpoint.Handler {
         "If-None-Match");
     var body = Fields.of(JsonText.parse(request.body()), "the body", "statement", "cursor");
     Sql.Result result =
-        Statements.run(nodes.serving(), body.text("statement"), body.text("cursor"));
+        nodes
+            .serving()
+            .statements()
+            .run(request.caller(), body.text("statement"), body.text("cursor"));
     Map<String, Object> json =
         new HashMap<>(
             Map.of(

@@ -1,5 +1,6 @@
 /// The HTTP API. [HttpApi] finds the endpoint of a request, and [Exchange] carries it out. An
-/// endpoint only translates: it calls the same code as gRPC. `openapi.yaml` describes the API.
+/// endpoint only translates: to the request layer, and its results back. `openapi.yaml` describes
+/// the API.
 @NullMarked
 package io.ringhold.server.edge.http;
 

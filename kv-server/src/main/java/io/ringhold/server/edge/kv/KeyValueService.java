@@ -1,5 +1,7 @@
 package io.ringhold.server.edge.kv;
 
+import static io.ringhold.server.wire.RequestReader.bytes;
+
 import io.grpc.stub.StreamObserver;
 import io.quarkus.grpc.GrpcService;
 import io.ringhold.api.v1.AcquireLeaseRequest;
@@ -7,7 +9,6 @@ import io.ringhold.api.v1.BatchRequest;
 import io.ringhold.api.v1.BatchResponse;
 import io.ringhold.api.v1.ClusterMapRequest;
 import io.ringhold.api.v1.ClusterMapResponse;
-import io.ringhold.api.v1.Condition;
 import io.ringhold.api.v1.DeleteRequest;
 import io.ringhold.api.v1.DeleteResponse;
 import io.ringhold.api.v1.GetRequest;
@@ -29,105 +30,175 @@ import io.ringhold.api.v1.SqlResponse;
 import io.ringhold.api.v1.UpdateRequest;
 import io.ringhold.api.v1.WatchRequest;
 import io.ringhold.api.v1.WatchResponse;
-import io.ringhold.available.Verb;
-import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.edge.calls.Calls;
 import io.ringhold.server.edge.calls.OperationTimes;
-import io.ringhold.server.edge.history.Histories;
-import io.ringhold.server.edge.history.Watcher;
+import io.ringhold.server.edge.load.CallMemory;
 import io.ringhold.server.node.NodeHolder;
-import io.ringhold.server.node.ServingNode;
-import io.ringhold.server.wire.Requests;
-import io.ringhold.server.wire.Responses;
+import io.ringhold.server.request.Caller;
+import io.ringhold.server.request.Requests;
+import io.ringhold.server.request.Result;
+import io.ringhold.server.request.Scan;
+import io.ringhold.server.request.Watcher;
+import io.ringhold.server.request.Write;
+import io.ringhold.server.time.Timing;
+import io.ringhold.server.wire.RequestReader;
+import java.time.Duration;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
-/// The service for clients. Each method reads as its journey: check, write or read the shard,
-/// answer.
+/// The gRPC service for clients. It only translates: to the request layer, and its results back.
 @GrpcService
 public class KeyValueService extends KvGrpc.KvImplBase {
+  /// When a client has not taken a page for so long, what was read ahead of it is read again later.
+  private static final Duration READ_AHEAD_KEPT = Duration.ofSeconds(1);
+
   private final NodeHolder nodes;
   private final OperationTimes times;
-  private final Histories histories;
-  private final LeaseCalls leases = new LeaseCalls();
+  private final Timing timing;
 
-  KeyValueService(NodeHolder nodes, OperationTimes times, Histories histories) {
-    this.histories = histories;
+  KeyValueService(NodeHolder nodes, OperationTimes times, Timing timing) {
     this.nodes = nodes;
     this.times = times;
+    this.timing = timing;
+  }
+
+  private Requests requests() {
+    return nodes.serving().requests();
   }
 
   @Override
   public void put(PutRequest request, StreamObserver<PutResponse> answer) {
-    Calls.unary(answer, () -> put(nodes.serving(), request));
-  }
-
-  public static PutResponse put(ServingNode node, PutRequest request) throws InterruptedException {
-    Verb verb =
-        request.getTtlMs() != 0
-            ? Verb.TIME_TO_LIVE
-            : verb(request.getCondition(), request.hasIdentity());
-    Keyspace keyspace = Keyspaces.named(node, request.getKeyspace(), verb);
-    return Responses.put(
-        node.calls().write(keyspace, Requests.put(keyspace, request), Calls.caller()));
-  }
-
-  @Override
-  public void get(GetRequest request, StreamObserver<GetResponse> answer) {
-    Calls.reading(answer, 0, () -> get(nodes.serving(), request));
-  }
-
-  public static GetResponse get(ServingNode node, GetRequest request) throws InterruptedException {
-    Verb verb = request.hasLevel() ? Verb.READ_LEVEL : Verb.VERSION_AND_RECEIPT;
-    Keyspace keyspace = Keyspaces.named(node, request.getKeyspace(), verb);
-    return Responses.get(
-        request.getKey(),
-        node.calls()
-            .get(
-                keyspace,
-                Requests.key(keyspace, request.getKey()),
-                Requests.level(request.getLevel()),
-                Calls.caller()));
+    write(answer, () -> Questions.write(request), Answers::put);
   }
 
   @Override
   public void delete(DeleteRequest request, StreamObserver<DeleteResponse> answer) {
-    Calls.unary(answer, () -> delete(nodes.serving(), request));
-  }
-
-  public static DeleteResponse delete(ServingNode node, DeleteRequest request)
-      throws InterruptedException {
-    Keyspace keyspace =
-        Keyspaces.named(
-            node, request.getKeyspace(), verb(request.getCondition(), request.hasIdentity()));
-    return Responses.delete(
-        node.calls().write(keyspace, Requests.delete(keyspace, request), Calls.caller()));
-  }
-
-  /// The most that a write asks for, so that a refusal names it.
-  private static Verb verb(Condition condition, boolean hasIdentity) {
-    if (condition.getSerializedSize() > 0) {
-      return Verb.CONDITION;
-    }
-    return hasIdentity ? Verb.EXACTLY_ONCE : Verb.VERSION_AND_RECEIPT;
-  }
-
-  @Override
-  public void getSiblings(GetSiblingsRequest request, StreamObserver<Siblings> answer) {
-    Calls.reading(answer, 0, () -> AvailableCalls.get(nodes.serving(), request));
-  }
-
-  @Override
-  public void update(UpdateRequest request, StreamObserver<Siblings> answer) {
-    Calls.unary(answer, () -> AvailableCalls.update(nodes.serving(), request));
+    write(answer, () -> Questions.write(request), Answers::delete);
   }
 
   @Override
   public void batch(BatchRequest request, StreamObserver<BatchResponse> answer) {
-    Calls.unary(answer, () -> Batches.write(nodes.serving(), request));
+    write(answer, () -> Questions.write(request), Answers::batch);
+  }
+
+  private <T> void write(
+      StreamObserver<T> answer, Supplier<Write> write, Function<Write.Done, T> response) {
+    Calls.later(
+        answer,
+        () ->
+            requests()
+                .write(Calls.caller(), write.get())
+                .thenApply(result -> response.apply(result.orThrow())));
+  }
+
+  private <R, T> void ask(
+      StreamObserver<T> answer,
+      BiFunction<Requests, Caller, Result<R>> request,
+      Function<R, T> response) {
+    Calls.unary(answer, () -> response.apply(request.apply(requests(), Calls.caller()).orThrow()));
+  }
+
+  @Override
+  public void get(GetRequest get, StreamObserver<GetResponse> answer) {
+    ask(
+        answer,
+        (requests, caller) ->
+            requests.get(
+                caller,
+                get.getKeyspace(),
+                bytes(get.getKey()),
+                RequestReader.askedLevel(get.getLevel())),
+        Answers::get);
+  }
+
+  @Override
+  public void getSiblings(GetSiblingsRequest get, StreamObserver<Siblings> answer) {
+    ask(
+        answer,
+        (requests, caller) ->
+            requests.getValues(caller, get.getKeyspace(), bytes(get.getKey()), get.getR()),
+        Answers::siblings);
+  }
+
+  @Override
+  public void update(UpdateRequest request, StreamObserver<Siblings> answer) {
+    ask(
+        answer,
+        (requests, caller) -> requests.update(caller, Questions.update(request)),
+        Answers::siblings);
+  }
+
+  @Override
+  public void acquireLease(AcquireLeaseRequest request, StreamObserver<PutResponse> answer) {
+    ask(
+        answer,
+        (requests, caller) ->
+            requests.acquireLease(caller, Questions.write(request), request.getWaitMs()),
+        Answers::put);
+  }
+
+  @Override
+  public void renewLease(RenewLeaseRequest renew, StreamObserver<PutResponse> answer) {
+    ask(
+        answer,
+        (requests, caller) ->
+            requests.renewLease(
+                caller, renew.getKeyspace(), bytes(renew.getKey()), renew.getToken()),
+        Answers::put);
   }
 
   @Override
   public void scan(ScanRequest request, StreamObserver<ScanPage> answer) {
-    Calls.streaming(answer, pages -> new Scan(nodes.serving(), request).sendTo(pages));
+    Calls.streaming(
+        answer,
+        pages -> {
+          Scan scan = requests().scan(Calls.caller(), Questions.scan(request)).orThrow();
+          while (scan.hasNext()) {
+            if (!pages.isTakenWithin(READ_AHEAD_KEPT)) {
+              scan.forgetReadAhead();
+              pages.awaitTaken();
+            }
+            pages.sendNow(Answers.page(scan.next().orThrow()));
+          }
+        });
+  }
+
+  @Override
+  public void watch(WatchRequest request, StreamObserver<WatchResponse> answer) {
+    Calls.streaming(
+        answer,
+        pages -> {
+          Watcher.Options options = Questions.watch(request);
+          Watcher watcher = requests().watch(Calls.caller(), options).orThrow();
+          pages.sendNow(
+              Answers.page(watcher.progress())
+                  .setBeganAfterVersion(options.beginsAfterVersion())
+                  .build());
+          while (watcher.hasNext()) {
+            if (!pages.isTakenWithin(timing.stall())) {
+              watcher.stalled();
+              return;
+            }
+            pages.sendNow(Answers.page(watcher.next().orThrow()).build());
+          }
+        });
+  }
+
+  @Override
+  public void sql(SqlRequest request, StreamObserver<SqlResponse> answer) {
+    Calls.unary(
+        answer,
+        () -> {
+          SqlResponse whole =
+              Answers.rows(
+                  nodes
+                      .serving()
+                      .statements()
+                      .run(Calls.caller(), request.getStatement(), request.getCursor()));
+          CallMemory.current().sends(whole.getSerializedSize());
+          return whole;
+        });
   }
 
   @Override
@@ -144,32 +215,5 @@ public class KeyValueService extends KvGrpc.KvImplBase {
   @Deprecated
   public void map(MapRequest request, StreamObserver<MapResponse> answer) {
     Calls.unary(answer, () -> EqualArcs.of(Maps.of(nodes.serving())));
-  }
-
-  @Override
-  public void sql(SqlRequest request, StreamObserver<SqlResponse> answer) {
-    Calls.unary(answer, () -> Statements.run(nodes.serving(), request));
-  }
-
-  @Override
-  public void watch(WatchRequest request, StreamObserver<WatchResponse> answer) {
-    Calls.streaming(
-        answer, responses -> watch(nodes.serving(), histories, request).sendTo(responses));
-  }
-
-  public static Watcher watch(ServingNode node, Histories histories, WatchRequest request)
-      throws InterruptedException {
-    return new Watcher(
-        node, histories, Keyspaces.named(node, request.getKeyspace(), Verb.WATCH), request);
-  }
-
-  @Override
-  public void acquireLease(AcquireLeaseRequest request, StreamObserver<PutResponse> answer) {
-    Calls.unary(answer, () -> leases.acquire(nodes.serving(), request));
-  }
-
-  @Override
-  public void renewLease(RenewLeaseRequest request, StreamObserver<PutResponse> answer) {
-    Calls.unary(answer, () -> leases.renew(nodes.serving(), request));
   }
 }

@@ -1,16 +1,17 @@
 package io.ringhold.server.edge.kv;
 
 import com.google.protobuf.MessageLite;
-import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.api.v1.PipelineRequest;
 import io.ringhold.api.v1.PipelineResponse;
-import io.ringhold.server.edge.calls.CallMemory;
 import io.ringhold.server.edge.calls.OperationTimes;
-import io.ringhold.server.wire.Errors;
+import io.ringhold.server.edge.load.CallMemory;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.failure.Failure;
+import io.ringhold.server.wire.GrpcErrors;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.Queue;
@@ -54,7 +55,8 @@ final class Pipeline {
     client.setOnReadyHandler(this::taken);
     unanswered = request.getRequestsCount();
     if (unanswered > REQUESTS_MAX) {
-      client.onError(Errors.limit("the pipeline", unanswered, REQUESTS_MAX, "requests"));
+      client.onError(
+          GrpcErrors.of(Errors.limit("the pipeline", unanswered, REQUESTS_MAX, "requests")));
       return;
     }
     if (unanswered == 0) {
@@ -69,15 +71,15 @@ final class Pipeline {
         try {
           memory.requireRoom();
           begin(one, number);
-        } catch (StatusRuntimeException e) {
+        } catch (Failure e) {
           refuse(number, e);
         }
       });
     }
   }
 
-  private void refuse(int number, StatusRuntimeException why) {
-    new Part<>("pipeline", number, (_, _) -> {}).onError(why);
+  private void refuse(int number, Failure why) {
+    new Part<>("pipeline", number, (_, _) -> {}).onError(GrpcErrors.of(why));
   }
 
   private void begin(PipelineRequest.One one, int number) {

@@ -1,4 +1,4 @@
-/// The key-value service.
+/// The key-value service of gRPC: an adapter above the request layer.
 @NullMarked
 package io.ringhold.server.edge.kv;
 

@@ -15,8 +15,8 @@ import io.ringhold.server.cluster.Member;
 import io.ringhold.server.cluster.Rebuilding;
 import io.ringhold.server.edge.calls.Calls;
 import io.ringhold.server.edge.calls.MetaLeader;
+import io.ringhold.server.failure.Errors;
 import io.ringhold.server.node.ServingNode;
-import io.ringhold.server.wire.Errors;
 import java.util.Optional;
 import java.util.function.Function;
 

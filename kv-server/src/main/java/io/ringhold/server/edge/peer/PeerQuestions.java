@@ -8,6 +8,7 @@ import io.ringhold.api.peer.v1.ConfirmTermsResponse;
 import io.ringhold.api.peer.v1.PeerGrpc;
 import io.ringhold.api.peer.v1.ReadIndexRequest;
 import io.ringhold.api.peer.v1.ReadIndexResponse;
+import io.ringhold.server.failure.Errors;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.raft.RaftNode;
 import io.ringhold.server.raft.group.Candidate;
@@ -16,7 +17,7 @@ import io.ringhold.server.raft.reads.Confirmation;
 import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.routing.PeerClients;
 import io.ringhold.server.shard.Refusal;
-import io.ringhold.server.wire.Errors;
+import io.ringhold.server.wire.GrpcErrors;
 import java.io.IOException;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -76,10 +77,11 @@ public record PeerQuestions(NodeHolder nodes) implements NodeEdge {
     Replica replica = replica(request.getShard());
     if (replica == null) {
       return CompletableFuture.failedFuture(
-          Errors.refused(
-              Refusal.of(
-                  Refusal.Reason.SHARD_UNAVAILABLE,
-                  "this node has no replica of shard %d".formatted(request.getShard()))));
+          GrpcErrors.of(
+              Errors.refused(
+                  Refusal.of(
+                      Refusal.Reason.SHARD_UNAVAILABLE,
+                      "this node has no replica of shard %d".formatted(request.getShard())))));
     }
     return replica
         .confirmation()
@@ -87,7 +89,7 @@ public record PeerQuestions(NodeHolder nodes) implements NodeEdge {
             switch (confirmation) {
               case Confirmation.Confirmed(var index) ->
                   ReadIndexResponse.newBuilder().setIndex(index).build();
-              case Confirmation.Denied(var refusal) -> throw Errors.refused(refusal);
+              case Confirmation.Denied(var refusal) -> throw GrpcErrors.of(Errors.refused(refusal));
             });
   }
 

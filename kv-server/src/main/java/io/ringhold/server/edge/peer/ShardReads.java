@@ -5,16 +5,15 @@ import io.ringhold.api.peer.v1.CountKeyspaceResponse;
 import io.ringhold.api.peer.v1.ScanShardRequest;
 import io.ringhold.api.peer.v1.ScanShardResponse;
 import io.ringhold.ring.Arc;
-import io.ringhold.server.access.Identity;
 import io.ringhold.server.cluster.KeyspaceSize;
 import io.ringhold.server.edge.calls.Calls;
+import io.ringhold.server.failure.Errors;
 import io.ringhold.server.membership.KeyspaceQuotas;
 import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.raft.replica.Replica;
-import io.ringhold.server.routing.Caller;
-import io.ringhold.server.wire.Errors;
-import io.ringhold.server.wire.Requests;
-import io.ringhold.server.wire.Responses;
+import io.ringhold.server.routing.Trip;
+import io.ringhold.server.shard.Answer;
+import io.ringhold.server.wire.RequestReader;
 import io.ringhold.server.wire.ShardPages;
 import java.util.Optional;
 
@@ -38,13 +37,16 @@ final class ShardReads {
 
   static ScanShardResponse scanShard(ServingNode node, ScanShardRequest request)
       throws InterruptedException {
-    return ShardPages.response(
-        Responses.page(
-            node.calls()
-                .scan(
-                    request.getShard(),
-                    ShardPages.query(request),
-                    Requests.level(request.getLevel()),
-                    new Caller(Identity.NODE, Calls.deadline(), true))));
+    // The other node has checked what its caller may read.
+    Answer page =
+        node.requests()
+            .strong()
+            .shards()
+            .scan(
+                request.getShard(),
+                ShardPages.query(request),
+                RequestReader.level(request.getLevel()),
+                new Trip(Calls.deadline(), true));
+    return ShardPages.response(Errors.answered(page, Answer.Page.class));
   }
 }

@@ -9,6 +9,7 @@ import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.time.Timing;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -74,9 +75,14 @@ public final class LeaderBalancer implements AutoCloseable {
   private void check(Replica replica) {
     try {
       Map<Integer, List<String>> wishes = preferredLeaders;
+      // It stays with a peer that is doing well, or a better one that comes and goes would hold it
+      // up.
+      String tried =
+          goodChecks.get(replica.shard()) instanceof Streak streak ? streak.peerId() : null;
       String preferred =
           wishes.getOrDefault(replica.shard(), List.of()).stream()
               .takeWhile(peerId -> !ShardGroup.nodeOf(peerId).equals(replica.leader()))
+              .sorted(Comparator.comparing(peerId -> !peerId.equals(tried)))
               .filter(peerId -> couldTakeOver(peerId, replica))
               .findFirst()
               .orElse(null);

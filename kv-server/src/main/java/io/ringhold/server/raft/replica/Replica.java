@@ -1,6 +1,8 @@
 package io.ringhold.server.raft.replica;
 
+import io.ringhold.bytes.Bytes;
 import io.ringhold.ring.Arc;
+import io.ringhold.server.failure.Errors;
 import io.ringhold.server.raft.clock.EntryStopwatch;
 import io.ringhold.server.raft.clock.LeaderClock;
 import io.ringhold.server.raft.clock.MedianTime;
@@ -23,6 +25,7 @@ import io.ringhold.server.raft.reads.Freshness;
 import io.ringhold.server.raft.reads.TermConfirmation;
 import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
+import io.ringhold.server.shard.History;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.ReadLevel;
@@ -142,6 +145,23 @@ public final class Replica implements ShardReplica {
     return level instanceof ReadLevel.Linearizable && answer.expiresAtMs() != Versioned.NEVER
         ? atThisTime(query, answer, deadline)
         : answer;
+  }
+
+  @Override
+  public void awaitAbsence(Bytes key, Deadline deadline) throws InterruptedException {
+    awaitState(
+        () ->
+            !leads()
+                || !(answer(new Query.Get(key)) instanceof Answer.Value found
+                    && found.value() != null),
+        deadline);
+  }
+
+  @Override
+  public History.Page history(
+      History.Query query, History.Bounds bounds, long nowMs, Deadline deadline)
+      throws InterruptedException {
+    return new ReplicaHistory(this, query, deadline).read(bounds, nowMs);
   }
 
   private Answer atThisTime(Query query, Answer logged, Deadline deadline)
@@ -332,7 +352,7 @@ public final class Replica implements ShardReplica {
   }
 
   /// Waits until a condition on the state holds, or the deadline passes.
-  public void awaitState(BooleanSupplier condition, Deadline deadline) throws InterruptedException {
+  void awaitState(BooleanSupplier condition, Deadline deadline) throws InterruptedException {
     for (long seen = applied.get();
         !condition.getAsBoolean() && !deadline.isOver();
         seen = applied.get()) {
@@ -341,9 +361,16 @@ public final class Replica implements ShardReplica {
   }
 
   /// Reports that the store could not be read, which closes the replica.
-  public Refusal unreadable(StorageException cause) {
+  Refusal unreadable(StorageException cause) {
     parts.stateMachine().unreadable(cause);
     return seat.unavailable();
+  }
+
+  /// Call it after taking a snapshot: what the shard still owns now, it owned then.
+  public void requireOwner(Arc asked) {
+    if (!arc().covers(asked)) {
+      throw Errors.refused(parts.machine().split());
+    }
   }
 
   /// Only a log entry ends a lease, and an idle shard has none.

@@ -1,7 +1,9 @@
 package io.ringhold.server.raft.replica;
 
+import io.ringhold.bytes.Bytes;
 import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
+import io.ringhold.server.shard.History;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.ReadLevel;
@@ -15,4 +17,13 @@ public interface ShardReplica {
 
   /// Blocks until the state is as fresh as the level asks, then answers from it.
   Answer read(Query query, ReadLevel level, Deadline deadline) throws InterruptedException;
+
+  /// Blocks until the key does not exist or the replica does not lead, or the deadline passes.
+  void awaitAbsence(Bytes key, Deadline deadline) throws InterruptedException;
+
+  /// The next page of the shard's history. The shard goes on recording for a while.
+  ///
+  /// @throws io.ringhold.server.failure.Failure when there is none
+  History.Page history(History.Query query, History.Bounds bounds, long nowMs, Deadline deadline)
+      throws InterruptedException;
 }

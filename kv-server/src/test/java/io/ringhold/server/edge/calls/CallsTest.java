@@ -15,11 +15,14 @@ import io.grpc.stub.StreamObserver;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.api.v1.PutRequest;
 import io.ringhold.api.v1.PutResponse;
-import io.ringhold.server.routing.PeerError;
+import io.ringhold.server.edge.load.CallMemory;
+import io.ringhold.server.edge.load.Inflow;
+import io.ringhold.server.edge.load.WithCallMemory;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.failure.Failure;
 import io.ringhold.server.time.Deadline;
-import io.ringhold.server.time.Timing;
 import io.ringhold.server.wire.ErrorReader;
-import io.ringhold.server.wire.Errors;
+import io.ringhold.server.wire.GrpcErrors;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -47,7 +50,7 @@ class CallsTest {
                     Calls.unary(answer, work);
                   }
                 });
-    new CallLimits(MemoryBudget.ofHeap(Timing.PRODUCTION), Timing.PRODUCTION).limit(builder);
+    WithCallMemory.in(builder);
     server = builder.build().start();
     channel = NettyChannelBuilder.forAddress("127.0.0.1", server.getPort()).usePlaintext().build();
   }
@@ -87,15 +90,33 @@ class CallsTest {
   @Test
   void beyondTheLimitAndAfterItsClientGaveUpNothingIsDone() throws Exception {
     var inflow = new Inflow();
-    var memory = new CallMemory(MemoryBudget.ofHeap(Timing.PRODUCTION));
+    var memory = WithCallMemory.oneCall().memory();
     try (var call =
-        memory.filterContext(Context.ROOT).withValue(Calls.INFLOW, inflow).withCancellation()) {
+        memory.filterContext(Context.ROOT).withValue(Inflow.OF_CALL, inflow).withCancellation()) {
       assertThat(endOf(call)).isEqualTo("done");
       call.cancel(null);
       assertThat(endOf(call)).isEqualTo("NOT_APPLIED");
       await().until(() -> fill(inflow) == Inflow.LIMIT_MIN);
       assertThat(endOf(call)).isEqualTo("OVERLOADED");
     }
+  }
+
+  @Test
+  void aCallThatIsAnsweredLaterKeepsItsMemoryUntilThen() throws Exception {
+    var one = WithCallMemory.oneCall();
+    CallMemory memory = one.memory();
+    Context call = memory.filterContext(Context.ROOT);
+    var answer = new CompletableFuture<String>();
+    var told = new CompletableFuture<Throwable>();
+    call.run(() -> Calls.run(call, told::complete, () -> answer.thenApply(String::length)));
+    memory.taken();
+    await().until(() -> answer.getNumberOfDependents() > 0);
+    assertThat(one.taken().getAsLong()).isPositive();
+
+    Failure failure = Errors.notReady("stopping");
+    answer.completeExceptionally(failure);
+    assertThat(told.get()).isSameAs(failure);
+    await().until(() -> one.taken().getAsLong() == 0);
   }
 
   private int filled;
@@ -112,20 +133,20 @@ class CallsTest {
     call.run(() ->
         Calls.run(
             call,
-            error -> end.complete(ErrorReader.info(error).orElseThrow().getReason()),
+            error -> end.complete(Errors.of(error).facts().reason()),
             () -> {
               end.complete("done");
-              return null;
+              return Calls.ENDED;
             }));
     return end.get();
   }
 
   @Test
   void anErrorOfAnotherNodeIsPassedOnAsItCame() {
-    StatusRuntimeException theirs = Errors.limit("the key", 101, 100, "bytes");
+    StatusRuntimeException theirs = GrpcErrors.of(Errors.limit("the key", 101, 100, "bytes"));
     work =
         () -> {
-          throw new PeerError(theirs);
+          throw ErrorReader.failure(theirs);
         };
     assertThatExceptionOfType(StatusRuntimeException.class)
         .isThrownBy(this::put)

@@ -11,7 +11,8 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.ProtoUtils;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.ringhold.server.wire.Errors;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.wire.GrpcErrors;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
@@ -45,7 +46,7 @@ class OperationTimesTest {
   @Test
   void anEndIsCountedByItsOutcome() {
     arrive("ringhold.v1.Kv/Put").call().close(Status.OK, new Metadata());
-    StatusRuntimeException limit = Errors.limit("a key", 5_000, 4_096, "bytes");
+    StatusRuntimeException limit = GrpcErrors.of(Errors.limit("a key", 5_000, 4_096, "bytes"));
     arrive("ringhold.v1.Kv/Put")
         .call()
         .close(limit.getStatus(), Objects.requireNonNull(limit.getTrailers()));

@@ -2,8 +2,11 @@ package io.ringhold.server.edge.http;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.ringhold.api.v1.BatchRequest;
 import io.ringhold.bytes.Bytes;
+import io.ringhold.server.access.Identity;
+import io.ringhold.server.request.Caller;
+import io.ringhold.server.request.PatientLine;
+import io.ringhold.server.request.Write;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpServerRequest;
 import java.lang.reflect.Proxy;
@@ -20,7 +23,7 @@ public final class HttpFuzz {
   /// Reads everything that an endpoint can ask of a request.
   ///
   /// @param text four lines: the key in the path, the query, `If-Match`, and the body of a batch
-  public static BatchRequest read(String text) {
+  public static Write read(String text) {
     String[] lines = text.split("\n", 4);
     String[] parts = Arrays.copyOf(lines, 4);
     Arrays.fill(parts, lines.length, 4, "");
@@ -39,12 +42,17 @@ public final class HttpFuzz {
                       case "query" -> parts[1];
                       default -> headers;
                     });
-    var request = new Request(http, PARAMETERS, Bytes.wrap(parts[3].getBytes(ISO_8859_1)));
+    var request =
+        new Request(
+            http,
+            PARAMETERS,
+            Bytes.wrap(parts[3].getBytes(ISO_8859_1)),
+            new Caller(Identity.NODE, false, new PatientLine()));
     var _ = request.key();
     var _ = request.ttlMs();
     var _ = request.level();
     var _ = request.condition();
-    var _ = RangeEndpoint.range(request);
-    return BatchEndpoint.batch(request).build();
+    var _ = RangeEndpoint.options(request, 0);
+    return BatchEndpoint.batch(request, 0);
   }
 }

@@ -17,7 +17,7 @@ import io.ringhold.api.v1.PipelineRequest;
 import io.ringhold.api.v1.PipelineResponse;
 import io.ringhold.server.edge.calls.Calls;
 import io.ringhold.server.edge.calls.OperationTimes;
-import io.ringhold.server.edge.calls.WithCallMemory;
+import io.ringhold.server.edge.load.WithCallMemory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Collections;

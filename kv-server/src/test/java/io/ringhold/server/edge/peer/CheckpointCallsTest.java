@@ -3,6 +3,7 @@ package io.ringhold.server.edge.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
@@ -15,7 +16,7 @@ import io.ringhold.api.peer.v1.ReadCheckpointRequest;
 import io.ringhold.api.peer.v1.ReadCheckpointResponse;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.edge.calls.Calls;
-import io.ringhold.server.edge.calls.WithCallMemory;
+import io.ringhold.server.edge.load.WithCallMemory;
 import io.ringhold.server.raft.PlainEdge;
 import io.ringhold.server.raft.RaftNode;
 import io.ringhold.server.raft.group.ShardGroup;

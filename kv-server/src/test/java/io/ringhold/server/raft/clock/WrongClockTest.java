@@ -2,6 +2,7 @@ package io.ringhold.server.raft.clock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.cluster.Feature;
 import io.ringhold.server.raft.SideBySide;

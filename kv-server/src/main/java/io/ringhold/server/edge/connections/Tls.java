@@ -1,0 +1,68 @@
+package io.ringhold.server.edge.connections;
+
+import io.grpc.netty.GrpcHttp2ConnectionHandler;
+import io.grpc.netty.InternalProtocolNegotiator.ProtocolNegotiator;
+import io.grpc.netty.InternalProtocolNegotiators;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.util.AsciiString;
+import io.quarkus.grpc.api.ServerBuilderCustomizer;
+import io.quarkus.grpc.runtime.config.GrpcServerConfiguration;
+import io.ringhold.server.tls.Certificates;
+import io.vertx.grpc.VertxServerBuilder;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.util.Optional;
+
+/// TLS on the port for clients, when the node has certificates. A client may connect without one of
+/// its own: [Login] looks at who it is.
+@ApplicationScoped
+public class Tls implements ServerBuilderCustomizer<VertxServerBuilder> {
+  /// Enough for a handshake and the headers of the first calls.
+  static final int BYTES_BEFORE_LOGIN = 16 * 1024;
+
+  private final Optional<Certificates> certificates;
+
+  private final Connections connections;
+
+  Tls(Optional<Certificates> certificates, Connections connections) {
+    this.connections = connections;
+    this.certificates = certificates;
+  }
+
+  @Override
+  public void customize(GrpcServerConfiguration config, VertxServerBuilder builder) {
+    certificates.ifPresent(ours -> {
+      ProtocolNegotiator tls = InternalProtocolNegotiators.serverTls(ours.forClients());
+      builder
+          .nettyBuilder()
+          .protocolNegotiator(
+              new Counted(ours.acceptsPlaintext() ? new OptionalTls(tls) : tls, connections));
+    });
+  }
+
+  /// gRPC's stable API shows a connection only after its handshake, and cannot close it.
+  private record Counted(ProtocolNegotiator tls, Connections connections)
+      implements ProtocolNegotiator {
+    @Override
+    public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpc) {
+      return new ChannelInboundHandlerAdapter() {
+        @Override
+        public void handlerAdded(ChannelHandlerContext context) {
+          connections.opened(context.channel(), BYTES_BEFORE_LOGIN);
+          context.pipeline().replace(this, null, tls.newHandler(grpc));
+        }
+      };
+    }
+
+    @Override
+    public AsciiString scheme() {
+      return tls.scheme();
+    }
+
+    @Override
+    public void close() {
+      tls.close();
+    }
+  }
+}

@@ -1,0 +1,106 @@
+package io.ringhold.server.edge.connections;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ServerChannel;
+import io.netty.channel.SingleThreadEventLoop;
+import io.quarkus.runtime.StartupEvent;
+import io.quarkus.tls.CertificateUpdatedEvent;
+import io.quarkus.tls.TlsConfiguration;
+import io.quarkus.tls.TlsConfigurationRegistry;
+import io.ringhold.server.tls.Certificates;
+import io.vertx.core.Vertx;
+import io.vertx.core.impl.VertxInternal;
+import jakarta.enterprise.event.Event;
+import jakarta.enterprise.event.Observes;
+import jakarta.inject.Singleton;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.eclipse.microprofile.config.inject.ConfigProperty;
+
+/// Puts the HTTP and management ports of a node with certificates under the limits of
+/// [Connections], and gives them renewed certificates.
+///
+/// Quarkus has no hook for new connections, and its own limit refuses the newest one. So we add a
+/// handler to its listening sockets.
+@Singleton
+class WebPorts {
+  /// Room for a handshake and the longest request line, or for loading the console.
+  private static final int BYTES_BEFORE_LOGIN = 64 * 1024;
+
+  private static final int RETRY_MS = 20;
+
+  /// The name under which `WebTls` gives Quarkus the certificates.
+  private static final String TLS = "node";
+
+  private final Connections connections;
+  private final Event<CertificateUpdatedEvent> updates;
+  private final VertxInternal vertx;
+  private final SingleThreadEventLoop acceptor;
+  private final List<Channel> listening = new ArrayList<>();
+
+  WebPorts(Connections connections, Event<CertificateUpdatedEvent> updates, Vertx vertx) {
+    this.updates = updates;
+    this.connections = connections;
+    this.vertx = (VertxInternal) vertx;
+    acceptor = (SingleThreadEventLoop) this.vertx.getAcceptorEventLoopGroup().next();
+  }
+
+  void start(
+      @Observes StartupEvent event,
+      Optional<Certificates> certificates,
+      TlsConfigurationRegistry registry,
+      @ConfigProperty(name = "quarkus.http.port") int http,
+      @ConfigProperty(name = "quarkus.management.port") int management) {
+    if (certificates.isPresent()) {
+      acceptor.execute(() -> limit(http));
+      acceptor.execute(() -> limit(management));
+      certificates.get().onChange(() -> reload(registry.get(TLS).orElseThrow()));
+    }
+  }
+
+  /// Retries until Quarkus has opened the port.
+  private void limit(int port) {
+    for (var sockets = acceptor.registeredChannelsIterator(); sockets.hasNext(); ) {
+      if (sockets.next() instanceof ServerChannel socket
+          && socket.localAddress() instanceof InetSocketAddress address
+          && address.getPort() == port) {
+        socket.pipeline().addFirst(new Counting());
+        listening.add(socket);
+        return;
+      }
+    }
+    var _ = acceptor.schedule(() -> limit(port), RETRY_MS, TimeUnit.MILLISECONDS);
+  }
+
+  /// Vert.x 4.5 drops the connections that it accepts while it loads certificates. So they wait in
+  /// the kernel meanwhile.
+  private void reload(TlsConfiguration tls) {
+    acceptor.submit(() -> accept(false)).awaitUninterruptibly();
+    try {
+      // Those that are accepted already still get the old certificate.
+      vertx.getEventLoopGroup().forEach(loop -> loop.submit(() -> {}).awaitUninterruptibly());
+      if (tls.reload()) {
+        updates.fire(new CertificateUpdatedEvent(TLS, tls));
+      }
+    } finally {
+      acceptor.execute(() -> accept(true));
+    }
+  }
+
+  private void accept(boolean accepts) {
+    listening.forEach(socket -> socket.config().setAutoRead(accepts));
+  }
+
+  private final class Counting extends ChannelInboundHandlerAdapter {
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object accepted) {
+      connections.opened((Channel) accepted, BYTES_BEFORE_LOGIN);
+      context.fireChannelRead(accepted);
+    }
+  }
+}

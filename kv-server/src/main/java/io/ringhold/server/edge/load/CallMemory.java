@@ -1,0 +1,368 @@
+package io.ringhold.server.edge.load;
+
+import com.google.protobuf.MessageLite;
+import io.grpc.Context;
+import io.grpc.ServerCall;
+import io.grpc.ServerStreamTracer;
+import io.grpc.Status;
+import io.ringhold.server.access.Identity;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.failure.Failure;
+import io.ringhold.server.request.Memory;
+import io.ringhold.server.time.Deadline;
+import io.ringhold.server.wire.GrpcErrors;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// What one call takes of the node's [MemoryBudget], from its first byte until its client has the
+/// whole answer, or is gone, and nobody works on it any more.
+public final class CallMemory extends ServerStreamTracer implements Memory {
+  /// Taken for every call: its stream, contexts and thread, and small messages.
+  static final long CALL_BYTES = 8 * 1024;
+
+  /// More than the largest batch takes on the wire.
+  static final int REQUEST_BYTES_MAX = 8 * 1024 * 1024;
+
+  /// A request that is carried out is there as it came, as a command and as a log entry.
+  private static final int COPIES = 3;
+
+  /// Each piece of a request keeps the buffer that it came in.
+  private static final int PIECE_BYTES = 256;
+
+  /// Room comes back within milliseconds, or there is too much to do.
+  private static final Duration WAIT_MAX = Duration.ofSeconds(1);
+
+  private static final Context.Key<CallMemory> CURRENT = Context.key("ringhold-call-memory");
+
+  /// There was no room for what was read.
+  private static final class NoRoom extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    NoRoom() {
+      super("no room for the answer", null, false, false);
+    }
+  }
+
+  private final MemoryBudget budget;
+  private Context.@Nullable CancellableContext context;
+  private @Nullable ServerCall<?, ?> call;
+  private boolean refused;
+  private final List<CallMemory> parts = new ArrayList<>();
+  private boolean isClosed;
+
+  /// The connection, and whoever works on the call.
+  private int users = 1;
+
+  private long received;
+  private long uncompressed;
+  private long request;
+  private long answer;
+  private long taken = CALL_BYTES;
+  private boolean hasWaited;
+  private boolean isTheClientsTurn = true;
+  private long turnBeganAtNanos = System.nanoTime();
+
+  CallMemory(MemoryBudget budget) {
+    this.budget = budget;
+    budget.take(CALL_BYTES);
+    budget.join(this);
+  }
+
+  /// Of the call that the current thread works for.
+  public static CallMemory current() {
+    return Objects.requireNonNull(CURRENT.get(), "no call of a server with CallLimits");
+  }
+
+  @Override
+  public synchronized Context filterContext(Context callers) {
+    context = callers.withValue(CURRENT, this).withCancellation();
+    return context;
+  }
+
+  /// Before any of the request is read.
+  synchronized void arrived(ServerCall<?, ?> call) {
+    this.call = call;
+  }
+
+  @Override
+  public synchronized void inboundWireSize(long bytes) {
+    received += bytes;
+    requestGrows(received, COPIES * bytes + PIECE_BYTES);
+  }
+
+  @Override
+  public synchronized void inboundUncompressedSize(long bytes) {
+    uncompressed += bytes;
+    if (uncompressed > received) {
+      requestGrows(uncompressed, COPIES * bytes);
+      if (refused) {
+        throw new IllegalStateException(
+            "a compressed request grew too large while it was unpacked");
+      }
+    }
+  }
+
+  private void requestGrows(long length, long bytes) {
+    request += bytes;
+    if (length > REQUEST_BYTES_MAX) {
+      refuse(
+          Errors.limit("the request, as far as it was read,", length, REQUEST_BYTES_MAX, "bytes"));
+    } else if (!fits(false)) {
+      refuse(Errors.noMemory(budget.limit()));
+    }
+  }
+
+  /// Ends a call that nobody has begun to carry out.
+  synchronized void refuse(Failure why) {
+    if (!refused && call != null) {
+      refused = true;
+      GrpcErrors.close(call, why);
+    }
+  }
+
+  synchronized boolean isRefused() {
+    return refused;
+  }
+
+  /// Takes what the call has and was not taken yet.
+  private boolean fits(boolean inAnyCase) {
+    long missing = request + answer - taken;
+    if (missing <= 0 || users == 0) {
+      return true;
+    }
+    if (inAnyCase) {
+      budget.take(missing);
+    } else if (!budget.tryTake(missing, ceiling(request + answer))) {
+      return false;
+    }
+    taken += missing;
+    return true;
+  }
+
+  private long ceiling(long all) {
+    if (all <= MemoryBudget.LITTLE) {
+      return budget.limit();
+    }
+    return answer > 0 ? budget.forAnswers() : budget.forRequests();
+  }
+
+  /// Somebody works on the call, until [#ends]. Its client may have gone before.
+  public synchronized void begins() {
+    users++;
+    fits(true);
+    isTheClientsTurn = false;
+  }
+
+  public synchronized void ends() {
+    request = 0;
+    giveBack();
+    clientsTurn();
+    leave();
+  }
+
+  @Override
+  public synchronized void streamClosed(Status status) {
+    if (!isClosed) {
+      isClosed = true;
+      leave();
+      parts.forEach(CallMemory::taken);
+    }
+  }
+
+  /// Carries out one of several requests that came in this call. Within it, [#current] is a memory
+  /// of its own: until [#taken], or until the call is over.
+  public void part(Runnable request) {
+    CallMemory part = new CallMemory(budget);
+    synchronized (this) {
+      part.context = context;
+      parts.add(part);
+      if (isClosed) {
+        part.taken();
+      }
+    }
+    Context.current().withValue(CURRENT, part).run(request);
+  }
+
+  /// The client has the answer of this part.
+  public void taken() {
+    streamClosed(Status.OK);
+  }
+
+  @Override
+  public void requireRoom() {
+    if (budget.taken() > budget.limit()) {
+      throw Errors.noMemory(budget.limit());
+    }
+  }
+
+  @Override
+  public void admitWatch(Identity who) {
+    budget.admitWatch(this, who);
+  }
+
+  private void leave() {
+    if (--users == 0) {
+      budget.give(taken);
+      taken = 0;
+      budget.leave(this);
+    }
+  }
+
+  /// The call cannot go on before its client has taken what was sent.
+  public synchronized void clientsTurn() {
+    if (!isTheClientsTurn) {
+      isTheClientsTurn = true;
+      turnBeganAtNanos = System.nanoTime();
+    }
+  }
+
+  public synchronized void ourTurn() {
+    isTheClientsTurn = false;
+  }
+
+  /// How long the call has waited for its client to send or to read.
+  synchronized Duration waitsForItsClient() {
+    return isTheClientsTurn
+        ? Duration.ofNanos(System.nanoTime() - turnBeganAtNanos)
+        : Duration.ZERO;
+  }
+
+  /// Gives up what the client has not taken. It sees a broken stream.
+  void end() {
+    Context.CancellableContext context;
+    synchronized (this) {
+      context = this.context;
+    }
+    if (context != null) {
+      // With this status, and no other, gRPC resets the stream.
+      context.cancel(
+          Status.DEADLINE_EXCEEDED
+              .withDescription("the client took nothing for " + budget.stallTimeout())
+              .asRuntimeException());
+    }
+  }
+
+  /// Takes room for so many bytes of a request that gRPC does not read, and for their copies.
+  ///
+  /// @throws Failure when there is none
+  public void reserve(long bytes) {
+    synchronized (this) {
+      request += 2 * COPIES * bytes;
+      if (fits(false)) {
+        return;
+      }
+    }
+    budget.endForgottenCalls();
+    throw Errors.noMemory(budget.limit());
+  }
+
+  @Override
+  public synchronized void sends(long bytes) {
+    answer = Math.max(answer, bytes);
+    fits(true);
+  }
+
+  @Override
+  public <T, E extends Exception> T answer(long expected, Read<T, E> read)
+      throws E, InterruptedException {
+    if (expected > 0 && !finds(expected)) {
+      take(expected, soon());
+    }
+    T whole;
+    try {
+      whole = read.call();
+    } catch (NoRoom _) {
+      awaitRoom(soon());
+      whole = read.call();
+    }
+    giveBack();
+    return whole;
+  }
+
+  @Override
+  public synchronized boolean finds(long bytes) {
+    long missing = request + answer + bytes - taken;
+    if (missing > 0) {
+      if (!budget.tryTake(missing, budget.forAnswers())) {
+        return false;
+      }
+      taken += missing;
+    }
+    return true;
+  }
+
+  /// Waits until there is room for an answer that is there already. Long enough for clients that do
+  /// not read to lose theirs: what has been sent before would have to be sent again.
+  public void holds(long bytes) throws InterruptedException {
+    shrinksTo(0);
+    try {
+      grows(bytes);
+    } catch (NoRoom _) {
+      awaitRoom(Deadline.in(budget.stallTimeout().plus(WAIT_MAX)));
+      grows(bytes);
+    }
+  }
+
+  public <T extends MessageLite> T grows(T answer) {
+    grows(answer.getSerializedSize());
+    return answer;
+  }
+
+  @Override
+  public synchronized void grows(long bytes) {
+    answer += bytes;
+    if (!fits(hasWaited)) {
+      throw new NoRoom();
+    }
+  }
+
+  @Override
+  public synchronized void shrinksTo(long bytes) {
+    answer = bytes;
+    hasWaited = false;
+    giveBack();
+  }
+
+  private synchronized void giveBack() {
+    long spare = taken - Math.max(CALL_BYTES, request + answer);
+    if (spare > 0) {
+      taken -= spare;
+      budget.give(spare);
+    }
+  }
+
+  private void awaitRoom(Deadline deadline) throws InterruptedException {
+    long wanted;
+    synchronized (this) {
+      wanted = request + answer;
+      answer = 0; // it does not wait with a part of it in hand: others might do the same
+      giveBack();
+      wanted -= taken;
+    }
+    // Else the largest would never fit.
+    take(Math.min(wanted, budget.forAnswers() / 2), deadline);
+    synchronized (this) {
+      hasWaited = true;
+    }
+  }
+
+  private static Deadline soon() {
+    return Context.current().getDeadline() instanceof io.grpc.Deadline callers
+            && callers.timeRemaining(TimeUnit.NANOSECONDS) < WAIT_MAX.toNanos()
+        ? Deadline.in(Duration.ofNanos(callers.timeRemaining(TimeUnit.NANOSECONDS)))
+        : Deadline.in(WAIT_MAX);
+  }
+
+  private void take(long bytes, Deadline deadline) throws InterruptedException {
+    if (!budget.await(bytes, deadline)) {
+      throw Errors.noMemory(budget.limit());
+    }
+    synchronized (this) {
+      taken += bytes;
+    }
+  }
+}

@@ -1,0 +1,60 @@
+package io.ringhold.server.edge.load;
+
+import io.grpc.Context;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/// Limits how many requests of clients a node works on at once, by how long they wait for a thread.
+/// What is beyond the limit is refused before it costs anything, so that the rest is done in time.
+///
+/// The limit begins low, because a new process is slow. It grows while nobody waits, and is soon
+/// without effect on a node that keeps up.
+public final class Inflow {
+  /// Set for the calls that an overloaded node refuses.
+  public static final Context.Key<Inflow> OF_CALL = Context.key("ringhold-inflow");
+
+  /// Well below the time after which clients give up an attempt, and above a pause of the
+  /// collector.
+  static final Duration WAIT_MAX = Duration.ofMillis(200);
+
+  /// A client with 256 calls under way is never refused, however slow the machine is. It takes some
+  /// more than that, because a call leaves only after its answer, when the next may be here.
+  public static final int LIMIT_MIN = 320;
+
+  private static final int LIMIT_MAX = 1 << 16;
+  private static final double GROWTH = 1.1;
+  private static final double SHRINKING = 0.75;
+
+  private final AtomicInteger underWay = new AtomicInteger();
+  private volatile int limit = LIMIT_MIN;
+  private boolean waitedBefore;
+
+  /// @return whether the request may go on; then [#leave] must follow
+  public boolean enter() {
+    if (underWay.incrementAndGet() <= limit) {
+      return true;
+    }
+    leave();
+    return false;
+  }
+
+  public void leave() {
+    underWay.decrementAndGet();
+  }
+
+  /// For one thread, about ten times a second. One long wait is a pause or a burst; two in a row
+  /// are a queue.
+  void measured(Duration wait) {
+    boolean waits = wait.compareTo(WAIT_MAX) > 0;
+    if (!waits) {
+      limit = Math.min(LIMIT_MAX, (int) (limit * GROWTH));
+    } else if (waitedBefore) {
+      limit = Math.max(LIMIT_MIN, (int) (Math.min(limit, underWay.get()) * SHRINKING));
+    }
+    waitedBefore = waits;
+  }
+
+  public int limit() {
+    return limit;
+  }
+}

@@ -1,0 +1,151 @@
+package io.ringhold.server.edge.load;
+
+import io.ringhold.server.access.Identity;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.time.Deadline;
+import io.ringhold.server.time.Timing;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/// The memory that all requests and answers under way on this node may take together, whoever they
+/// are for.
+///
+/// Large answers may fill half of it and large requests go up to three quarters: clients that do
+/// not read keep nobody from writing. The last quarter is for calls that take little.
+final class MemoryBudget {
+  static final long LITTLE = 64 * 1024;
+
+  private static final long LOOK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  private final long limit;
+  private final Duration stallTimeout;
+  private final AtomicLong taken = new AtomicLong();
+  private final Set<CallMemory> calls = ConcurrentHashMap.newKeySet();
+
+  /// Watches never end by themselves, so they may take only a part of the memory.
+  private final Map<CallMemory, Identity> watches = new ConcurrentHashMap<>();
+
+  /// Whoever has to wait does so in the order of arrival, so that much room is found as well as
+  /// little.
+  private final ReentrantLock turn = new ReentrantLock(true);
+
+  private volatile @Nullable Thread next;
+
+  /// @param stallTimeout a client that takes nothing for so long loses its answer when others need
+  ///   the room
+  MemoryBudget(long limit, Duration stallTimeout) {
+    this.limit = limit;
+    this.stallTimeout = stallTimeout;
+  }
+
+  /// The budget of this process: the rest of the heap is for the storage engine and the logs.
+  static MemoryBudget ofHeap(Timing timing) {
+    return new MemoryBudget(Runtime.getRuntime().maxMemory() / 4, timing.stallUnderPressure());
+  }
+
+  Duration stallTimeout() {
+    return stallTimeout;
+  }
+
+  long limit() {
+    return limit;
+  }
+
+  long taken() {
+    return taken.get();
+  }
+
+  void join(CallMemory call) {
+    calls.add(call);
+  }
+
+  void leave(CallMemory call) {
+    calls.remove(call);
+    watches.remove(call);
+  }
+
+  /// All watches may take a quarter of the budget, and those of one user half of that.
+  ///
+  /// @throws io.ringhold.server.failure.Failure when there are too many
+  synchronized void admitWatch(CallMemory call, Identity caller) {
+    long all = limit / 4 / CallMemory.CALL_BYTES;
+    if (watches.size() >= all) {
+      throw Errors.tooManyWatches("all callers together", all);
+    }
+    if (!caller.isTrusted() && Collections.frequency(watches.values(), caller) >= all / 2) {
+      throw Errors.tooManyWatches("user '%s'".formatted(caller.name()), all / 2);
+    }
+    watches.put(call, caller);
+  }
+
+  /// Takes what is needed in any case.
+  void take(long bytes) {
+    taken.addAndGet(bytes);
+  }
+
+  /// Takes more for a call if there is room.
+  ///
+  /// @param ceiling what all calls may have then, one of those below
+  boolean tryTake(long bytes, long ceiling) {
+    if (taken.addAndGet(bytes) <= ceiling) {
+      return true;
+    }
+    taken.addAndGet(-bytes);
+    return false;
+  }
+
+  long forAnswers() {
+    return limit / 2;
+  }
+
+  long forRequests() {
+    return limit - limit / 4;
+  }
+
+  void give(long bytes) {
+    taken.addAndGet(-bytes);
+    LockSupport.unpark(next);
+  }
+
+  /// Takes more for a large answer as soon as there is room.
+  ///
+  /// @return whether there was, before the deadline
+  boolean await(long bytes, Deadline deadline) throws InterruptedException {
+    if (!turn.tryLock(deadline.remainingNanos(), TimeUnit.NANOSECONDS)) {
+      return false;
+    }
+    try {
+      next = Thread.currentThread();
+      while (!tryTake(bytes, forAnswers())) {
+        if (deadline.isOver()) {
+          return false;
+        }
+        endForgottenCalls();
+        LockSupport.parkNanos(this, Math.min(LOOK_AGAIN_NANOS, deadline.remainingNanos()));
+        if (Thread.interrupted()) {
+          throw new InterruptedException();
+        }
+      }
+      return true;
+    } finally {
+      next = null;
+      turn.unlock();
+    }
+  }
+
+  void endForgottenCalls() {
+    for (CallMemory call : calls) {
+      if (call.waitsForItsClient().compareTo(stallTimeout) > 0) {
+        call.end();
+      }
+    }
+  }
+}

@@ -1,0 +1,107 @@
+package io.ringhold.server.edge.load;
+
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerStreamTracer;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.quarkus.grpc.api.ServerBuilderCustomizer;
+import io.quarkus.grpc.runtime.config.GrpcServerConfiguration;
+import io.quarkus.runtime.ShutdownEvent;
+import io.ringhold.api.v1.KvGrpc;
+import io.ringhold.server.node.NodeHolder;
+import io.vertx.core.Vertx;
+import io.vertx.grpc.VertxServerBuilder;
+import jakarta.enterprise.event.Observes;
+import jakarta.inject.Singleton;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Watches the way that calls take, over the event loop to a virtual thread. It tells [Inflow] how
+/// long they wait there, and the node whether it still gets to them.
+@Singleton
+public class Overload implements ServerBuilderCustomizer<VertxServerBuilder> {
+  private static final long PERIOD_MS = 100;
+
+  /// Not the map, by which a client finds another node; not leases, whose holders would lose their
+  /// locks; and not watches, which last.
+  private static final Set<String> LIMITED =
+      Stream.<MethodDescriptor<?, ?>>of(
+              KvGrpc.getPutMethod(),
+              KvGrpc.getGetMethod(),
+              KvGrpc.getDeleteMethod(),
+              KvGrpc.getBatchMethod(),
+              KvGrpc.getScanMethod(),
+              KvGrpc.getSqlMethod(),
+              KvGrpc.getGetSiblingsMethod(),
+              KvGrpc.getUpdateMethod(),
+              KvGrpc.getPipelineMethod())
+          .map(MethodDescriptor::getFullMethodName)
+          .collect(Collectors.toUnmodifiableSet());
+
+  private final NodeHolder nodes;
+  private final Inflow inflow = new Inflow();
+  private final ScheduledExecutorService timer =
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().name("wait-probe").daemon().factory());
+
+  Overload(NodeHolder nodes, MeterRegistry registry) {
+    this.nodes = nodes;
+    Gauge.builder("ringhold.calls.limit", inflow::limit)
+        .description("How many requests of clients the node works on at once, at most.")
+        .register(registry);
+    Gauge.builder("ringhold.calls.wait", () -> nodes.clientsWait().toNanos() / 1e9)
+        .baseUnit("seconds")
+        .description("How long a request waits before the node begins to work on it.")
+        .register(registry);
+  }
+
+  /// Quarkus calls this on the event loop that is going to read the calls.
+  @Override
+  public void customize(GrpcServerConfiguration config, VertxServerBuilder builder) {
+    builder
+        .nettyBuilder()
+        .addStreamTracerFactory(
+            new ServerStreamTracer.Factory() {
+              @Override
+              public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
+                return new ServerStreamTracer() {
+                  @Override
+                  public Context filterContext(Context context) {
+                    return limited(method, context);
+                  }
+                };
+              }
+            });
+    var loop = Objects.requireNonNull(Vertx.currentContext(), "not on an event loop");
+    var probe =
+        new WaitProbe(
+            task -> loop.runOnContext(_ -> Thread.startVirtualThread(task)), System::nanoTime);
+    var _ =
+        timer.scheduleWithFixedDelay(
+            () -> measured(probe.next()), 0, PERIOD_MS, TimeUnit.MILLISECONDS);
+  }
+
+  private void measured(Duration wait) {
+    nodes.clientsWait(wait);
+    if (nodes.servingOrNull() != null) {
+      inflow.measured(wait);
+    }
+  }
+
+  /// The context of a call of this method.
+  public Context limited(String method, Context context) {
+    return LIMITED.contains(method) ? context.withValue(Inflow.OF_CALL, inflow) : context;
+  }
+
+  void stop(@Observes ShutdownEvent event) {
+    timer.shutdownNow();
+  }
+}

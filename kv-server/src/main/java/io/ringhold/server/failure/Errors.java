@@ -1,0 +1,312 @@
+package io.ringhold.server.failure;
+
+import io.ringhold.server.failure.Failure.Kind;
+import io.ringhold.server.shard.Answer;
+import io.ringhold.server.shard.Leases;
+import io.ringhold.server.shard.Outcome;
+import io.ringhold.server.shard.Refusal;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Every failure that a node can report, and the outcomes that count as one.
+public final class Errors {
+  public static final String CONDITION_FAILED = "CONDITION_FAILED";
+  public static final String FENCED = "FENCED";
+  public static final String TOO_MANY_LEASES = "TOO_MANY_LEASES";
+  public static final String SESSION_EXPIRED = "SESSION_EXPIRED";
+  public static final String CLOCK_AHEAD = "CLOCK_AHEAD";
+  public static final String INDETERMINATE = "INDETERMINATE";
+  public static final String NOT_APPLIED = "NOT_APPLIED";
+  public static final String QUOTA_EXCEEDED = "QUOTA_EXCEEDED";
+  public static final String HISTORY_GONE = "HISTORY_GONE";
+
+  /// Ends the message of everything that is indeterminate.
+  public static final String FIND_OUT =
+      ". Retry with the same client_id and request_id, or read the key";
+
+  private static final Logger LOG = System.getLogger(Errors.class.getName());
+  private static final Set<String> INVALID = Set.of("LIMIT_EXCEEDED", "INVALID_NAME");
+  private static final Duration SOON = Duration.ofMillis(50);
+  private static final Duration LATER = Duration.ofMillis(250);
+
+  private Errors() {}
+
+  public static Failure limit(String what, long is, long max, String unit) {
+    return error(
+        Kind.INVALID_ARGUMENT,
+        "LIMIT_EXCEEDED",
+        "%s has %d %s, the limit is %d".formatted(what, is, unit, max),
+        Map.of("limit", Long.toString(max), "actual", Long.toString(is), "what", what),
+        null);
+  }
+
+  public static Failure invalid(String reason, String message) {
+    return error(Kind.INVALID_ARGUMENT, reason, message, Map.of(), null);
+  }
+
+  public static Failure unknownKeyspace(String name) {
+    return error(
+        Kind.NOT_FOUND,
+        "UNKNOWN_KEYSPACE",
+        "there is no keyspace '%s'; an empty name means 'default'".formatted(name),
+        Map.of("keyspace", name),
+        null);
+  }
+
+  public static Failure denied(String message) {
+    return error(Kind.PERMISSION_DENIED, "PERMISSION_DENIED", message, Map.of(), null);
+  }
+
+  public static Failure overQuota(String message, Duration retryAfter) {
+    return error(Kind.RESOURCE_EXHAUSTED, QUOTA_EXCEEDED, message, Map.of(), retryAfter);
+  }
+
+  public static Failure historyGone(int shard, long version) {
+    return error(
+        Kind.OUT_OF_RANGE,
+        HISTORY_GONE,
+        "shard %d does not have the changes after version %d. The data itself is intact. Start again from now, and then read the keys. The settings ringhold.history-minutes and ringhold.history-mib limit the history"
+            .formatted(shard, version),
+        Map.of("shard", Integer.toString(shard)),
+        null);
+  }
+
+  public static Failure keyspaceFull(String message) {
+    return error(Kind.RESOURCE_EXHAUSTED, "KEYSPACE_FULL", message, Map.of(), null);
+  }
+
+  /// The mode or the policy of the keyspace does not allow the request.
+  public static Failure wrongMode(String message) {
+    return error(Kind.FAILED_PRECONDITION, "WRONG_MODE", message, Map.of(), null);
+  }
+
+  public static Failure tooFewReplicas(String message) {
+    return error(Kind.UNAVAILABLE, "TOO_FEW_REPLICAS", message, Map.of(), LATER);
+  }
+
+  /// For a write to an AVAILABLE keyspace, which has no identity.
+  public static Failure unconfirmed(String message) {
+    return error(
+        Kind.UNKNOWN,
+        INDETERMINATE,
+        message
+            + ". The write may still spread. A retry is another write: an increment may count twice",
+        Map.of(),
+        null);
+  }
+
+  public static Failure unauthenticated(String message) {
+    return error(Kind.UNAUTHENTICATED, "UNAUTHENTICATED", message, Map.of(), null);
+  }
+
+  public static Failure notReady(String message) {
+    return error(Kind.UNAVAILABLE, "NOT_READY", message, Map.of(), LATER);
+  }
+
+  public static Failure conditionFailed(Outcome.ConditionFailed failed) {
+    long version = failed.currentVersion();
+    if (version == Outcome.ConditionFailed.LEASE_ENDED) {
+      return judged(
+          failed,
+          FENCED,
+          "the lease has ended, and somebody else may hold it now; nothing was changed. Acquire it again, and read your data again");
+    }
+    if (version == Outcome.ConditionFailed.TOO_MANY_LEASES) {
+      return judged(
+          failed,
+          TOO_MANY_LEASES,
+          "the names of the leases and attached keys of shard %d have reached the limit of %d bytes; nothing was changed. Release some, or split the shard"
+              .formatted(failed.receipt().shard(), Leases.BYTES_MAX));
+    }
+    String now = version == 0 ? "the key does not exist" : "the key is at version " + version;
+    return judged(
+        failed,
+        CONDITION_FAILED,
+        "the condition of operation %d does not hold: %s; nothing was changed"
+            .formatted(failed.operation(), now));
+  }
+
+  private static Failure judged(Outcome.ConditionFailed failed, String reason, String message) {
+    Map<String, String> metadata =
+        Map.of(
+            "operation", Integer.toString(failed.operation()),
+            "current_version", Long.toString(failed.currentVersion()),
+            "shard", Integer.toString(failed.receipt().shard()),
+            "index", Long.toString(failed.receipt().index()));
+    return new Failure(
+        new Failure.Facts(Kind.FAILED_PRECONDITION, reason, message, metadata, null, failed));
+  }
+
+  public static Failure sessionExpired(Outcome.SessionExpired expired) {
+    return error(
+        Kind.FAILED_PRECONDITION,
+        SESSION_EXPIRED,
+        expired.message(),
+        Map.of("shard", Integer.toString(expired.receipt().shard())),
+        null);
+  }
+
+  public static Failure clockAhead(Outcome.ClockAhead ahead) {
+    return error(
+        Kind.FAILED_PRECONDITION,
+        CLOCK_AHEAD,
+        ahead.message(),
+        Map.of("shard", Integer.toString(ahead.receipt().shard())),
+        Duration.ofMillis(Math.max(ahead.waitMs(), LATER.toMillis())));
+  }
+
+  public static Failure indeterminate(String message) {
+    return error(Kind.UNKNOWN, INDETERMINATE, message + FIND_OUT, Map.of(), null);
+  }
+
+  /// An SQL statement failed after it had changed rows, or may have.
+  public static Failure unfinishedStatement(long changed, Failure why) {
+    boolean inDoubt = why.isIndeterminate();
+    return error(
+        inDoubt ? Kind.UNKNOWN : Kind.ABORTED,
+        inDoubt ? INDETERMINATE : "PARTIALLY_APPLIED",
+        "the statement stopped after this call had changed %d%s rows, which stay changed; read them before you run it again. The cause: %s"
+            .formatted(
+                changed, inDoubt ? " or more" : "", why.facts().message().replace(FIND_OUT, "")),
+        Map.of("changed", Long.toString(changed)),
+        null);
+  }
+
+  public static Failure refused(Refusal refusal) {
+    Refusal.Reason why = refusal.reason();
+    Kind kind =
+        switch (why) {
+          case OVERLOADED, DISK_FULL -> Kind.RESOURCE_EXHAUSTED;
+          case DEADLINE -> Kind.DEADLINE_EXCEEDED;
+          default -> Kind.UNAVAILABLE;
+        };
+    Duration retryAfter =
+        switch (why) {
+          case NOT_LEADER, SHARD_MOVED, SHARD_SPLIT, DEADLINE -> SOON;
+          case NO_LEADER, NOT_READY, SHARD_UNAVAILABLE, CLOCKS_DIFFER, OVERLOADED -> LATER;
+          case DISK_FULL -> null;
+        };
+    return new Failure(
+        new Failure.Facts(
+            kind,
+            why == Refusal.Reason.DEADLINE ? NOT_APPLIED : why.name(),
+            refusal.message(),
+            refusal.leader() == null ? Map.of() : Map.of("leader", refusal.leader()),
+            retryAfter,
+            new Outcome.Refused(refusal)));
+  }
+
+  /// Nobody hears of it but the metrics.
+  public static Failure clientHasGone() {
+    return error(Kind.CANCELLED, Kind.CANCELLED.name(), "the client has gone", Map.of(), null);
+  }
+
+  public static Failure overloaded(String message) {
+    return overloaded(message, Map.of());
+  }
+
+  private static Failure overloaded(String message, Map<String, String> metadata) {
+    return error(Kind.RESOURCE_EXHAUSTED, "OVERLOADED", message, metadata, LATER);
+  }
+
+  public static Failure tooManyAtOnce(int limit) {
+    return overloaded(
+        "this node gets more requests than it can work on, and takes %d at once for now; nothing was done, try again later"
+            .formatted(limit),
+        Map.of("limit", Integer.toString(limit)));
+  }
+
+  /// The requests and answers under way take all that they may.
+  public static Failure noMemory(long limit) {
+    return overloaded(
+        "this node has no memory left for the call: all requests and answers under way share %d MiB; nothing was done. Read answers sooner, or ask for less at once"
+            .formatted(limit >> 20),
+        Map.of("limit", Long.toString(limit)));
+  }
+
+  public static Failure tooManyWatches(String who, long limit) {
+    return overloaded(
+        "too many watches on this node: the limit for %s is %d. Watch one prefix instead of many keys, or give the node more memory"
+            .formatted(who, limit),
+        Map.of("limit", Long.toString(limit)));
+  }
+
+  /// Nobody could be asked who knows the cluster: says nothing about it, and nothing was changed.
+  public static Failure metaUnavailable(String message) {
+    return error(Kind.UNAVAILABLE, "META_UNAVAILABLE", message, Map.of(), LATER);
+  }
+
+  /// A verb that cannot be carried out; nothing was changed.
+  public static Failure verbRefused(String reason, String message) {
+    Kind kind =
+        reason.startsWith("UNKNOWN_")
+            ? Kind.NOT_FOUND
+            : INVALID.contains(reason) ? Kind.INVALID_ARGUMENT : Kind.FAILED_PRECONDITION;
+    return error(kind, reason, message, Map.of(), null);
+  }
+
+  /// What a caller is told about anything that was thrown.
+  public static Failure of(Throwable thrown) {
+    return switch (thrown) {
+      case Failure failure -> failure;
+      case InterruptedException _ ->
+          indeterminate("the node stopped while it worked on the request");
+      default -> {
+        LOG.log(Level.ERROR, "a call failed for a reason that nobody foresaw", thrown);
+        yield indeterminate("internal error, see the node's log: " + thrown);
+      }
+    };
+  }
+
+  /// Of the parts of a request. What may be applied, now or by an earlier attempt, decides over
+  /// what surely is not.
+  public static Failure worst(List<Failure> failures) {
+    return Collections.min(failures, Comparator.comparingInt(Errors::certainty));
+  }
+
+  private static int certainty(Failure failure) {
+    if (failure.judgement() != null) {
+      // Only this says that no earlier attempt was applied either, and clients rely on it.
+      return 3;
+    }
+    return failure.isIndeterminate() ? 0 : failure.is(SESSION_EXPIRED) ? 1 : 2;
+  }
+
+  /// @throws Failure when it is not
+  public static Outcome.Written written(Outcome outcome) {
+    return switch (outcome) {
+      case Outcome.Written written -> written;
+      case Outcome.ConditionFailed failed -> throw conditionFailed(failed);
+      case Outcome.SessionExpired expired -> throw sessionExpired(expired);
+      case Outcome.ClockAhead ahead -> throw clockAhead(ahead);
+      case Outcome.Refused(var refusal) -> throw refused(refusal);
+      case Outcome.Indeterminate(var message) -> throw indeterminate(message);
+      case Outcome.Marked _, Outcome.Fenced _ ->
+          throw new IllegalStateException("not a write: " + outcome);
+    };
+  }
+
+  /// @throws Failure when it is a refusal
+  public static <A extends Answer> A answered(Answer answer, Class<A> expected) {
+    if (answer instanceof Answer.Refused(var refusal)) {
+      throw refused(refusal);
+    }
+    return expected.cast(answer);
+  }
+
+  private static Failure error(
+      Kind kind,
+      String reason,
+      String message,
+      Map<String, String> metadata,
+      @Nullable Duration retryAfter) {
+    return new Failure(new Failure.Facts(kind, reason, message, metadata, retryAfter, null));
+  }
+}

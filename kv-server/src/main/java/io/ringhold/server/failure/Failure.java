@@ -1,0 +1,78 @@
+package io.ringhold.server.failure;
+
+import io.ringhold.server.shard.Outcome;
+import io.ringhold.server.shard.Refusal;
+import java.time.Duration;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Why a request has no result, and what that means for the data. Each protocol says it in its own
+/// way.
+public final class Failure extends RuntimeException {
+  private static final long serialVersionUID = 1L;
+
+  /// Named like the status codes of gRPC.
+  public enum Kind {
+    CANCELLED,
+    UNKNOWN,
+    INVALID_ARGUMENT,
+    DEADLINE_EXCEEDED,
+    NOT_FOUND,
+    PERMISSION_DENIED,
+    RESOURCE_EXHAUSTED,
+    FAILED_PRECONDITION,
+    ABORTED,
+    OUT_OF_RANGE,
+    UNAVAILABLE,
+    UNAUTHENTICATED
+  }
+
+  /// @param reason a row of docs/errors.md
+  /// @param retryAfter null unless the same request can safely be sent again
+  /// @param outcome what a shard has answered, if that is the cause
+  public record Facts(
+      Kind kind,
+      String reason,
+      String message,
+      Map<String, String> metadata,
+      @Nullable Duration retryAfter,
+      @Nullable Outcome outcome) {}
+
+  private final transient Facts facts;
+
+  public Failure(Facts facts) {
+    super(facts.message(), null, false, false);
+    this.facts = facts;
+  }
+
+  public Facts facts() {
+    return facts;
+  }
+
+  public boolean is(String reason) {
+    return facts.reason().equals(reason);
+  }
+
+  /// Whether the request may have been carried out.
+  public boolean isIndeterminate() {
+    return is(Errors.INDETERMINATE);
+  }
+
+  /// Whether asking again, or asking somebody else, would bring the same answer.
+  public boolean isFinal() {
+    return switch (facts.kind()) {
+      case FAILED_PRECONDITION, NOT_FOUND, INVALID_ARGUMENT, OUT_OF_RANGE, PERMISSION_DENIED ->
+          true;
+      default -> false;
+    };
+  }
+
+  /// Null unless a condition did not hold.
+  public Outcome.@Nullable ConditionFailed judgement() {
+    return facts.outcome() instanceof Outcome.ConditionFailed failed ? failed : null;
+  }
+
+  public boolean isRefusal(Refusal.Reason reason) {
+    return facts.outcome() instanceof Outcome.Refused(var refusal) && refusal.reason() == reason;
+  }
+}

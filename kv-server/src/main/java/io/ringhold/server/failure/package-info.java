@@ -1,0 +1,5 @@
+/// Why a request has failed, in the words of no protocol. [Errors] makes every [Failure].
+@NullMarked
+package io.ringhold.server.failure;
+
+import org.jspecify.annotations.NullMarked;

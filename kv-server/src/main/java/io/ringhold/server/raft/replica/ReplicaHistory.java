@@ -1,0 +1,65 @@
+package io.ringhold.server.raft.replica;
+
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.shard.Command;
+import io.ringhold.server.shard.History;
+import io.ringhold.server.shard.ReadLevel;
+import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.time.Deadline;
+import io.ringhold.storage.Snapshot;
+import io.ringhold.storage.StorageException;
+import java.time.Duration;
+import java.util.OptionalLong;
+
+/// Reads the history of a shard on its leader, and keeps it recording.
+record ReplicaHistory(Replica replica, History.Query query, Deadline deadline) {
+  private static final Duration WAIT = Duration.ofMillis(500);
+
+  /// A leader that is cut off must not report that nothing changes.
+  private static final ReadLevel RECENT = new ReadLevel.Bounded(Duration.ofSeconds(1));
+
+  History.Page read(History.Bounds bounds, long nowMs) throws InterruptedException {
+    keepRecording(bounds, nowMs);
+    OptionalLong after = query.afterVersion();
+    if (query.waits()) {
+      replica.awaitState(() -> replica.lastVersion() > after.orElse(0), Deadline.in(WAIT));
+    }
+    if (replica.awaitFresh(after.isPresent() ? RECENT : new ReadLevel.Linearizable(), deadline)
+        instanceof Refusal refusal) {
+      throw Errors.refused(refusal);
+    }
+    try (Snapshot snapshot = replica.snapshot()) {
+      return page(snapshot, after.orElse(snapshot.sequence()));
+    } catch (StorageException e) {
+      throw Errors.refused(replica.unreadable(e));
+    }
+  }
+
+  private void keepRecording(History.Bounds bounds, long nowMs) throws InterruptedException {
+    boolean oldValues = query.source().oldValues();
+    long forMs =
+        query.recordMs() <= 0 ? bounds.ageMs() : Math.min(bounds.ageMs(), query.recordMs());
+    long neededMs = Math.max(nowMs, replica.appliedAtMs()) + forMs;
+    Command.KeepHistory asked = replica.machine().history().asked();
+    if (query.advancesTime()
+        || (oldValues ? asked.oldValuesUntilMs() : asked.untilMs()) < neededMs) {
+      long untilMs = neededMs + forMs / 10; // so that most reads write nothing
+      var keep =
+          new Command.KeepHistory(untilMs, oldValues ? untilMs : 0, bounds.ageMs(), bounds.bytes());
+      var _ = Errors.written(replica.write(keep, deadline));
+    }
+  }
+
+  private History.Page page(Snapshot snapshot, long after) {
+    replica.requireOwner(query.source().arc());
+    if (Long.compareUnsigned(after, snapshot.sequence()) > 0) {
+      throw Errors.notReady(
+          "this replica of shard %d has not reached version %d".formatted(replica.shard(), after));
+    }
+    return replica
+        .machine()
+        .history()
+        .read(snapshot, query.source(), after)
+        .orElseThrow(() -> Errors.historyGone(replica.shard(), after));
+  }
+}

@@ -1,0 +1,147 @@
+package io.ringhold.server.request;
+
+import io.ringhold.server.cluster.Keyspace;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.failure.Failure;
+import io.ringhold.server.routing.ShardCalls;
+import io.ringhold.server.shard.Command;
+import io.ringhold.server.shard.Operation;
+import io.ringhold.server.shard.Outcome;
+import io.ringhold.server.shard.Receipt;
+import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.shard.RequestIdentity;
+import io.ringhold.server.shard.StorageKeys;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Writes the operations of each shard as a batch of their own, all under the request's identity:
+/// the shards remember it independently.
+///
+/// @param writer writes the operations of one shard
+record Batches(ShardCalls shards, BiFunction<Command.Write, Caller, Result<Write.Done>> writer) {
+  /// The operations of one shard, and their positions in the request.
+  private record Part(List<Operation> operations, List<Integer> positions) {}
+
+  private record Ended(List<Integer> positions, Result<Write.Done> result) {}
+
+  private record Lost(List<Integer> positions, Failure why) {}
+
+  /// @throws Failure when the write has to be atomic, and its keys can belong to different shards
+  static boolean mayBeDivided(
+      ShardCalls shards, Command.Write write, Write.Scope scope, Caller caller) {
+    // If another node's part was split since, that node has to divide it: an answer to it has room
+    // for the versions of one shard.
+    if (scope == Write.Scope.SINGLE || (scope == Write.Scope.DIVIDED && caller.endsHere())) {
+      return false;
+    }
+    // Keys with different hashes may be in one shard today, and in two as soon as that is split.
+    if (scope == Write.Scope.PER_SHARD
+        || write.operations().stream().map(one -> StorageKeys.hash(one.key())).distinct().count()
+            == 1) {
+      return true;
+    }
+    if (scope == Write.Scope.DIVIDED && shards.isOfOneShard(write)) {
+      return false;
+    }
+    throw Errors.invalid(
+        "CROSS_SHARD_BATCH",
+        "the keys of the batch can belong to different shards, and a batch is atomic only within one. Give the keys one {tag}, or ask for scope PER_SHARD");
+  }
+
+  Write.Done write(Command.Write write, Caller caller) throws InterruptedException {
+    int count = write.operations().size();
+    var whole = new Part(write.operations(), IntStream.range(0, count).boxed().toList());
+    Long[] versions = new Long[count];
+    List<Receipt> receipts = new ArrayList<>();
+    List<Lost> lost = new ArrayList<>();
+    List<Ended> parts = write(whole, write.identity(), caller);
+    for (Ended part : parts) {
+      switch (part.result()) {
+        case Result.Failed<Write.Done>(var why) -> lost.add(new Lost(part.positions(), why));
+        case Result.Done<Write.Done>(var done) -> {
+          receipts.addAll(done.receipts());
+          for (int i = 0; i < done.versions().size(); i++) {
+            versions[part.positions().get(i)] = done.versions().get(i);
+          }
+        }
+      }
+    }
+    if (lost.isEmpty()) {
+      return new Write.Done(List.of(versions), receipts, false);
+    }
+    Failure worst = Errors.worst(lost.stream().map(part -> inWhole(part.why(), lost)).toList());
+    // What one part says of itself ("not applied") would be wrong for the whole.
+    throw lost.size() == parts.size()
+        ? worst
+        : Errors.indeterminate(
+            "%d of the batch's %d parts, one for each shard, are applied; of the others: %s: %s"
+                .formatted(
+                    parts.size() - lost.size(),
+                    parts.size(),
+                    worst.facts().kind(),
+                    worst.getMessage()));
+  }
+
+  private List<Ended> write(Part whole, @Nullable RequestIdentity identity, Caller caller)
+      throws InterruptedException {
+    List<Part> parts = split(whole);
+    if (parts.size() == 1) {
+      Result<Write.Done> result =
+          writer.apply(new Command.Write(identity, whole.operations()), caller);
+      // The shard may be split meanwhile, and then these are operations of two.
+      return result instanceof Result.Failed<Write.Done>(var why)
+              && why.isRefusal(Refusal.Reason.SHARD_SPLIT)
+              && split(whole).size() > 1
+          ? write(whole, identity, caller)
+          : List.of(new Ended(whole.positions(), result));
+    }
+    List<Result<List<Ended>>> results =
+        caller.sideBySide(parts, part -> Result.of(() -> write(part, identity, caller.anywhere())));
+    List<Ended> ended = new ArrayList<>();
+    for (int p = 0; p < parts.size(); p++) {
+      switch (results.get(p)) {
+        case Result.Done<List<Ended>>(var some) -> ended.addAll(some);
+        case Result.Failed<List<Ended>>(var why) ->
+            ended.add(new Ended(parts.get(p).positions(), new Result.Failed<>(why)));
+      }
+    }
+    return ended;
+  }
+
+  private List<Part> split(Part whole) {
+    Map<Integer, Part> byShard = new TreeMap<>();
+    for (int i = 0; i < whole.operations().size(); i++) {
+      Operation operation = whole.operations().get(i);
+      Part part =
+          byShard.computeIfAbsent(
+              shards.shardOf(Keyspace.userKey(operation.key())),
+              _ -> new Part(new ArrayList<>(), new ArrayList<>()));
+      part.operations().add(operation);
+      part.positions().add(whole.positions().get(i));
+    }
+    return List.copyOf(byShard.values());
+  }
+
+  /// A shard counts the operations that it has judged together, the caller those of the whole
+  /// batch. Parts that repeat one judgement were one part at an attempt before a split.
+  private static Failure inWhole(Failure failure, List<Lost> all) {
+    if (!(failure.judgement() instanceof Outcome.ConditionFailed failed)) {
+      return failure;
+    }
+    return all.stream()
+        .filter(part -> failed.equals(part.why().judgement()))
+        .flatMap(part -> part.positions().stream())
+        .sorted()
+        .skip(failed.operation())
+        .findFirst()
+        .map(position ->
+            Errors.conditionFailed(
+                new Outcome.ConditionFailed(failed.receipt(), position, failed.currentVersion())))
+        .orElse(failure);
+  }
+}

@@ -1,0 +1,40 @@
+package io.ringhold.server.request;
+
+import io.ringhold.server.access.Identity;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.routing.Trip;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Function;
+
+/// Who waits for an answer.
+///
+/// @param endsHere see [Trip]
+public record Caller(Identity who, boolean endsHere, Line line) {
+  Trip trip() {
+    return new Trip(line.deadline(), endsHere);
+  }
+
+  /// For a request of several shards, whose sender cannot be sent on to one leader.
+  public Caller anywhere() {
+    return new Caller(who, false, line);
+  }
+
+  /// Works on all parts at once, and waits for them.
+  <P, T> List<Result<T>> sideBySide(List<P> parts, Function<P, Result<T>> work)
+      throws InterruptedException {
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      List<Callable<Result<T>>> tasks = new ArrayList<>();
+      parts.forEach(part -> tasks.add(() -> line.within(() -> work.apply(part))));
+      return threads.invokeAll(tasks).stream()
+          .map(ended ->
+              ended.state() == Future.State.FAILED
+                  ? new Result.Failed<T>(Errors.of(ended.exceptionNow()))
+                  : ended.resultNow())
+          .toList();
+    }
+  }
+}

@@ -1,0 +1,45 @@
+package io.ringhold.server.request;
+
+import io.ringhold.bytes.Bytes;
+import io.ringhold.server.cluster.Keyspace;
+import io.ringhold.server.shard.Answer;
+import io.ringhold.server.shard.Receipt;
+import io.ringhold.storage.Versioned;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A key with its value, as a user knows them.
+///
+/// @param siblings the other values of a key of an AVAILABLE keyspace
+/// @param expiresAtMs 0 for never
+public record Entry(
+    Bytes key, Bytes value, List<Bytes> siblings, long version, long expiresAtMs, boolean leased) {
+  /// @param entry null when the key does not exist
+  public record Found(@Nullable Entry entry, Receipt receipt) {
+    public static Found of(Bytes key, Answer.Value answer) {
+      return new Found(
+          answer.value() instanceof Versioned(var value, var version, var expiresAtMs)
+              ? new Entry(key, value, List.of(), version, expiresAtMs, false)
+              : null,
+          answer.receipt());
+    }
+
+    long bytes() {
+      return entry == null ? 0 : entry.value.length();
+    }
+  }
+
+  public Entry {
+    expiresAtMs = expiresAtMs == Versioned.NEVER ? 0 : expiresAtMs;
+  }
+
+  static Entry of(Answer.Row row) {
+    return new Entry(
+        Keyspace.userKey(row.key()),
+        row.value(),
+        row.siblings(),
+        row.version(),
+        row.expiresAtMs(),
+        row.leased());
+  }
+}

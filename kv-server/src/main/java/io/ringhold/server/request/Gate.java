@@ -1,0 +1,144 @@
+package io.ringhold.server.request;
+
+import io.ringhold.bytes.Bytes;
+import io.ringhold.server.access.Access;
+import io.ringhold.server.access.AuditLog;
+import io.ringhold.server.access.Identity;
+import io.ringhold.server.access.Permission;
+import io.ringhold.server.access.Quota;
+import io.ringhold.server.access.Usage;
+import io.ringhold.server.cluster.ClusterState;
+import io.ringhold.server.cluster.Keyspace;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.shard.StorageKeys;
+import io.ringhold.server.time.Time;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/// Permission, quota and audit, for every verb and mode.
+public final class Gate {
+  private final Supplier<ClusterState> state;
+  private final Usage usage;
+  private final AuditLog audit;
+
+  public Gate(Supplier<ClusterState> state, AuditLog audit, Time time) {
+    this.state = state;
+    this.audit = audit;
+    this.usage = new Usage(() -> state.get().access(), time::nanos);
+  }
+
+  /// All checks of a request that uses one key or range.
+  ///
+  /// @param bytes of the request
+  /// @param answerBytes are charged afterwards
+  <T> T pass(
+      Identity who, Use use, long bytes, Result.Attempt<T> work, ToLongFunction<T> answerBytes) {
+    enter(who, use);
+    T answer = count(who, List.of(use), bytes, work).orThrow();
+    usage.charge(who, 0, () -> answerBytes.applyAsLong(answer));
+    return answer;
+  }
+
+  void enter(Identity who, Use use) {
+    permit(who, List.of(use));
+    admit(who);
+  }
+
+  /// @throws Failure unless the caller may do all of it
+  void permit(Identity who, List<Use> uses) {
+    if (who.isTrusted()) {
+      return;
+    }
+    for (Use use : uses) {
+      if (use.writes()) {
+        require(who, Permission.WRITE, use);
+      }
+      if (use.lease() instanceof Bytes lease) {
+        require(who, Permission.READ, Use.read(lease));
+      }
+      if (use.reads()) {
+        require(who, Permission.READ, use);
+      }
+    }
+  }
+
+  private void require(Identity who, Permission wanted, Use use) {
+    if (!permits(who, wanted, use)) {
+      String why =
+          "user '%s' may not %s %s %s in keyspace %s. An administrator can allow it with: kv role grant"
+              .formatted(
+                  who.name(),
+                  wanted == Permission.READ ? "read" : "write",
+                  use.range() == null ? "the key" : "all keys from",
+                  use.words(),
+                  keyspace(use));
+      audit.refused(who, "keys", why);
+      throw Errors.denied(why);
+    }
+  }
+
+  boolean permits(Identity who, Permission wanted, Use use) {
+    Access access = state.get().access();
+    return use.range() == null
+        ? access.permits(who, wanted, keyspace(use), Keyspace.userKey(use.key()))
+        : access.permits(who, wanted, keyspace(use), use.userKeys());
+  }
+
+  /// Once for all parts of a request: else the first part could use up the quota for the others, at
+  /// each retry.
+  ///
+  /// @throws Failure when the caller has to wait
+  void admit(Identity who) {
+    usage.admit(who);
+  }
+
+  Quota quotaOf(Identity who) {
+    return usage.quotaOf(who);
+  }
+
+  /// Charges for what was permitted and admitted, does it, and logs how it ended.
+  <T> Result<T> count(Identity who, List<Use> uses, long bytes, Result.Attempt<T> work) {
+    usage.charge(who, uses.size(), () -> bytes);
+    Result<T> result = null;
+    try {
+      result = Result.of(work);
+      return result;
+    } finally {
+      if (state.get().access().audits(who)) {
+        log(who, uses, words(result));
+      }
+    }
+  }
+
+  /// @param result null when something else was thrown
+  private static String words(@Nullable Result<?> result) {
+    return switch (result) {
+      case Result.Done<?> _ -> "OK";
+      case Result.Failed<?>(var why) when why.judgement() != null -> Errors.CONDITION_FAILED;
+      case Result.Failed<?>(var why)
+          when !why.isIndeterminate() && !why.is(Errors.SESSION_EXPIRED) ->
+          why.facts().reason();
+      case null, default -> "UNKNOWN";
+    };
+  }
+
+  private void log(Identity who, List<Use> uses, String result) {
+    for (Use use : uses) {
+      String keyspace = keyspace(use);
+      if (state.get().access().audits(who, keyspace, use.userKeys())) {
+        audit.done(who, use.verb(), use.words() + " in " + keyspace, result);
+      }
+    }
+  }
+
+  private String keyspace(Use use) {
+    for (Keyspace keyspace : state.get().keyspaces()) {
+      if (use.key().startsWith(StorageKeys.prefix(keyspace.id()))) {
+        return keyspace.name();
+      }
+    }
+    return "";
+  }
+}

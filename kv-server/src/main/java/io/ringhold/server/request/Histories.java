@@ -1,0 +1,92 @@
+package io.ringhold.server.request;
+
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.failure.Failure;
+import io.ringhold.server.routing.LeaderCalls;
+import io.ringhold.server.routing.Trip;
+import io.ringhold.server.shard.History;
+import io.ringhold.server.time.Time;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+
+/// Gets the histories of shards from their leaders, for the watchers of this node and for backups.
+public final class Histories {
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+  final Time time;
+  final Set<Watcher> waiting = ConcurrentHashMap.newKeySet();
+  final Counter sent;
+  final Counter stalled;
+  private final Counter gone;
+  private final Keyspaces keyspaces;
+  private final LeaderCalls leaders;
+  private final History.Bounds bounds;
+  private final LongSupplier nowMs;
+  private final Map<History.Source, Feed> feeds = new ConcurrentHashMap<>();
+  private final AtomicLong archivedAtMs = new AtomicLong();
+
+  public Histories(
+      Keyspaces keyspaces,
+      LeaderCalls leaders,
+      History.Bounds bounds,
+      Time time,
+      LongSupplier nowMs,
+      MeterRegistry registry) {
+    this.keyspaces = keyspaces;
+    this.leaders = leaders;
+    this.bounds = bounds;
+    this.time = time;
+    this.nowMs = nowMs;
+    gone =
+        Counter.builder("ringhold.history.gone")
+            .description("Reads of a history that the shard no longer had.")
+            .register(registry);
+    sent =
+        Counter.builder("ringhold.watch.changes")
+            .description("Changes that were sent to watchers.")
+            .register(registry);
+    stalled =
+        Counter.builder("ringhold.watch.stalled")
+            .description("gRPC watches that the node ended because the client stopped reading.")
+            .register(registry);
+    Gauge.builder("ringhold.watchers", waiting::size)
+        .description("Watchers that wait for changes.")
+        .register(registry);
+    Gauge.builder("ringhold.backup.archived.timestamp", () -> archivedAtMs.get() / 1e3)
+        .baseUnit("seconds")
+        .description("kv backup follow has stored all changes before this time.")
+        .register(registry);
+  }
+
+  Feed feed(History.Source source) {
+    return feeds.computeIfAbsent(source, _ -> Feed.start(source, this, () -> feeds.remove(source)));
+  }
+
+  /// @throws Failure when there is no page
+  public History.Page read(History.Query query, boolean endsHere) throws InterruptedException {
+    keyspaces.requireLeasesAndHistories();
+    if (query.source().shard() < 0) {
+      throw Errors.verbRefused("UNKNOWN_SHARD", "the meta group has no history");
+    }
+    archivedAtMs.accumulateAndGet(query.archivedAtMs(), Math::max);
+    var trip = new Trip(time.after(TIMEOUT), endsHere);
+    return leaders.history(
+        query,
+        trip,
+        replica -> {
+          try {
+            return replica.history(query, bounds, nowMs.getAsLong(), trip.deadline());
+          } catch (Failure failure) {
+            gone.increment(failure.is(Errors.HISTORY_GONE) ? 1 : 0);
+            throw failure;
+          }
+        });
+  }
+}

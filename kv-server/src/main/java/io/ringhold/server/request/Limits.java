@@ -1,0 +1,111 @@
+package io.ringhold.server.request;
+
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
+import io.ringhold.server.cluster.Keyspace;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.shard.Command;
+import io.ringhold.server.shard.Condition;
+import io.ringhold.server.shard.Operation;
+import io.ringhold.server.shard.StorageKeys;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/// What one request may be, checked before anything is done with it. An error names the limit that
+/// it met.
+public final class Limits {
+  public static final int KEY_BYTES_MAX = 4 * 1024;
+  public static final int VALUE_BYTES_MAX = 1024 * 1024;
+  static final int BATCH_OPERATIONS_MAX = 1_000;
+  static final int BATCH_BYTES_MAX = 3 * 1024 * 1024;
+  static final long TTL_MS_MAX = Duration.ofDays(36_500).toMillis();
+  static final long LEASE_MS_MIN = 1_000;
+  static final long LEASE_MS_MAX = Duration.ofDays(1).toMillis();
+  static final int PAGE_ROWS_MAX = 1_000;
+  public static final int PAGE_BYTES_MAX = 1024 * 1024;
+
+  private Limits() {}
+
+  /// The write with storage keys.
+  public static Command.Write command(Keyspace keyspace, Write write) {
+    int count = write.operations().size();
+    if (count == 0) {
+      throw Errors.invalid("EMPTY_BATCH", "the batch has no operations");
+    }
+    require("the batch", count, BATCH_OPERATIONS_MAX, "operations");
+    long bytes = 0;
+    List<Operation> operations = new ArrayList<>(count);
+    for (Operation asked : write.operations()) {
+      Operation operation = operation(keyspace, asked);
+      operations.add(operation);
+      bytes += bytes(operation);
+      bytes += operation.condition() instanceof Condition.IfHeld fence ? fence.lease().length() : 0;
+    }
+    require("the batch", bytes, BATCH_BYTES_MAX, "bytes of keys and values");
+    return new Command.Write(write.identity(), operations);
+  }
+
+  /// Of the user's key and value.
+  static long bytes(Operation stored) {
+    return stored.key().length()
+        - Integer.BYTES
+        + (stored instanceof Operation.Put put ? put.value().length() : 0L);
+  }
+
+  private static Operation operation(Keyspace keyspace, Operation asked) {
+    Condition condition = condition(keyspace, asked);
+    if (!(asked instanceof Operation.Put put)) {
+      return new Operation.Delete(storageKey(keyspace, asked.key()), condition);
+    }
+    require("the time to live", put.ttlMs(), TTL_MS_MAX, "ms");
+    require("the value", put.value().length(), keyspace.valueBytesMax(), "bytes");
+    return new Operation.Put(storageKey(keyspace, put.key()), put.value(), condition, put.ttlMs());
+  }
+
+  private static Condition condition(Keyspace keyspace, Operation asked) {
+    if (asked.condition() instanceof Condition.Acquire(long ttlMs)
+        && (ttlMs < LEASE_MS_MIN || ttlMs > LEASE_MS_MAX)) {
+      throw Errors.invalid(
+          "INVALID_LEASE",
+          "the time to live of a lease must be between 1 s and 1 day, not %d ms".formatted(ttlMs));
+    }
+    if (!(asked.condition() instanceof Condition.IfHeld fence)) {
+      return asked.condition();
+    }
+    Bytes lease = storageKey(keyspace, fence.lease());
+    if (StorageKeys.hash(lease) != StorageKeys.hash(storageKey(keyspace, asked.key()))) {
+      throw Errors.invalid(
+          "INVALID_LEASE",
+          "the lease '%s' cannot protect the key '%s', which can be in another shard. Use one {tag}: the lease jobs protects {jobs}/1"
+              .formatted(fence.lease(), asked.key()));
+    }
+    return new Condition.IfHeld(lease, fence.token(), fence.attach(), fence.also());
+  }
+
+  public static Bytes storageKey(Keyspace keyspace, Bytes key) {
+    if (key.length() == 0) {
+      throw Errors.invalid(
+          "EMPTY_KEY",
+          "the key is empty; a key has 1 to %d bytes".formatted(keyspace.keyBytesMax()));
+    }
+    require("the key", key.length(), keyspace.keyBytesMax(), "bytes");
+    return keyspace.storageKey(key);
+  }
+
+  /// An end may be empty. To continue after the longest key, a scan needs one byte more.
+  public static KeyRange range(Keyspace keyspace, Bytes start, Bytes end) {
+    require("an end of the range", start.length(), KEY_BYTES_MAX + 1, "bytes");
+    require("an end of the range", end.length(), KEY_BYTES_MAX + 1, "bytes");
+    if (end.length() > 0 && start.compareTo(end) > 0) {
+      throw Errors.invalid("INVALID_RANGE", "the range ends before it begins: start > end");
+    }
+    return keyspace.range(start, end);
+  }
+
+  static void require(String what, long is, long max, String unit) {
+    if (Long.compareUnsigned(is, max) > 0) {
+      throw Errors.limit(what, is, max, unit);
+    }
+  }
+}

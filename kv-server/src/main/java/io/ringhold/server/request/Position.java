@@ -1,0 +1,73 @@
+package io.ringhold.server.request;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import io.ringhold.ring.Arc;
+import io.ringhold.ring.Sharding;
+import io.ringhold.server.failure.Errors;
+import java.nio.ByteBuffer;
+import java.util.Base64;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.zip.CRC32C;
+
+/// How far a watcher has come: a version for each arc of the ring. Both halves of a split shard
+/// count on from the same version, so a position stays valid.
+final class Position {
+  private static final int ARC_BYTES = 2 * Long.BYTES;
+
+  private final String scope;
+  private final NavigableMap<Long, Long> versionByStart = new TreeMap<>(Long::compareUnsigned);
+
+  /// @param scope names the cluster and the keyspace; the position is refused for others
+  Position(String scope) {
+    this.scope = scope;
+  }
+
+  void decode(String text) {
+    try {
+      ByteBuffer in = ByteBuffer.wrap(Base64.getUrlDecoder().decode(text));
+      while (in.remaining() > ARC_BYTES) {
+        versionByStart.put(in.getLong(), in.getLong());
+      }
+    } catch (IllegalArgumentException _) {
+      // Refused below.
+    }
+    if (!versionByStart.containsKey(0L) || !encode().equals(text)) {
+      throw Errors.invalid(
+          "INVALID_POSITION",
+          "the position is damaged, or belongs to another cluster or keyspace. Start again from now, and then read the keys");
+    }
+  }
+
+  String encode() {
+    ByteBuffer out = ByteBuffer.allocate(versionByStart.size() * ARC_BYTES + Integer.BYTES);
+    versionByStart.forEach((start, version) -> out.putLong(start).putLong(version));
+    var checksum = new CRC32C();
+    checksum.update(scope.getBytes(UTF_8));
+    checksum.update(out.array());
+    return Base64.getUrlEncoder()
+        .withoutPadding()
+        .encodeToString(out.putInt((int) checksum.getValue()).array());
+  }
+
+  /// Gives each new shard the version of the shard that it was split from.
+  void divide(Sharding sharding) {
+    sharding
+        .starts()
+        .forEach(start ->
+            versionByStart.put(start, requireNonNull(versionByStart.floorEntry(start)).getValue()));
+    if (versionByStart.size() > sharding.shards()) {
+      throw Errors.notReady("this node has not heard of the last split of a shard yet");
+    }
+  }
+
+  long of(Arc arc) {
+    return requireNonNull(versionByStart.get(arc.start()));
+  }
+
+  void advance(Arc arc, long version) {
+    versionByStart.put(arc.start(), version);
+  }
+}

@@ -1,0 +1,222 @@
+package io.ringhold.server.request;
+
+import io.ringhold.available.Quorums;
+import io.ringhold.available.Verb;
+import io.ringhold.bytes.Bytes;
+import io.ringhold.server.access.Permission;
+import io.ringhold.server.cluster.Keyspace;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.shard.Command;
+import io.ringhold.server.shard.Condition;
+import io.ringhold.server.shard.Operation;
+import io.ringhold.server.shard.Outcome;
+import io.ringhold.server.shard.ReadLevel;
+import io.ringhold.server.time.Time;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/// Everything that a client can ask of keys. Each method reads as its journey: find the keyspace,
+/// check the limits, pass the gate, ask a back end.
+///
+/// @param nowMs the time that most nodes agree on
+public record Requests(
+    Keyspaces keyspaces,
+    Gate gate,
+    StrongKeys strong,
+    AvailableKeys available,
+    Histories histories,
+    Time time,
+    LongSupplier nowMs) {
+  private static final int RIVALS_PAUSE_MS_MAX = 20;
+
+  /// @param level null when the caller names none
+  public Result<Entry.Found> get(Caller caller, String name, Bytes key, @Nullable ReadLevel level) {
+    return Result.of(() -> {
+      Keyspace keyspace =
+          keyspaces.named(caller, name, level == null ? Verb.VERSION_AND_RECEIPT : Verb.READ_LEVEL);
+      return read(
+          caller,
+          keyspace,
+          key,
+          () -> strong.get(caller, keyspace, key, level),
+          Entry.Found::bytes);
+    });
+  }
+
+  /// @param r 0 for that of the keyspace
+  public Result<Values> getValues(Caller caller, String name, Bytes key, int r) {
+    return Result.of(() -> {
+      Keyspace keyspace = keyspaces.named(caller, name, r == 0 ? Verb.CONTEXT : Verb.CHOSEN_QUORUM);
+      AvailableKeys.In keys = available.in(keyspace, caller);
+      Quorums quorums = keys.quorums(r, 0);
+      return read(caller, keyspace, key, () -> keys.get(key, quorums), Values::bytes);
+    });
+  }
+
+  private <T> T read(
+      Caller caller,
+      Keyspace keyspace,
+      Bytes key,
+      Result.Attempt<T> read,
+      ToLongFunction<T> bytes) {
+    Memory memory = caller.line().memory();
+    Memory.Read<T, InterruptedException> counted =
+        () -> {
+          T found = read.make();
+          memory.grows(key.length() + bytes.applyAsLong(found));
+          return found;
+        };
+    Use use = Use.read(Limits.storageKey(keyspace, key));
+    return gate.pass(caller.who(), use, key.length(), () -> memory.answer(0, counted), bytes);
+  }
+
+  /// Its result may come on any thread, also before this returns. An adapter that answers in a
+  /// callback needs no thread of its own for that.
+  public CompletableFuture<Result<Write.Done>> write(Caller caller, Write write) {
+    return CompletableFuture.completedFuture(
+        Result.of(() -> {
+          Keyspace keyspace = keyspaces.named(caller, write.keyspace(), write.verb());
+          Command.Write command = Limits.command(keyspace, write);
+          boolean mayBeDivided =
+              Batches.mayBeDivided(strong.shards(), command, write.scope(), caller);
+          permit(caller, keyspace, command);
+          gate.admit(caller.who());
+          return mayBeDivided
+              ? new Batches(strong.shards(), (part, by) -> write(by, keyspace, part))
+                  .write(command, caller)
+              : write(caller, keyspace, command).orThrow();
+        }));
+  }
+
+  /// Writes each operation by itself, all at once. If one of them is not permitted, none is begun.
+  public Result<List<Result<Write.Done>>> writeEach(
+      Caller caller, String name, List<Operation> operations) {
+    return Result.of(() -> {
+      Keyspace keyspace = keyspaces.named(caller, name, Verb.SQL_WRITE);
+      List<Command.Write> commands =
+          operations.stream()
+              .map(one -> Limits.command(keyspace, new Write(name, one, null)))
+              .toList();
+      commands.forEach(command -> permit(caller, keyspace, command));
+      gate.admit(caller.who());
+      return caller.sideBySide(commands, command -> write(caller, keyspace, command));
+    });
+  }
+
+  private Result<Write.Done> write(Caller caller, Keyspace keyspace, Command.Write command) {
+    return count(caller, command, () -> strong.write(caller, keyspace, command));
+  }
+
+  private void permit(Caller caller, Keyspace keyspace, Command.Write command) {
+    gate.permit(caller.who(), Use.of(command));
+    for (Operation operation : command.operations()) {
+      if (operation.condition() instanceof Condition.IfHeld
+          || operation.condition() instanceof Condition.Acquire) {
+        keyspaces.requireLeasesAndHistories();
+      }
+      if (keyspace.full() && operation instanceof Operation.Put) {
+        throw Errors.keyspaceFull(
+            "keyspace %s has reached its quota of %s, so this put is refused; reads and deletes still work. Delete keys, or raise the quota with: kv keyspace quota %s"
+                .formatted(keyspace.name(), keyspace.quota().asQuota(), keyspace.name()));
+      }
+    }
+  }
+
+  private Result<Write.Done> count(
+      Caller caller, Command.Write command, Result.Attempt<Outcome.Written> work) {
+    long bytes = command.operations().stream().mapToLong(Limits::bytes).sum();
+    return gate.count(caller.who(), Use.of(command), bytes, () -> Write.Done.of(work.make()));
+  }
+
+  /// @param write one put, under [Condition.Acquire]
+  /// @param waitMs for the holder to release the lease
+  public Result<Write.Done> acquireLease(Caller caller, Write write, long waitMs) {
+    return Result.of(() -> {
+      Keyspace keyspace = keyspaces.named(caller, write.keyspace(), Verb.LEASE);
+      Command.Write command = Limits.command(keyspace, write);
+      permit(caller, keyspace, command);
+      gate.admit(caller.who());
+      return count(
+              caller,
+              command,
+              () ->
+                  strong
+                      .leaders()
+                      .acquire(keyspace, command, waitMs, caller.trip(), caller.line()::hasGone))
+          .orThrow();
+    });
+  }
+
+  /// A full keyspace does not refuse it.
+  public Result<Write.Done> renewLease(Caller caller, String name, Bytes key, long token) {
+    return Result.of(() -> {
+      Keyspace keyspace = keyspaces.named(caller, name, Verb.LEASE);
+      var renew = new Command.Renew(Limits.storageKey(keyspace, key), token);
+      keyspaces.requireLeasesAndHistories();
+      return gate.pass(
+          caller.who(),
+          Use.write("put", renew.lease(), true),
+          key.length(),
+          () -> Write.Done.of(strong.leaders().renew(keyspace, renew, caller.trip())),
+          _ -> 0);
+    });
+  }
+
+  /// The answer has the key's values only if the caller may read them.
+  public Result<Values> update(Caller caller, Update update) {
+    return Result.of(() -> {
+      Keyspace keyspace = keyspaces.named(caller, update.keyspace(), update.verb());
+      Use use = Use.write("update", Limits.storageKey(keyspace, update.key()), update.takesAway());
+      Limits.require("the value", update.change().bytes(), keyspace.valueBytesMax(), "bytes");
+      if (update.replaces() && !update.context().isEmpty()) {
+        throw Errors.invalid("INVALID_CONTEXT", "give either a context or replace, not both");
+      }
+      AvailableKeys.In keys = available.in(keyspace, caller);
+      Quorums quorums = keys.quorums(0, update.w());
+      Result.Attempt<Values> work =
+          () -> {
+            Values values = keys.update(update, quorums, nowMs.getAsLong());
+            return gate.permits(caller.who(), Permission.READ, use) ? values : Values.HIDDEN;
+          };
+      long bytes = (long) update.key().length() + update.change().bytes();
+      Values values = gate.pass(caller.who(), use, bytes, work, Values::bytes);
+      caller.line().memory().sends(values.bytes());
+      return values;
+    });
+  }
+
+  /// Nothing is read before the first page is asked for.
+  public Result<Scan> scan(Caller caller, Scan.Options options) {
+    return Result.of(() -> new Scan(this, caller.anywhere(), options));
+  }
+
+  public Result<Watcher> watch(Caller caller, Watcher.Options options) {
+    return Result.of(() -> new Watcher(this, caller.anywhere(), options).begin());
+  }
+
+  /// For a request that makes many others: it is refused before the first one.
+  public void admit(Caller caller) {
+    gate.admit(caller.who());
+  }
+
+  /// How many operations a caller should have under way: the quota of one second.
+  public int operationsAtOnce(Caller caller, int atMost) {
+    long quota = gate.quotaOf(caller.who()).operationsPerSecond();
+    return quota == 0 ? atMost : (int) Math.min(atMost, quota);
+  }
+
+  /// The time to live that keeps an expiry, for a value that is read and written back.
+  public long ttlMsUntil(long expiresAtMs) {
+    return expiresAtMs == 0 ? 0 : Math.max(1, expiresAtMs - nowMs.getAsLong());
+  }
+
+  /// After a conflict, so that rivals do not meet again at once.
+  public void backOff() throws InterruptedException {
+    time.pass(Duration.ofMillis(ThreadLocalRandom.current().nextInt(RIVALS_PAUSE_MS_MAX)));
+  }
+}

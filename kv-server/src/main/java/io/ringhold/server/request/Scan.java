@@ -1,0 +1,153 @@
+package io.ringhold.server.request;
+
+import io.ringhold.available.Mode;
+import io.ringhold.available.Verb;
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
+import io.ringhold.ring.Sharding;
+import io.ringhold.server.cluster.Available;
+import io.ringhold.server.cluster.Keyspace;
+import io.ringhold.server.failure.Failure;
+import io.ringhold.server.routing.ScatterScan;
+import io.ringhold.server.shard.Answer;
+import io.ringhold.server.shard.Query;
+import io.ringhold.server.shard.ReadLevel;
+import io.ringhold.server.shard.Receipt;
+import io.ringhold.server.shard.Refusal;
+import io.ringhold.storage.Direction;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the pages of one scan, within the memory of its call.
+public final class Scan {
+  private static final Duration SPLIT_PAUSE = Duration.ofMillis(50);
+
+  /// @param end empty for the end of the keyspace
+  /// @param limit of rows; 0 for none
+  /// @param level null when the caller names none
+  public record Options(
+      String keyspace,
+      Bytes start,
+      Bytes end,
+      boolean reverse,
+      long limit,
+      @Nullable ReadLevel level) {}
+
+  /// @param resume the start, or in reverse the end, of what is left; null after the last page
+  public record Page(List<Entry> entries, List<Receipt> receipts, @Nullable Bytes resume) {}
+
+  private final Requests requests;
+  private final Caller caller;
+  private final Options options;
+  private final Keyspace keyspace;
+  private final Use use;
+  private final Memory memory;
+  private final ScatterScan scan;
+  private long rowsLeft;
+  private long lastPageBytes;
+
+  Scan(Requests requests, Caller caller, Options options) throws InterruptedException {
+    this.requests = requests;
+    this.caller = caller;
+    this.options = options;
+    boolean isOrdered = options.level() != null && !(options.level() instanceof ReadLevel.Stale);
+    keyspace =
+        requests
+            .keyspaces()
+            .named(caller, options.keyspace(), isOrdered ? Verb.READ_LEVEL : Verb.SCAN);
+    KeyRange range = Limits.range(keyspace, options.start(), options.end());
+    use = Use.read("scan", range);
+    memory = caller.line().memory();
+    scan =
+        new ScatterScan(
+            sharding(),
+            range,
+            options.reverse() ? Direction.REVERSE : Direction.FORWARD,
+            this::read);
+    rowsLeft = options.limit() <= 0 ? Long.MAX_VALUE : options.limit();
+  }
+
+  private Sharding sharding() {
+    return keyspace.mode() == Mode.STRONG
+        ? requests.strong().shards().sharding()
+        : Available.SHARDING;
+  }
+
+  /// There is always a first page, which may be empty.
+  public boolean hasNext() {
+    return rowsLeft > 0;
+  }
+
+  /// A scan is charged for the pages that its caller gets, not for what it reads ahead. After a
+  /// failure the page can be asked for again.
+  public Result<Page> next() {
+    return Result.of(() ->
+        page(
+            requests
+                .gate()
+                .pass(
+                    caller.who(),
+                    use,
+                    0,
+                    this::withinMemory,
+                    page -> page.rows().stream().mapToLong(Answer.Row::bytes).sum())));
+  }
+
+  /// For a client that is slow to take a page: what was read ahead of it is read again later.
+  public void forgetReadAhead() {
+    scan.forgetReadAhead();
+    memory.shrinksTo(lastPageBytes);
+  }
+
+  private ScatterScan.Page withinMemory() throws InterruptedException {
+    memory.shrinksTo(scan.bytesReadAhead());
+    if (!memory.finds(Limits.PAGE_BYTES_MAX)) {
+      scan.forgetReadAhead(); // others may wait for just that
+      memory.shrinksTo(0);
+    }
+    return memory.answer(Limits.PAGE_BYTES_MAX, this::merge);
+  }
+
+  /// When a shard is split on the way, it takes a moment until this node knows the new one.
+  private ScatterScan.Page merge() throws InterruptedException {
+    // A page has at most the quota of one second.
+    long quota = requests.gate().quotaOf(caller.who()).bytesPerSecond();
+    long bytes = quota == 0 ? Limits.PAGE_BYTES_MAX : Math.min(Limits.PAGE_BYTES_MAX, quota);
+    while (true) {
+      try {
+        return scan.next(Math.min(rowsLeft, Limits.PAGE_ROWS_MAX), bytes);
+      } catch (Failure failure) {
+        if (!failure.isRefusal(Refusal.Reason.SHARD_SPLIT)
+            || requests.time().until(caller.line().deadline()) < SPLIT_PAUSE.toNanos()) {
+          throw failure;
+        }
+        requests.time().pass(SPLIT_PAUSE);
+        scan.divide(sharding());
+      }
+    }
+  }
+
+  private Page page(ScatterScan.Page page) {
+    rowsLeft = page.more() ? rowsLeft - page.rows().size() : 0;
+    lastPageBytes = ScatterScan.bytes(page.rows());
+    List<Entry> entries = page.rows().stream().map(Entry::of).toList();
+    Bytes last = page.more() && !entries.isEmpty() ? entries.getLast().key() : null;
+    return new Page(
+        entries,
+        keyspace.mode() == Mode.STRONG ? page.receipts() : List.of(),
+        last == null || options.reverse() ? last : last.next());
+  }
+
+  /// On any of the scan's threads.
+  private Answer.Page read(int shard, Query.Scan query) throws InterruptedException {
+    Answer.Page part =
+        keyspace.mode() == Mode.STRONG
+            ? caller
+                .line()
+                .within(() -> requests.strong().scan(caller, shard, query, options.level()))
+            : requests.available().in(keyspace, caller).scan(shard, query, options.level() != null);
+    memory.grows(ScatterScan.bytes(part.rows()));
+    return part;
+  }
+}

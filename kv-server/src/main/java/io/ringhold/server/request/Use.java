@@ -1,0 +1,68 @@
+package io.ringhold.server.request;
+
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
+import io.ringhold.server.cluster.Keyspace;
+import io.ringhold.server.shard.Command;
+import io.ringhold.server.shard.Condition;
+import io.ringhold.server.shard.Operation;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// What a request does with keys. They are storage keys, as in what is carried out, so that nothing
+/// else can be checked than what is done.
+///
+/// @param verb for the audit log
+/// @param range null when only the key is used
+/// @param lease that fences the write, and has to be read for that
+record Use(
+    String verb,
+    Bytes key,
+    @Nullable KeyRange range,
+    boolean reads,
+    boolean writes,
+    @Nullable Bytes lease) {
+  static Use read(Bytes key) {
+    return new Use("get", key, null, true, false, null);
+  }
+
+  static Use read(String verb, KeyRange range) {
+    return new Use(verb, range.from(), range, true, false, null);
+  }
+
+  /// @param reads whether its answer tells what is there
+  static Use write(String verb, Bytes key, boolean reads) {
+    return new Use(verb, key, null, reads, true, null);
+  }
+
+  static Use of(Operation operation) {
+    boolean deletes = operation instanceof Operation.Delete;
+    return new Use(
+        deletes ? "delete" : "put",
+        operation.key(),
+        null,
+        deletes || !(operation.condition() instanceof Condition.None),
+        true,
+        operation.condition() instanceof Condition.IfHeld fence ? fence.lease() : null);
+  }
+
+  static List<Use> of(Command.Write write) {
+    return write.operations().stream().map(Use::of).toList();
+  }
+
+  /// An end outside of the keyspace of the start is the end of that keyspace.
+  KeyRange userKeys() {
+    Bytes to = range == null ? key.next() : range.to();
+    return new KeyRange(
+        Keyspace.userKey(key),
+        to != null && to.startsWith(key.slice(0, Integer.BYTES)) ? Keyspace.userKey(to) : null);
+  }
+
+  String words() {
+    KeyRange keys = userKeys();
+    return range == null
+        ? "'" + keys.from() + "'"
+        : "'%s' to %s"
+            .formatted(keys.from(), keys.to() == null ? "the end" : "'" + keys.to() + "'");
+  }
+}

@@ -1,0 +1,276 @@
+package io.ringhold.server.request;
+
+import static java.util.Objects.requireNonNull;
+
+import io.ringhold.available.Verb;
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
+import io.ringhold.ring.KeyHash;
+import io.ringhold.ring.Sharding;
+import io.ringhold.server.cluster.Keyspace;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.failure.Failure;
+import io.ringhold.server.shard.Change;
+import io.ringhold.server.shard.History;
+import io.ringhold.server.time.Deadline;
+import io.ringhold.server.time.Time;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.OptionalLong;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+
+/// One client's watch. It holds only a position and no queue, so a slow client costs no memory.
+public final class Watcher {
+  private static final Duration PROGRESS = Duration.ofMillis(750);
+  private static final Duration AFTER_FAILURE = Duration.ofSeconds(3);
+
+  /// After this time the client has to log in again.
+  private static final Duration LIFETIME = Duration.ofMinutes(5);
+
+  /// @param end empty for the end of the keyspace
+  /// @param position to go on from; empty to begin now, or after the version
+  public record Options(
+      String keyspace,
+      Bytes start,
+      Bytes end,
+      boolean oldValues,
+      String position,
+      OptionalLong afterVersion) {
+    public boolean beginsAfterVersion() {
+      return afterVersion.isPresent() && position.isEmpty();
+    }
+  }
+
+  /// @param changes with the user's keys
+  /// @param position after them
+  public record Page(List<Change> changes, String position) {}
+
+  private record Outage(Failure why, Deadline retryAt) {}
+
+  private final Requests requests;
+  private final Histories histories;
+  private final Time time;
+  private final Caller caller;
+  private final Memory memory;
+  private final Options options;
+  private final Keyspace keyspace;
+  private final KeyRange range;
+  private final Use use;
+  private final Position position;
+  private final Deadline end;
+  private final Semaphore news = new Semaphore(0);
+  private final Map<Integer, Outage> outages = new HashMap<>();
+
+  /// Random, so that streams which break early do not always serve the same shards.
+  private int lastShard = ThreadLocalRandom.current().nextInt(Short.MAX_VALUE);
+
+  Watcher(Requests requests, Caller caller, Options options) throws InterruptedException {
+    this.requests = requests;
+    this.caller = caller;
+    this.options = options;
+    histories = requests.histories();
+    time = requests.time();
+    memory = caller.line().memory();
+    keyspace = requests.keyspaces().named(caller, options.keyspace(), Verb.WATCH);
+    range = Limits.range(keyspace, options.start(), options.end());
+    use = Use.read("watch", range);
+    position = new Position(requests.keyspaces().state().get().clusterId() + "/" + keyspace.id());
+    end = time.after(LIFETIME);
+  }
+
+  Watcher begin() {
+    return requests.gate().pass(caller.who(), use, 0, this::findPosition, _ -> 0);
+  }
+
+  private Watcher findPosition() throws InterruptedException {
+    memory.admitWatch(caller.who());
+    if (options.beginsAfterVersion()) {
+      startAfter(options.afterVersion().orElseThrow(), options.start());
+    } else if (options.position().isEmpty()) {
+      startNow();
+    } else {
+      position.decode(options.position());
+    }
+    return this;
+  }
+
+  private void startAfter(long version, Bytes key) throws InterruptedException {
+    boolean isOneKey = options.end().equals(key.next());
+    if (!isOneKey && !KeyHash.shareTag(key.array(), options.end().array())) {
+      throw Errors.invalid(
+          "INVALID_POSITION",
+          "each shard has its own versions, so a watch can begin after a version only for one key, or for a prefix with a whole {tag}. Watch from now, and then read the keys");
+    }
+    Sharding sharding = startNow();
+    // Then the watch needs no history, which may be gone or may never have been recorded.
+    if (isOneKey
+        && requests.strong().get(caller, keyspace, key, null).entry() instanceof Entry now
+        && now.version() == version) {
+      return;
+    }
+    int shard = sharding.shardOf(key.array());
+    if (Long.compareUnsigned(version, position.of(sharding.arcOf(shard))) > 0) {
+      throw Errors.invalid(
+          "INVALID_POSITION",
+          "shard %d, which has these keys, has not reached version %s. Use the version of one of these keys"
+              .formatted(shard, Long.toUnsignedString(version)));
+    }
+    position.advance(sharding.arcOf(shard), version);
+  }
+
+  private Sharding startNow() throws InterruptedException {
+    Sharding sharding = requests.strong().shards().sharding();
+    for (int shard = 0; shard < sharding.shards(); shard++) {
+      History.Source source = source(sharding, shard);
+      position.advance(
+          source.arc(), histories.read(source.after(OptionalLong.empty(), false), false).version());
+    }
+    return sharding;
+  }
+
+  private History.Source source(Sharding sharding, int shard) {
+    return new History.Source(shard, sharding.arcOf(shard), options.oldValues());
+  }
+
+  public Page progress() {
+    return new Page(List.of(), position.encode());
+  }
+
+  public boolean hasNext() {
+    return time.until(end) > 0;
+  }
+
+  /// The node ends the watch, because its client has stopped reading.
+  public void stalled() {
+    histories.stalled.increment();
+  }
+
+  /// Waits for changes. If none come soon, the page has only the position.
+  public Result<Page> next() {
+    return Result.of(() -> {
+      histories.waiting.add(this);
+      try {
+        return new Page(await(time.after(PROGRESS)), position.encode());
+      } catch (Failure failure) {
+        if (!failure.is(Errors.QUOTA_EXCEEDED)) {
+          throw failure;
+        }
+        time.pass(Collections.min(List.of(requireNonNull(failure.facts().retryAfter()), PROGRESS)));
+        return progress();
+      } finally {
+        histories.waiting.remove(this);
+      }
+    });
+  }
+
+  private List<Change> await(Deadline due) throws InterruptedException {
+    do {
+      news.drainPermits();
+      requests.gate().enter(caller.who(), use);
+      if (requests
+          .keyspaces()
+          .find(keyspace.name())
+          .filter(now -> now.id() == keyspace.id())
+          .isEmpty()) {
+        throw Errors.unknownKeyspace(keyspace.name());
+      }
+      List<Change> changes = poll();
+      if (!changes.isEmpty()) {
+        histories.sent.increment(changes.size());
+        return count(changes.stream().mapToLong(Change::bytes).sum(), () -> changes);
+      }
+    } while (time.until(due) > 0 && news.tryAcquire(time.until(due), TimeUnit.NANOSECONDS));
+    return List.of();
+  }
+
+  private <T> T count(long bytes, Result.Attempt<T> work) {
+    return requests.gate().count(caller.who(), List.of(use), bytes, work).orThrow();
+  }
+
+  /// The shards take turns, so a busy one does not starve the others.
+  private List<Change> poll() throws InterruptedException {
+    Sharding sharding = requests.strong().shards().sharding();
+    position.divide(sharding);
+    outages.values().removeIf(outage -> time.until(outage.retryAt()) == 0);
+    for (int i = 0; i < sharding.shards(); i++) {
+      lastShard = (lastShard + 1) % sharding.shards();
+      List<Change> changes =
+          outages.containsKey(lastShard) ? List.of() : poll(source(sharding, lastShard));
+      if (!changes.isEmpty()) {
+        return changes;
+      }
+    }
+    // The other shards have nothing more to send, so the client may as well try another node.
+    if (!outages.isEmpty()) {
+      throw outages.values().iterator().next().why();
+    }
+    return List.of();
+  }
+
+  private List<Change> poll(History.Source source) throws InterruptedException {
+    try {
+      History.Page page = read(source, position.of(source.arc()));
+      position.advance(source.arc(), page.version());
+      if (page.more()) {
+        wake();
+      }
+      return page.changes();
+    } catch (Failure failure) {
+      if (failure.isFinal()) {
+        throw failure;
+      }
+      outages.put(source.shard(), new Outage(failure, time.after(AFTER_FAILURE)));
+      return List.of();
+    }
+  }
+
+  private History.Page read(History.Source source, long after) throws InterruptedException {
+    memory.shrinksTo(0);
+    if (histories.feed(source).after(after) instanceof List<History.Page> cached) {
+      return memory.answer(0, () -> selected(cached, after));
+    }
+    History.Query query = source.after(OptionalLong.of(after), false);
+    // The leader works even if no change matches.
+    return count(
+        0,
+        () ->
+            memory.answer(
+                Limits.PAGE_BYTES_MAX,
+                () -> selected(List.of(histories.read(query, false)), after)));
+  }
+
+  /// The changes that this watcher wants, with the user's keys.
+  private History.Page selected(List<History.Page> pages, long after) {
+    if (pages.isEmpty()) {
+      return new History.Page(after, List.of(), after, 0, false);
+    }
+    List<Change> changes =
+        pages.stream()
+            .flatMap(page -> page.changes().stream())
+            .filter(change -> change.version() > after && watches(change.key()))
+            .map(change -> change.withKey(Keyspace.userKey(change.key())))
+            .toList();
+    History.Page last = pages.getLast();
+    var page = new History.Page(after, changes, last.version(), last.completeAtMs(), last.more());
+    memory.grows(Feed.size(page));
+    return page;
+  }
+
+  boolean watchesAny(NavigableSet<Bytes> keys) {
+    return keys.ceiling(range.from()) instanceof Bytes first && watches(first);
+  }
+
+  private boolean watches(Bytes key) {
+    return key.compareTo(range.from()) >= 0 && key.compareTo(requireNonNull(range.to())) < 0;
+  }
+
+  void wake() {
+    news.release();
+  }
+}

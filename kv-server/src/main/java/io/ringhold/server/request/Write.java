@@ -1,0 +1,55 @@
+package io.ringhold.server.request;
+
+import io.ringhold.available.Verb;
+import io.ringhold.server.shard.Condition;
+import io.ringhold.server.shard.Operation;
+import io.ringhold.server.shard.Outcome;
+import io.ringhold.server.shard.Receipt;
+import io.ringhold.server.shard.RequestIdentity;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/// Puts and deletes in a STRONG keyspace.
+///
+/// @param operations with the user's keys
+public record Write(
+    String keyspace, List<Operation> operations, @Nullable RequestIdentity identity, Scope scope) {
+  public enum Scope {
+    /// One operation, which is no batch.
+    SINGLE,
+    ATOMIC,
+    PER_SHARD,
+    /// The sender has divided a batch by shard itself: another node, or a client of `Kv/Map`.
+    DIVIDED
+  }
+
+  /// @param receipts one for each shard
+  /// @param existed whether the key of a single delete did
+  public record Done(List<Long> versions, List<Receipt> receipts, boolean existed) {
+    public static Done of(Outcome.Written written) {
+      return new Done(
+          LongStream.range(0, written.existed().size())
+              .mapToObj(i -> written.firstVersion() + i)
+              .toList(),
+          List.of(written.receipt()),
+          written.existed().contains(true));
+    }
+  }
+
+  public Write(String keyspace, Operation operation, @Nullable RequestIdentity identity) {
+    this(keyspace, List.of(operation), identity, Scope.SINGLE);
+  }
+
+  /// The most that it asks for, so that a refusal names it.
+  Verb verb() {
+    if (scope != Scope.SINGLE) {
+      return Verb.ATOMIC_BATCH;
+    }
+    return switch (operations.getFirst()) {
+      case Operation.Put put when put.ttlMs() != 0 -> Verb.TIME_TO_LIVE;
+      case Operation one when !(one.condition() instanceof Condition.None) -> Verb.CONDITION;
+      default -> identity == null ? Verb.VERSION_AND_RECEIPT : Verb.EXACTLY_ONCE;
+    };
+  }
+}

@@ -1,0 +1,89 @@
+package io.ringhold.server.routing;
+
+import com.google.common.cache.CacheBuilder;
+import com.google.common.cache.CacheLoader;
+import com.google.common.cache.LoadingCache;
+import io.ringhold.bytes.Bytes;
+import io.ringhold.server.cluster.Keyspace;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.shard.Command;
+import io.ringhold.server.shard.History;
+import io.ringhold.server.shard.Outcome;
+import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.time.Deadline;
+import io.ringhold.server.time.Time;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+
+/// Leases and histories, which only the leader of a shard serves.
+public final class LeaderCalls {
+  private static final long WAIT_MS_MAX = 5_000;
+
+  /// Callers wait in line, so that a release causes one write and not one for each of them. The
+  /// line is only for speed: the shard decides.
+  private final LoadingCache<Bytes, ReentrantLock> lines =
+      CacheBuilder.newBuilder().weakValues().build(CacheLoader.from(() -> new ReentrantLock(true)));
+
+  private final ShardCalls shards;
+  private final Time time;
+
+  public LeaderCalls(ShardCalls shards, Time time) {
+    this.shards = shards;
+    this.time = time;
+  }
+
+  /// It also writes when the wait was in vain: this may be a retry, and the holder the caller
+  /// itself.
+  public Outcome.Written acquire(
+      Keyspace keyspace, Command.Write write, long waitMs, Trip trip, BooleanSupplier hasGone)
+      throws InterruptedException {
+    Bytes key = write.operations().getFirst().key();
+    long waitNanos = TimeUnit.MILLISECONDS.toNanos(Math.clamp(waitMs, 0, WAIT_MS_MAX));
+    Deadline wait =
+        time.after(Duration.ofNanos(Math.min(waitNanos, time.until(trip.deadline()) / 2)));
+    return shards.onLeader(
+        shards.shardOf(Keyspace.userKey(key)),
+        trip.endsHere(),
+        replica -> {
+          if (shards.noRoom() instanceof Refusal noRoom) {
+            throw Errors.refused(noRoom);
+          }
+          ReentrantLock line = lines.getUnchecked(key);
+          if (!line.tryLock(time.until(wait), TimeUnit.NANOSECONDS)) {
+            return Errors.written(replica.write(write, trip.deadline()));
+          }
+          try {
+            replica.awaitAbsence(key, wait);
+            if (hasGone.getAsBoolean()) {
+              throw Errors.clientHasGone();
+            }
+            return Errors.written(replica.write(write, trip.deadline()));
+          } finally {
+            line.unlock();
+          }
+        },
+        (others, node) -> others.acquire(node, keyspace, write, waitMs, trip.deadline()));
+  }
+
+  /// A full disk does not refuse it: the holder would lose its lock.
+  public Outcome.Written renew(Keyspace keyspace, Command.Renew renew, Trip trip)
+      throws InterruptedException {
+    return shards.onLeader(
+        shards.shardOf(Keyspace.userKey(renew.lease())),
+        trip.endsHere(),
+        replica -> Errors.written(replica.write(renew, trip.deadline())),
+        (others, node) -> others.renew(node, keyspace, renew, trip.deadline()));
+  }
+
+  /// @param here reads it, if this node leads
+  public History.Page history(History.Query query, Trip trip, ShardCalls.Here<History.Page> here)
+      throws InterruptedException {
+    return shards.onLeader(
+        query.source().shard(),
+        trip.endsHere(),
+        here,
+        (others, node) -> others.history(node, query, trip.deadline()));
+  }
+}

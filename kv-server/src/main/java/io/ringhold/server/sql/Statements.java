@@ -1,0 +1,62 @@
+package io.ringhold.server.sql;
+
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.failure.Failure;
+import io.ringhold.server.request.Caller;
+import io.ringhold.server.request.Requests;
+import io.ringhold.sql.Sql;
+import io.ringhold.sql.SqlException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// Runs SQL statements on this node.
+public final class Statements {
+  /// Each keeps a few MiB that the memory budget does not count.
+  private final Semaphore running = new Semaphore(8, true);
+
+  private final Requests requests;
+
+  public Statements(Requests requests) {
+    this.requests = requests;
+  }
+
+  /// @throws Failure when it has not run to its end
+  public Sql.Result run(Caller caller, String statement, String cursor)
+      throws InterruptedException {
+    requests.admit(caller);
+    if (!running.tryAcquire(
+        requests.time().until(caller.line().deadline()) / 2, TimeUnit.NANOSECONDS)) {
+      throw Errors.overloaded(
+          "node %s is busy with other SQL statements; nothing was done"
+              .formatted(requests.keyspaces().node()));
+    }
+    var changed = new AtomicLong();
+    try {
+      caller.line().memory().requireRoom();
+      return Sql.run(
+          statement,
+          cursor,
+          keyspace -> new StatementStore(requests, caller.anywhere(), keyspace, changed));
+    } catch (RuntimeException e) {
+      Failure failure = e instanceof SqlException sql ? refusal(sql) : Errors.of(e);
+      throw failure.isIndeterminate() || changed.get() > 0
+          ? Errors.unfinishedStatement(changed.get(), failure)
+          : failure;
+    } finally {
+      running.release();
+    }
+  }
+
+  private static Failure refusal(SqlException e) {
+    String message = String.valueOf(e.getMessage());
+    // gRPC carries it in headers, which have 8 KiB.
+    String brief =
+        message.length() <= 400
+            ? message
+            : message.substring(0, 200) + " ... " + message.substring(message.length() - 200);
+    return e.reason() == SqlException.Reason.KEY_EXISTS
+        ? Errors.verbRefused(e.reason().name(), brief)
+        : Errors.invalid(e.reason().name(), brief);
+  }
+}

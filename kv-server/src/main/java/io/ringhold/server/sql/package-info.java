@@ -1,0 +1,5 @@
+/// SQL statements, as requests that a client could make itself.
+@NullMarked
+package io.ringhold.server.sql;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,97 @@
+package io.ringhold.server.wire;
+
+import io.ringhold.api.admin.v1.HistoryPage;
+import io.ringhold.api.admin.v1.ReadHistoryRequest;
+import io.ringhold.api.admin.v1.ShardArc;
+import io.ringhold.bytes.Bytes;
+import io.ringhold.ring.Arc;
+import io.ringhold.server.shard.Change;
+import io.ringhold.server.shard.History;
+import io.ringhold.storage.Versioned;
+import java.util.OptionalLong;
+
+/// The history of a shard on the wire, both ways.
+public final class HistoryPages {
+  private HistoryPages() {}
+
+  public static ReadHistoryRequest request(History.Query query) {
+    var request =
+        ReadHistoryRequest.newBuilder()
+            .setArc(
+                ShardArc.newBuilder()
+                    .setShard(query.source().shard())
+                    .setStart(query.source().arc().start())
+                    .setEnd(query.source().arc().end()))
+            .setOldValues(query.source().oldValues())
+            .setWait(query.waits())
+            .setRecordMs(query.recordMs())
+            .setAdvanceTime(query.advancesTime())
+            .setArchivedAtMs(query.archivedAtMs());
+    query.afterVersion().ifPresent(request::setAfterVersion);
+    return request.build();
+  }
+
+  public static History.Query query(ReadHistoryRequest request) {
+    ShardArc arc = request.getArc();
+    return new History.Query(
+        new History.Source(
+            arc.getShard(), new Arc(arc.getStart(), arc.getEnd()), request.getOldValues()),
+        request.hasAfterVersion()
+            ? OptionalLong.of(request.getAfterVersion())
+            : OptionalLong.empty(),
+        request.getWait(),
+        request.getRecordMs(),
+        request.getAdvanceTime(),
+        request.getArchivedAtMs());
+  }
+
+  public static HistoryPage response(ShardArc arc, History.Page page) {
+    return HistoryPage.newBuilder()
+        .setArc(arc)
+        .setAfterVersion(page.afterVersion())
+        .setVersion(page.version())
+        .setCompleteAtMs(page.completeAtMs())
+        .setMore(page.more())
+        .addAllChanges(page.changes().stream().map(HistoryPages::change).toList())
+        .build();
+  }
+
+  public static History.Page page(HistoryPage page) {
+    return new History.Page(
+        page.getAfterVersion(),
+        page.getChangesList().stream().map(HistoryPages::change).toList(),
+        page.getVersion(),
+        page.getCompleteAtMs(),
+        page.getMore());
+  }
+
+  public static io.ringhold.api.v1.Change change(Change change) {
+    var sent =
+        io.ringhold.api.v1.Change.newBuilder()
+            .setKey(Responses.wrap(change.key()))
+            .setVersion(change.version())
+            .setWrittenAtMs(change.writtenAtMs())
+            .setExpiresAtMs(Responses.wire(change.expiresAtMs()))
+            .setOldValueUnknown(!change.knowsOld())
+            .setLeased(change.leased());
+    if (change.value() instanceof Bytes value) {
+      sent.setValue(Responses.wrap(value));
+    }
+    if (change.old() instanceof Bytes old) {
+      sent.setOldValue(Responses.wrap(old));
+    }
+    return sent.build();
+  }
+
+  private static Change change(io.ringhold.api.v1.Change sent) {
+    return new Change(
+        RequestReader.bytes(sent.getKey()),
+        sent.hasValue() ? RequestReader.bytes(sent.getValue()) : null,
+        sent.getVersion(),
+        sent.getWrittenAtMs(),
+        sent.getExpiresAtMs() == 0 ? Versioned.NEVER : sent.getExpiresAtMs(),
+        sent.getLeased(),
+        !sent.getOldValueUnknown(),
+        sent.hasOldValue() ? RequestReader.bytes(sent.getOldValue()) : null);
+  }
+}

@@ -1,0 +1,95 @@
+package io.ringhold.server.wire;
+
+import com.google.protobuf.ByteString;
+import io.ringhold.api.v1.BatchOperation;
+import io.ringhold.api.v1.DeleteRequest;
+import io.ringhold.api.v1.Fence;
+import io.ringhold.api.v1.PutRequest;
+import io.ringhold.bytes.Bytes;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.shard.Condition;
+import io.ringhold.server.shard.Operation;
+import io.ringhold.server.shard.ReadLevel;
+import io.ringhold.server.shard.RequestIdentity;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/// What the messages of a request stand for. The keys are still those of the user, and no limit is
+/// checked yet.
+public final class RequestReader {
+  private RequestReader() {}
+
+  public static Bytes bytes(ByteString wire) {
+    return Bytes.wrap(wire.toByteArray());
+  }
+
+  public static Operation operation(PutRequest put) {
+    return new Operation.Put(
+        bytes(put.getKey()), bytes(put.getValue()), condition(put.getCondition()), put.getTtlMs());
+  }
+
+  public static Operation operation(DeleteRequest delete) {
+    return new Operation.Delete(bytes(delete.getKey()), condition(delete.getCondition()));
+  }
+
+  public static Operation operation(BatchOperation one) {
+    BatchOperation.Put put = one.getPut();
+    return switch (one.getOperationCase()) {
+      case PUT ->
+          new Operation.Put(
+              bytes(put.getKey()),
+              bytes(put.getValue()),
+              condition(put.getCondition()),
+              put.getTtlMs());
+      case DELETE ->
+          new Operation.Delete(
+              bytes(one.getDelete().getKey()), condition(one.getDelete().getCondition()));
+      case OPERATION_NOT_SET ->
+          throw Errors.invalid(
+              "EMPTY_OPERATION", "an operation of the batch is neither put nor delete");
+    };
+  }
+
+  private static Condition condition(io.ringhold.api.v1.Condition wire) {
+    Condition ofKey =
+        switch (wire.getKindCase()) {
+          case KIND_NOT_SET -> new Condition.None();
+          case IF_ABSENT -> wire.getIfAbsent() ? new Condition.IfAbsent() : new Condition.None();
+          case IF_VERSION -> new Condition.IfVersion(wire.getIfVersion());
+        };
+    Fence fence = wire.getFence();
+    return wire.hasFence()
+        ? new Condition.IfHeld(bytes(fence.getLease()), fence.getToken(), fence.getAttach(), ofKey)
+        : ofKey;
+  }
+
+  public static @Nullable RequestIdentity identity(
+      boolean isGiven, io.ringhold.api.v1.RequestIdentity wire) {
+    try {
+      return isGiven
+          ? new RequestIdentity(
+              bytes(wire.getClientId()),
+              wire.getRequestId(),
+              wire.getAcknowledgedBelow(),
+              wire.getIssuedAtMs())
+          : null;
+    } catch (IllegalArgumentException e) {
+      throw Errors.invalid(
+          "INVALID_IDENTITY", "the request identity is not valid: " + e.getMessage());
+    }
+  }
+
+  /// Null when the request names none.
+  public static @Nullable ReadLevel askedLevel(io.ringhold.api.v1.ReadLevel level) {
+    return level.getSerializedSize() == 0 ? null : level(level);
+  }
+
+  public static ReadLevel level(io.ringhold.api.v1.ReadLevel level) {
+    return switch (level.getLevelCase()) {
+      case LEVEL_NOT_SET, LINEARIZABLE -> new ReadLevel.Linearizable();
+      case SESSION -> new ReadLevel.Session(Responses.receipt(level.getSession()));
+      case BOUNDED_MS -> new ReadLevel.Bounded(Duration.ofMillis(level.getBoundedMs()));
+      case STALE -> new ReadLevel.Stale();
+    };
+  }
+}

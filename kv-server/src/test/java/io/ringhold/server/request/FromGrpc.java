@@ -1,0 +1,39 @@
+package io.ringhold.server.request;
+
+import com.google.protobuf.ByteString;
+import io.ringhold.api.v1.BatchRequest;
+import io.ringhold.api.v1.DeleteRequest;
+import io.ringhold.api.v1.PutRequest;
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
+import io.ringhold.server.cluster.Keyspace;
+import io.ringhold.server.edge.kv.Questions;
+import io.ringhold.server.shard.Command;
+import io.ringhold.server.shard.Operation;
+import io.ringhold.server.wire.RequestReader;
+import java.util.List;
+
+/// Requests of gRPC for the default keyspace, as far as they get before a back end.
+public final class FromGrpc {
+  private FromGrpc() {}
+
+  public static Command.Write put(PutRequest request) {
+    return Limits.command(Keyspaces.DEFAULT, Questions.write(request));
+  }
+
+  static Command.Write delete(DeleteRequest request) {
+    return Limits.command(Keyspaces.DEFAULT, Questions.write(request));
+  }
+
+  public static List<Operation> operations(BatchRequest request) {
+    return Limits.command(Keyspaces.DEFAULT, Questions.write(request)).operations();
+  }
+
+  public static Bytes key(ByteString key) {
+    return Keyspace.userKey(Limits.storageKey(Keyspaces.DEFAULT, RequestReader.bytes(key)));
+  }
+
+  public static KeyRange range(ByteString from, ByteString to) {
+    return Limits.range(Keyspaces.DEFAULT, RequestReader.bytes(from), RequestReader.bytes(to));
+  }
+}

@@ -1,0 +1,27 @@
+package io.ringhold.server.request;
+
+import io.ringhold.server.time.Deadline;
+import java.time.Duration;
+
+/// A caller that waits a minute for each answer, and whose requests need no memory.
+public record PatientLine() implements Line {
+  @Override
+  public Deadline deadline() {
+    return Deadline.in(Duration.ofMinutes(1));
+  }
+
+  @Override
+  public boolean hasGone() {
+    return false;
+  }
+
+  @Override
+  public <T> T within(Result.Attempt<T> work) throws InterruptedException {
+    return work.make();
+  }
+
+  @Override
+  public Memory memory() {
+    throw new UnsupportedOperationException();
+  }
+}

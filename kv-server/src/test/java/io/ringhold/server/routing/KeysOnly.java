@@ -1,0 +1,44 @@
+package io.ringhold.server.routing;
+
+import io.ringhold.bytes.Bytes;
+import io.ringhold.server.cluster.Keyspace;
+import io.ringhold.server.raft.replica.ShardReplica;
+import io.ringhold.server.shard.Command;
+import io.ringhold.server.shard.History;
+import io.ringhold.server.shard.Outcome;
+import io.ringhold.server.time.Deadline;
+
+/// A replica, or other nodes, that a test asks for no lease and no history.
+public interface KeysOnly {
+  interface Replica extends ShardReplica {
+    @Override
+    default void awaitAbsence(Bytes key, Deadline deadline) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    default History.Page history(
+        History.Query query, History.Bounds bounds, long nowMs, Deadline deadline) {
+      throw new UnsupportedOperationException();
+    }
+  }
+
+  interface Nodes extends Forwarding {
+    @Override
+    default Outcome.Written acquire(
+        String node, Keyspace keyspace, Command.Write write, long waitMs, Deadline deadline) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    default Outcome.Written renew(
+        String node, Keyspace keyspace, Command.Renew renew, Deadline deadline) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    default History.Page history(String node, History.Query query, Deadline deadline) {
+      throw new UnsupportedOperationException();
+    }
+  }
+}

@@ -1,0 +1,40 @@
+package io.ringhold.server.wire;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringhold.api.admin.v1.ShardArc;
+import io.ringhold.bytes.Bytes;
+import io.ringhold.ring.Arc;
+import io.ringhold.server.shard.Change;
+import io.ringhold.server.shard.History;
+import io.ringhold.storage.Versioned;
+import java.util.List;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+
+class HistoryPagesTest {
+  @Test
+  void aQueryArrivesAsItWasSent() {
+    var source = new History.Source(3, new Arc(-5, 0), true);
+    for (History.Query query :
+        List.of(
+            source.after(OptionalLong.empty(), false),
+            source.after(OptionalLong.of(0), true),
+            new History.Query(source, OptionalLong.of(9), false, 7, true, 8))) {
+      assertThat(HistoryPages.query(HistoryPages.request(query))).isEqualTo(query);
+    }
+  }
+
+  @Test
+  void aPageArrivesAsItWasSent() {
+    Bytes key = Bytes.utf8("k");
+    List<Change> changes =
+        List.of(
+            new Change(key, Bytes.EMPTY, 5, 100, 200, true, true, Bytes.EMPTY),
+            new Change(key, null, 6, 101, Versioned.NEVER, false, false, null),
+            new Change(key, key, 7, 102, Versioned.NEVER, false, true, null));
+    var page = new History.Page(4, changes, 8, 103, true);
+    assertThat(HistoryPages.page(HistoryPages.response(ShardArc.getDefaultInstance(), page)))
+        .isEqualTo(page);
+  }
+}
