@@ -55,8 +55,8 @@ import io.ringhold.storage.Engine;
 import io.ringhold.storage.EngineOptions;
 import io.ringhold.storage.io.DiskFileSystem;
 import java.io.IOException;
-import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.lang.System.Logger;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -162,13 +162,8 @@ final class NodeBoot {
     holder.introduce(introduction(self, plan, view, written));
     Optional<Roster> roster = Optional.empty();
     if (plan.founds() && (!view.isKnown() || written.isPresent())) {
-      roster =
-          new Founding(
-                  plan.founding(),
-                  data,
-                  new Introductions(peers, plan.cluster(), plan.node()),
-                  plan.clusterInfo())
-              .awaitRoster();
+      var others = new Introductions(peers, plan.cluster(), plan.node());
+      roster = new Founding(plan.founding(), data, others, plan.clusterInfo()).awaitRoster();
       holder.introduce(introduction(self, plan, view, roster));
     }
     if (roster.isPresent()) {
@@ -247,17 +242,16 @@ final class NodeBoot {
         .held()
         .forEach((shard, origin) -> {
           holder.starting("the node opens shard " + shard);
-          raft.addShard(
+          Optional<ShardGroup> founded =
               switch (origin) {
-                case JOINED -> Groups.joined(state.clusterId(), shard);
+                case JOINED -> Optional.empty();
                 case FOUNDED ->
-                    roster
-                        .flatMap(founded ->
-                            founded.groupsOf(config.node()).stream()
-                                .filter(group -> group.shard() == shard)
-                                .findFirst())
-                        .orElseGet(() -> Groups.joined(state.clusterId(), shard));
-              });
+                    roster.stream()
+                        .flatMap(first -> first.groupsOf(config.node()).stream())
+                        .filter(group -> group.shard() == shard)
+                        .findFirst();
+              };
+          raft.addShard(founded.orElseGet(() -> Groups.joined(state.clusterId(), shard)));
         });
   }
 

@@ -28,11 +28,8 @@ public class Startup {
   static final int EXIT_REFUSED = 1;
 
   private final NodeHolder holder = new NodeHolder();
-  private final ServerConfig config;
-  private final Timing timing;
   private final HealthAnswers health;
-  private final Optional<Certificates> certificates;
-  private @Nullable NodeBoot boot;
+  private final NodeBoot boot;
   private @Nullable Thread booting;
 
   Startup(
@@ -40,10 +37,8 @@ public class Startup {
       Timing timing,
       Optional<Certificates> certificates,
       HealthAnswers health) {
-    this.config = config;
-    this.timing = timing;
-    this.certificates = certificates;
     this.health = health;
+    this.boot = new NodeBoot(config, timing, certificates, holder, Startup::refuse);
   }
 
   @Produces
@@ -56,20 +51,16 @@ public class Startup {
     if (LaunchMode.current() == LaunchMode.NORMAL) {
       ApplicationLifecycleManager.setDefaultExitCodeHandler(Startup::end);
     }
-    boot = new NodeBoot(config, timing, certificates, holder, Startup::refuse);
     health.serving(false);
     // Founding waits for the other nodes, and they ask this one through its services: so not on
-    // this
-    // thread.
+    // this thread.
     booting = Thread.ofPlatform().name("boot").start(this::bootOrExit);
   }
 
   private void bootOrExit() {
     try {
-      if (boot != null) {
-        boot.run();
-        health.serving(true);
-      }
+      boot.run();
+      health.serving(true);
     } catch (StartRefused e) {
       refuse(e.why());
     } catch (InterruptedException _) {
@@ -98,13 +89,11 @@ public class Startup {
   /// passed on to the new leaders.
   void onDelay(@Observes ShutdownDelayInitiatedEvent event) {
     health.serving(false);
-    if (boot != null) {
-      boot.beginToStop();
-    }
+    boot.beginToStop();
   }
 
   void onStop(@Observes ShutdownEvent event) throws InterruptedException {
-    if (booting != null && boot != null) {
+    if (booting != null) {
       booting.interrupt();
       booting.join();
       health.serving(false);

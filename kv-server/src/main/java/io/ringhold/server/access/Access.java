@@ -1,11 +1,9 @@
 package io.ringhold.server.access;
 
+import com.google.common.hash.Hashing;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -34,14 +32,7 @@ public record Access(Map<String, List<Grant>> roles, Map<String, User> users) {
 
   /// SHA-256 as hexadecimal digits.
   public static String hash(String password) {
-    try {
-      return HexFormat.of()
-          .formatHex(
-              MessageDigest.getInstance("SHA-256")
-                  .digest(password.getBytes(StandardCharsets.UTF_8)));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JVM has SHA-256", e);
-    }
+    return Hashing.sha256().hashString(password, StandardCharsets.UTF_8).toString();
   }
 
   public boolean isPasswordOf(String user, String password) {

@@ -26,12 +26,8 @@ public final class AuditLog {
   }
 
   public void done(Identity caller, String method, String request, String outcome) {
-    tell(
-        caller,
-        method,
-        "request",
-        request.substring(0, Math.min(request.length(), REQUEST_CHARS_MAX)),
-        outcome);
+    String cut = request.substring(0, Math.min(request.length(), REQUEST_CHARS_MAX));
+    tell(caller, method, "request", cut, outcome);
   }
 
   public void refused(Identity caller, String method, String why) {

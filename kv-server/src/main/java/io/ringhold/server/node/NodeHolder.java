@@ -26,8 +26,7 @@ public final class NodeHolder {
   /// Others may know this node from now on, though it does not serve yet.
   public void introduce(Founding.Introduction self) {
     introduction = self;
-    waitingFor = "the node waits for the others to found the cluster";
-    stepBeganAtNanos = null;
+    waiting("the node waits for the others to found the cluster");
   }
 
   /// Notes the step that the start has reached, so that one can see it move on.

@@ -1,5 +1,7 @@
 package io.ringhold.server.routing;
 
+import com.google.common.primitives.Ints;
+import com.google.common.primitives.Longs;
 import com.google.common.util.concurrent.FutureCallback;
 import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.ListenableFuture;
@@ -18,6 +20,7 @@ import io.ringhold.api.admin.v1.AdminGrpc;
 import io.ringhold.api.peer.v1.AskReplicasRequest;
 import io.ringhold.api.peer.v1.AskReplicasResponse;
 import io.ringhold.api.peer.v1.CandidacyRequest;
+import io.ringhold.api.peer.v1.CandidacyResponse;
 import io.ringhold.api.peer.v1.ConfirmTermsRequest;
 import io.ringhold.api.peer.v1.HelloRequest;
 import io.ringhold.api.peer.v1.HelloResponse;
@@ -31,7 +34,6 @@ import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.tls.Certificates;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -119,6 +121,10 @@ public final class PeerClients implements Peers, AutoCloseable {
     return book.store(ShardGroup.storeIdOf(peerId)).orElseThrow(() -> unknown("peer " + peerId));
   }
 
+  private AddressBook.Entry store(String storeId) {
+    return book.store(storeId).orElseThrow(() -> unknown("the disk " + storeId));
+  }
+
   private static StatusRuntimeException unknown(String whom) {
     return Status.UNAVAILABLE
         .withDescription("this node does not know where %s is".formatted(whom))
@@ -139,12 +145,9 @@ public final class PeerClients implements Peers, AutoCloseable {
 
   @Override
   public CompletableFuture<long[]> terms(String peerId, int[] shards) {
-    ConfirmTermsRequest request =
-        ConfirmTermsRequest.newBuilder()
-            .addAllShards(Arrays.stream(shards).boxed().toList())
-            .build();
+    var request = ConfirmTermsRequest.newBuilder().addAllShards(Ints.asList(shards)).build();
     return ask(peerId, CALL_TIMEOUT_MS, peer -> peer.confirmTerms(request))
-        .thenApply(answer -> answer.getTermsList().stream().mapToLong(Long::longValue).toArray());
+        .thenApply(answer -> Longs.toArray(answer.getTermsList()));
   }
 
   @Override
@@ -167,12 +170,9 @@ public final class PeerClients implements Peers, AutoCloseable {
   @Override
   public CompletableFuture<Candidate> candidate(String peerId, int shard) {
     CandidacyRequest request = CandidacyRequest.newBuilder().setShard(shard).build();
+    Question<CandidacyResponse> question = peer -> peer.candidacy(request);
     return unlessUnknown(
-        askAt(
-                AddressBook.Entry::raftAddress,
-                peerId,
-                CALL_TIMEOUT_MS,
-                peer -> peer.candidacy(request))
+        askAt(AddressBook.Entry::raftAddress, peerId, CALL_TIMEOUT_MS, question)
             .thenApply(answer ->
                 new Candidate(
                     peerId,
@@ -226,10 +226,7 @@ public final class PeerClients implements Peers, AutoCloseable {
 
   /// The key-value service of another node, for a request that must end there.
   public KvGrpc.KvBlockingStub kv(String node, Deadline deadline) {
-    AddressBook.Entry to = node(node);
-    return addressed(KvGrpc.newBlockingStub(channel(to.address())), to)
-        .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(noForward()))
-        .withDeadlineAfter(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
+    return endingAt(node(node), KvGrpc::newBlockingStub, deadline);
   }
 
   /// @throws StatusRuntimeException when nobody knows where the node is
@@ -239,13 +236,12 @@ public final class PeerClients implements Peers, AutoCloseable {
 
   /// For calls that last.
   PeerGrpc.PeerBlockingStub peer(String node) {
-    AddressBook.Entry to = node(node);
-    return addressed(PeerGrpc.newBlockingStub(channel(to.address())), to);
+    return stub(node(node), PeerGrpc::newBlockingStub);
   }
 
   /// The peer service of the node with a disk.
   public PeerGrpc.PeerBlockingStub peerOfStore(String storeId, Deadline deadline) {
-    return peerAt(book.store(storeId).orElseThrow(() -> unknown("the disk " + storeId)), deadline);
+    return peerAt(store(storeId), deadline);
   }
 
   /// Does not block, and throws nothing.
@@ -254,7 +250,7 @@ public final class PeerClients implements Peers, AutoCloseable {
     return book.store(storeId)
         .map(to ->
             completable(
-                addressed(PeerGrpc.newFutureStub(channel(to.address())), to)
+                stub(to, PeerGrpc::newFutureStub)
                     .withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS)
                     .askReplicas(request)))
         .orElseGet(() -> CompletableFuture.failedFuture(unknown("the disk " + storeId)));
@@ -266,22 +262,26 @@ public final class PeerClients implements Peers, AutoCloseable {
   }
 
   private PeerGrpc.PeerBlockingStub peerAt(AddressBook.Entry to, Deadline deadline) {
-    return addressed(PeerGrpc.newBlockingStub(channel(to.address())), to)
+    return stub(to, PeerGrpc::newBlockingStub)
         .withDeadlineAfter(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
   }
 
   /// The admin service of the node with a disk, for a request that must end there.
   public AdminGrpc.AdminBlockingStub admin(String storeId, Deadline deadline) {
-    AddressBook.Entry to = book.store(storeId).orElseThrow(() -> unknown("the disk " + storeId));
-    return addressed(AdminGrpc.newBlockingStub(channel(to.address())), to)
-        .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(noForward()))
+    return endingAt(store(storeId), AdminGrpc::newBlockingStub, deadline);
+  }
+
+  private <S extends AbstractStub<S>> S endingAt(
+      AddressBook.Entry to, Function<Channel, S> service, Deadline deadline) {
+    Metadata headers = new Metadata();
+    headers.put(NO_FORWARD, "1");
+    return stub(to, service)
+        .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
         .withDeadlineAfter(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
   }
 
-  private static Metadata noForward() {
-    Metadata headers = new Metadata();
-    headers.put(NO_FORWARD, "1");
-    return headers;
+  private <S extends AbstractStub<S>> S stub(AddressBook.Entry to, Function<Channel, S> service) {
+    return addressed(service.apply(channel(to.address())), to);
   }
 
   private static <A> CompletableFuture<A> completable(ListenableFuture<A> call) {

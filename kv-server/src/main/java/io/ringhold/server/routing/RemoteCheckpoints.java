@@ -1,7 +1,6 @@
 package io.ringhold.server.routing;
 
 import io.grpc.Context;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.ringhold.api.peer.v1.CloseCheckpointRequest;
 import io.ringhold.api.peer.v1.OpenCheckpointRequest;
@@ -12,6 +11,7 @@ import io.ringhold.server.time.Deadline;
 import io.ringhold.server.transfer.CheckpointFile;
 import io.ringhold.server.transfer.CheckpointList;
 import io.ringhold.server.transfer.CheckpointSource;
+import io.ringhold.server.wire.ErrorReader;
 import io.ringhold.storage.LogPosition;
 import java.io.IOException;
 import java.time.Duration;
@@ -23,16 +23,8 @@ import java.util.function.Supplier;
 
 /// The checkpoints of other nodes, through their peer services. A call lasts as long as it lasts: a
 /// node that is gone is noticed by the keep-alive of its channel.
-public final class RemoteCheckpoints implements CheckpointSource {
+public record RemoteCheckpoints(PeerClients peers, String self) implements CheckpointSource {
   private static final Duration CLOSE_TIME_MAX = Duration.ofSeconds(2);
-
-  private final PeerClients peers;
-  private final String self;
-
-  public RemoteCheckpoints(PeerClients peers, String self) {
-    this.peers = peers;
-    this.self = self;
-  }
 
   @Override
   public CheckpointList open(String node, int shard, UUID group, long indexMin)
@@ -76,15 +68,9 @@ public final class RemoteCheckpoints implements CheckpointSource {
 
   @Override
   public void close(String node, String checkpoint) {
+    var request = CloseCheckpointRequest.newBuilder().setCheckpoint(checkpoint).setReader(self);
     try {
-      var _ =
-          peers
-              .peer(node, Deadline.in(CLOSE_TIME_MAX))
-              .closeCheckpoint(
-                  CloseCheckpointRequest.newBuilder()
-                      .setCheckpoint(checkpoint)
-                      .setReader(self)
-                      .build());
+      var _ = peers.peer(node, Deadline.in(CLOSE_TIME_MAX)).closeCheckpoint(request.build());
     } catch (StatusRuntimeException _) {
       // It gives it up by itself.
     }
@@ -108,9 +94,7 @@ public final class RemoteCheckpoints implements CheckpointSource {
       if (Thread.interrupted()) {
         throw new InterruptedException();
       }
-      Status status = e.getStatus();
-      throw new IOException(
-          status.getDescription() == null ? status.getCode().toString() : status.getDescription());
+      throw new IOException(ErrorReader.description(e));
     } finally {
       context.detach(before);
       context.cancel(null);

@@ -33,7 +33,17 @@ public final class Router implements Routes {
 
   @Override
   public Route forWrite(int shard, boolean forwarded) {
-    return toLeader(shard, forwarded);
+    Replica here = raft.replica(shard);
+    if (here == null || here.problem() != null) {
+      return elsewhere(shard, forwarded);
+    }
+    String leader = here.leader();
+    if (leader == null && !nodes(shard).contains(self)) {
+      return elsewhere(shard, forwarded);
+    }
+    return forwarded || leader == null || leader.equals(self)
+        ? new Route.Local(here)
+        : new Route.Remote(leader);
   }
 
   /// Any replica answers, as long as it belongs to the shard: what it must ask the leader for costs
@@ -42,22 +52,8 @@ public final class Router implements Routes {
   public Route forRead(int shard, boolean forwarded) {
     Replica here = raft.replica(shard);
     return here == null || here.problem() != null || !nodes(shard).contains(self)
-        ? toLeader(shard, forwarded)
+        ? forWrite(shard, forwarded)
         : new Route.Local(here);
-  }
-
-  private Route toLeader(int shard, boolean forwarded) {
-    Replica here = raft.replica(shard);
-    if (here != null && here.problem() == null) {
-      String leader = here.leader();
-      if (leader == null && !nodes(shard).contains(self)) {
-        return elsewhere(shard, forwarded);
-      }
-      return forwarded || leader == null || leader.equals(self)
-          ? new Route.Local(here)
-          : new Route.Remote(leader);
-    }
-    return elsewhere(shard, forwarded);
   }
 
   private Route elsewhere(int shard, boolean forwarded) {

@@ -1,6 +1,7 @@
 package io.ringhold.server.wire;
 
 import com.google.common.base.Enums;
+import com.google.common.base.Throwables;
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
@@ -18,7 +19,6 @@ import io.ringhold.server.shard.Refusal;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /// What the errors say that [GrpcErrors] has written on another node.
 public final class ErrorReader {
@@ -86,9 +86,7 @@ public final class ErrorReader {
   private static Optional<Refusal.Reason> reason(ErrorInfo info) {
     return info.getReason().equals(Errors.NOT_APPLIED)
         ? Optional.of(Refusal.Reason.DEADLINE)
-        : Stream.of(Refusal.Reason.values())
-            .filter(reason -> reason.name().equals(info.getReason()))
-            .findFirst();
+        : Enums.getIfPresent(Refusal.Reason.class, info.getReason()).toJavaUtil();
   }
 
   /// Without an `ErrorInfo` nobody knows what became of the request.
@@ -120,12 +118,7 @@ public final class ErrorReader {
 
   /// Whether the request surely did not reach the other node, for want of a connection.
   public static boolean isNeverSent(StatusRuntimeException e) {
-    for (Throwable cause = e; cause != null; cause = cause.getCause()) {
-      if (cause instanceof ConnectException) {
-        return true;
-      }
-    }
-    return false;
+    return Throwables.getCausalChain(e).stream().anyMatch(ConnectException.class::isInstance);
   }
 
   /// What an error says, without what gRPC adds.

@@ -59,24 +59,20 @@ public final class ForwardedRequests {
   }
 
   private static BatchOperation operation(Operation operation) {
-    return switch (operation) {
+    BatchOperation.Builder wire = BatchOperation.newBuilder();
+    switch (operation) {
       case Operation.Put(var key, var value, var condition, var ttlMs) ->
-          BatchOperation.newBuilder()
-              .setPut(
-                  BatchOperation.Put.newBuilder()
-                      .setKey(Responses.wrap(Keyspace.userKey(key)))
-                      .setValue(Responses.wrap(value))
-                      .setCondition(condition(condition))
-                      .setTtlMs(ttlMs))
-              .build();
+          wire.getPutBuilder()
+              .setKey(Responses.wrap(Keyspace.userKey(key)))
+              .setValue(Responses.wrap(value))
+              .setCondition(condition(condition))
+              .setTtlMs(ttlMs);
       case Operation.Delete(var key, var condition) ->
-          BatchOperation.newBuilder()
-              .setDelete(
-                  BatchOperation.Delete.newBuilder()
-                      .setKey(Responses.wrap(Keyspace.userKey(key)))
-                      .setCondition(condition(condition)))
-              .build();
-    };
+          wire.getDeleteBuilder()
+              .setKey(Responses.wrap(Keyspace.userKey(key)))
+              .setCondition(condition(condition));
+    }
+    return wire.build();
   }
 
   private static io.ringhold.api.v1.Condition condition(Condition condition) {

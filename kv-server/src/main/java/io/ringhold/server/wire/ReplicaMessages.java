@@ -1,5 +1,8 @@
 package io.ringhold.server.wire;
 
+import static io.ringhold.server.wire.RequestReader.bytes;
+import static io.ringhold.server.wire.Responses.wrap;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.ringhold.api.peer.v1.GossipMessage;
@@ -51,21 +54,21 @@ public final class ReplicaMessages {
           wire.getIssueBuilder()
               .setTicket(ticket)
               .setNowAtMs(nowMs)
-              .setUpdate(update(change).setKey(bytes(key)))
-              .setContext(bytes(change.context()));
+              .setUpdate(update(change).setKey(wrap(key)))
+              .setContext(encoded(change.context()));
       case Request.Merge(var key, var siblings) -> wire.setMerge(row(key, siblings));
-      case Request.Get(var key) -> wire.setGet(bytes(key));
-      case Request.GetDigest(var key) -> wire.setGetDigest(bytes(key));
+      case Request.Get(var key) -> wire.setGet(wrap(key));
+      case Request.GetDigest(var key) -> wire.setGetDigest(wrap(key));
       case Request.GetStatus _ -> wire.setGetStatus(true);
       case Request.GetHashes(int node) -> wire.setGetHashes(node);
       case Request.GetPage(int leaf, var from, var digests) -> {
-        var page = wire.getGetPageBuilder().setLeaf(leaf).setFrom(bytes(from));
-        digests.forEach((key, digest) -> page.addKeys(bytes(key)).addDigests(digest));
+        var page = wire.getGetPageBuilder().setLeaf(leaf).setFrom(wrap(from));
+        digests.forEach((key, digest) -> page.addKeys(wrap(key)).addDigests(digest));
       }
       case Request.GetRange(var range, int keysMax) ->
           wire.getGetRangeBuilder()
-              .setStart(bytes(range.keys().from()))
-              .setEnd(bytes(Objects.requireNonNullElse(range.keys().to(), Bytes.EMPTY)))
+              .setStart(wrap(range.keys().from()))
+              .setEnd(wrap(Objects.requireNonNullElse(range.keys().to(), Bytes.EMPTY)))
               .setReverse(range.reverse())
               .setLimit(keysMax);
     }
@@ -80,30 +83,30 @@ public final class ReplicaMessages {
             var issue = wire.getIssue();
             yield new Request.Issue(
                 issue.getTicket(),
-                copy(issue.getUpdate().getKey()),
+                bytes(issue.getUpdate().getKey()),
                 change(issue.getUpdate(), vector(issue.getContext())),
                 issue.getNowAtMs());
           }
           case MERGE ->
               new Request.Merge(
-                  copy(wire.getMerge().getKey()), siblings(wire.getMerge().getSiblings()));
-          case GET -> new Request.Get(copy(wire.getGet()));
-          case GET_DIGEST -> new Request.GetDigest(copy(wire.getGetDigest()));
+                  bytes(wire.getMerge().getKey()), siblings(wire.getMerge().getSiblings()));
+          case GET -> new Request.Get(bytes(wire.getGet()));
+          case GET_DIGEST -> new Request.GetDigest(bytes(wire.getGetDigest()));
           case GET_STATUS -> new Request.GetStatus();
           case GET_HASHES -> new Request.GetHashes(wire.getGetHashes());
           case GET_PAGE -> {
             var page = wire.getGetPage();
             Map<Bytes, Long> digests = new HashMap<>();
             for (int i = 0; i < page.getKeysCount(); i++) {
-              digests.put(copy(page.getKeys(i)), page.getDigests(i));
+              digests.put(bytes(page.getKeys(i)), page.getDigests(i));
             }
-            yield new Request.GetPage(page.getLeaf(), copy(page.getFrom()), digests);
+            yield new Request.GetPage(page.getLeaf(), bytes(page.getFrom()), digests);
           }
           case GET_RANGE -> {
             var range = wire.getGetRange();
-            Bytes to = range.getEnd().isEmpty() ? null : copy(range.getEnd());
+            Bytes to = range.getEnd().isEmpty() ? null : bytes(range.getEnd());
             yield new Request.GetRange(
-                new Range(new KeyRange(copy(range.getStart()), to), range.getReverse()),
+                new Range(new KeyRange(bytes(range.getStart()), to), range.getReverse()),
                 (int) range.getLimit());
           }
           case KIND_NOT_SET -> throw new IllegalArgumentException("a request of an unknown kind");
@@ -115,21 +118,21 @@ public final class ReplicaMessages {
   private static UpdateRequest.Builder update(Change change) {
     var wire = UpdateRequest.newBuilder();
     return switch (change) {
-      case Change.Put(var value, _) -> wire.setPut(bytes(value));
+      case Change.Put(var value, _) -> wire.setPut(wrap(value));
       case Change.Delete _ -> wire.setDelete(true);
       case Change.Increment(long by) -> wire.setIncrement(by);
-      case Change.Add(var element) -> wire.setAdd(bytes(element));
-      case Change.Remove(var element, _) -> wire.setRemove(bytes(element));
+      case Change.Add(var element) -> wire.setAdd(wrap(element));
+      case Change.Remove(var element, _) -> wire.setRemove(wrap(element));
     };
   }
 
   public static Change change(UpdateRequest wire, VersionVector context) {
     return switch (wire.getChangeCase()) {
-      case PUT -> new Change.Put(copy(wire.getPut()), context);
+      case PUT -> new Change.Put(bytes(wire.getPut()), context);
       case DELETE -> new Change.Delete(context);
       case INCREMENT -> new Change.Increment(wire.getIncrement());
-      case ADD -> new Change.Add(copy(wire.getAdd()));
-      case REMOVE -> new Change.Remove(copy(wire.getRemove()), context);
+      case ADD -> new Change.Add(bytes(wire.getAdd()));
+      case REMOVE -> new Change.Remove(bytes(wire.getRemove()), context);
       case CHANGE_NOT_SET ->
           throw Errors.invalid(
               "EMPTY_OPERATION", "the update needs one of put, delete, increment, add and remove");
@@ -141,18 +144,18 @@ public final class ReplicaMessages {
     switch (reply) {
       case Reply.Ticket(long number, boolean catchingUp) ->
           wire.setTicket(number).setCatchingUp(catchingUp);
-      case Reply.State(var siblings) -> wire.setState(bytes(siblings));
+      case Reply.State(var siblings) -> wire.setState(encoded(siblings));
       case Reply.Merged _ -> wire.setMerged(true);
       case Reply.Digest(long hash, var vector) ->
-          wire.getDigestBuilder().setHash(hash).setVector(bytes(vector));
+          wire.getDigestBuilder().setHash(hash).setVector(encoded(vector));
       case Reply.Status(long counter, var seen, long root) ->
-          wire.getStatusBuilder().setCounter(counter).setVector(bytes(seen)).setHash(root);
+          wire.getStatusBuilder().setCounter(counter).setVector(encoded(seen)).setHash(root);
       case Reply.Hashes(var children) -> wire.getHashesBuilder().addAllChildren(children);
       case Reply.Page(var keys, var next) -> {
         var page = wire.getPageBuilder();
         keys.forEach((key, siblings) -> page.addKeys(row(key, siblings)));
         if (next != null) {
-          page.setNext(bytes(next));
+          page.setNext(wrap(next));
         }
       }
       case Reply.Refused(var refusal) ->
@@ -180,9 +183,9 @@ public final class ReplicaMessages {
         Map<Bytes, Siblings> keys = new LinkedHashMap<>();
         wire.getPage()
             .getKeysList()
-            .forEach(row -> keys.put(copy(row.getKey()), siblings(row.getSiblings())));
+            .forEach(row -> keys.put(bytes(row.getKey()), siblings(row.getSiblings())));
         yield new Reply.Page(
-            keys, wire.getPage().hasNext() ? copy(wire.getPage().getNext()) : null);
+            keys, wire.getPage().hasNext() ? bytes(wire.getPage().getNext()) : null);
       }
       case OVER_LIMIT ->
           new Reply.Refused(
@@ -221,23 +224,15 @@ public final class ReplicaMessages {
   }
 
   private static KeySiblings row(Bytes key, Siblings siblings) {
-    return KeySiblings.newBuilder().setKey(bytes(key)).setSiblings(bytes(siblings)).build();
+    return KeySiblings.newBuilder().setKey(wrap(key)).setSiblings(encoded(siblings)).build();
   }
 
-  public static ByteString bytes(Bytes bytes) {
-    return UnsafeByteOperations.unsafeWrap(bytes.array());
-  }
-
-  private static ByteString bytes(Siblings siblings) {
+  private static ByteString encoded(Siblings siblings) {
     return UnsafeByteOperations.unsafeWrap(Codec.encode(Bytes.EMPTY, siblings));
   }
 
-  private static ByteString bytes(VersionVector vector) {
+  private static ByteString encoded(VersionVector vector) {
     return UnsafeByteOperations.unsafeWrap(Codec.encode(vector));
-  }
-
-  private static Bytes copy(ByteString bytes) {
-    return Bytes.wrap(bytes.toByteArray());
   }
 
   private static Siblings siblings(ByteString bytes) {

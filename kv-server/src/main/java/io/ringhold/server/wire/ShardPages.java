@@ -3,7 +3,6 @@ package io.ringhold.server.wire;
 import io.ringhold.api.peer.v1.ScanShardRequest;
 import io.ringhold.api.peer.v1.ScanShardResponse;
 import io.ringhold.api.v1.Entry;
-import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
 import io.ringhold.ring.Arc;
 import io.ringhold.server.shard.Answer;
@@ -35,8 +34,8 @@ public final class ShardPages {
   public static Query.Scan query(ScanShardRequest request) {
     return new Query.Scan(
         new KeyRange(
-            Bytes.wrap(request.getStart().toByteArray()),
-            request.getEnd().isEmpty() ? null : Bytes.wrap(request.getEnd().toByteArray())),
+            RequestReader.bytes(request.getStart()),
+            request.getEnd().isEmpty() ? null : RequestReader.bytes(request.getEnd())),
         request.getReverse() ? Direction.REVERSE : Direction.FORWARD,
         request.getRows(),
         request.getBytes(),
@@ -69,8 +68,8 @@ public final class ShardPages {
 
   private static Answer.Row row(Entry entry) {
     return new Answer.Row(
-        Bytes.wrap(entry.getKey().toByteArray()),
-        Bytes.wrap(entry.getValue().toByteArray()),
+        RequestReader.bytes(entry.getKey()),
+        RequestReader.bytes(entry.getValue()),
         entry.getVersion(),
         Responses.expiresAtMs(entry),
         entry.getLeased());

@@ -31,6 +31,7 @@ import io.ringhold.server.edge.calls.MetaLeader;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.time.Deadline;
+import io.ringhold.server.wire.RequestReader;
 import io.ringhold.server.wire.Responses;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -51,7 +52,7 @@ final class AccessCalls {
   private AccessCalls() {}
 
   static AccessResponse list(ServingNode node) throws InterruptedException {
-    ClusterState state = MetaLeader.done(node.meta().confirmed(Calls.deadline()));
+    ClusterState state = ClusterAnswers.confirmed(node);
     Access access = state.access();
     AccessResponse.Builder response = AccessResponse.newBuilder().setEpoch(state.epoch());
     new TreeMap<>(access.roles())
@@ -73,7 +74,7 @@ final class AccessCalls {
   }
 
   private static io.ringhold.api.admin.v1.Grant grant(Grant grant) {
-    io.ringhold.api.admin.v1.Grant.Builder wire =
+    var wire =
         io.ringhold.api.admin.v1.Grant.newBuilder()
             .setPermission(
                 switch (grant.permission()) {
@@ -105,8 +106,8 @@ final class AccessCalls {
     if (!permission.isForKeys()) {
       return Grant.forCluster(permission);
     }
-    Bytes from = Bytes.wrap(wire.getStart().toByteArray());
-    Bytes to = wire.getEnd().isEmpty() ? null : Bytes.wrap(wire.getEnd().toByteArray());
+    Bytes from = RequestReader.bytes(wire.getStart());
+    Bytes to = wire.getEnd().isEmpty() ? null : RequestReader.bytes(wire.getEnd());
     if (to != null && from.compareTo(to) >= 0) {
       throw Errors.invalid(
           "EMPTY_RANGE", "a grant for keys from '%s' to '%s' covers none".formatted(from, to));

@@ -1,32 +1,26 @@
 package io.ringhold.server.edge.admin;
 
+import io.grpc.BindableService;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.quarkus.grpc.GrpcService;
-import io.ringhold.api.admin.v1.AccessRequest;
-import io.ringhold.api.admin.v1.AccessResponse;
-import io.ringhold.api.admin.v1.AddPasswordRequest;
 import io.ringhold.api.admin.v1.AdminGrpc;
-import io.ringhold.api.admin.v1.CancelMoveRequest;
 import io.ringhold.api.admin.v1.ChangeResponse;
 import io.ringhold.api.admin.v1.ClusterRequest;
 import io.ringhold.api.admin.v1.ClusterResponse;
 import io.ringhold.api.admin.v1.CreateKeyspaceRequest;
 import io.ringhold.api.admin.v1.DropKeyspaceRequest;
-import io.ringhold.api.admin.v1.DropRoleRequest;
-import io.ringhold.api.admin.v1.DropUserRequest;
-import io.ringhold.api.admin.v1.FlushRequest;
 import io.ringhold.api.admin.v1.FlushResponse;
 import io.ringhold.api.admin.v1.HealthRequest;
 import io.ringhold.api.admin.v1.HealthResponse;
 import io.ringhold.api.admin.v1.HistoryPage;
 import io.ringhold.api.admin.v1.KeyspaceResponse;
-import io.ringhold.api.admin.v1.LimitKeyspaceRequest;
-import io.ringhold.api.admin.v1.LimitMovesRequest;
-import io.ringhold.api.admin.v1.LimitUserRequest;
 import io.ringhold.api.admin.v1.MarkDigestRequest;
 import io.ringhold.api.admin.v1.MarkDigestResponse;
-import io.ringhold.api.admin.v1.MoveShardRequest;
-import io.ringhold.api.admin.v1.MovesRequest;
 import io.ringhold.api.admin.v1.NodeRequest;
 import io.ringhold.api.admin.v1.OpenBackupRequest;
 import io.ringhold.api.admin.v1.OpenBackupResponse;
@@ -35,18 +29,7 @@ import io.ringhold.api.admin.v1.ReadBackupFileResponse;
 import io.ringhold.api.admin.v1.ReadDigestRequest;
 import io.ringhold.api.admin.v1.ReadDigestResponse;
 import io.ringhold.api.admin.v1.ReadHistoryRequest;
-import io.ringhold.api.admin.v1.RebalanceRequest;
-import io.ringhold.api.admin.v1.RebalanceResponse;
-import io.ringhold.api.admin.v1.ReplaceNodeRequest;
-import io.ringhold.api.admin.v1.SetKeyspaceQuotaRequest;
-import io.ringhold.api.admin.v1.SetQuorumsRequest;
-import io.ringhold.api.admin.v1.SetRoleRequest;
-import io.ringhold.api.admin.v1.SetUserRequest;
-import io.ringhold.api.admin.v1.SplitShardRequest;
-import io.ringhold.api.admin.v1.StatusRequest;
 import io.ringhold.api.admin.v1.StatusResponse;
-import io.ringhold.api.admin.v1.TransferLeaderRequest;
-import io.ringhold.api.admin.v1.TransferLeaderResponse;
 import io.ringhold.server.edge.calls.Calls;
 import io.ringhold.server.edge.calls.MetaLeader;
 import io.ringhold.server.edge.calls.OperationTimes;
@@ -61,11 +44,11 @@ import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.wire.HistoryPages;
 import io.ringhold.server.wire.Responses;
-import java.util.function.Function;
+import java.util.List;
 
 /// The service for people and tools that run the cluster.
 @GrpcService
-public class AdminService extends AdminGrpc.AdminImplBase {
+public class AdminService implements BindableService {
   private final NodeHolder nodes;
   private final OperationTimes times;
 
@@ -74,14 +57,130 @@ public class AdminService extends AdminGrpc.AdminImplBase {
     this.nodes = nodes;
   }
 
+  /// Fails when a method of the service is missing here.
   @Override
-  public void status(StatusRequest request, StreamObserver<StatusResponse> answer) {
-    Calls.unary(answer, () -> Statuses.of(nodes).toBuilder().setTraffic(times.traffic()).build());
+  public ServerServiceDefinition bindService() {
+    var service = ServerServiceDefinition.builder(AdminGrpc.getServiceDescriptor());
+    methods().forEach(service::addMethod);
+    return service
+        .addMethod(
+            AdminGrpc.getOpenBackupMethod(), ServerCalls.asyncServerStreamingCall(this::openBackup))
+        .addMethod(
+            AdminGrpc.getReadBackupFileMethod(),
+            ServerCalls.asyncServerStreamingCall(this::readBackupFile))
+        .build();
   }
 
-  @Override
-  public void markDigest(MarkDigestRequest request, StreamObserver<MarkDigestResponse> answer) {
-    Calls.unary(answer, () -> markDigest(request));
+  private List<ServerMethodDefinition<?, ?>> methods() {
+    return List.of(
+        unary(AdminGrpc.getHealthMethod(), this::health),
+        unary(AdminGrpc.getClusterMethod(), this::cluster),
+        unary(AdminGrpc.getDrainNodeMethod(), this::drainNode),
+        unary(AdminGrpc.getUndrainNodeMethod(), this::undrainNode),
+        unary(AdminGrpc.getCreateKeyspaceMethod(), this::createKeyspace),
+        unary(AdminGrpc.getDropKeyspaceMethod(), this::dropKeyspace),
+        unary(AdminGrpc.getReadHistoryMethod(), this::readHistory),
+        here(AdminGrpc.getStatusMethod(), _ -> status()),
+        here(AdminGrpc.getMarkDigestMethod(), this::markDigest),
+        here(AdminGrpc.getReadDigestMethod(), this::readDigest),
+        here(AdminGrpc.getFlushMethod(), _ -> flush()),
+        here(
+            AdminGrpc.getTransferLeaderMethod(),
+            request -> ClusterVerbs.transferLeader(nodes.serving(), request)),
+        verb(AdminGrpc.getBeginMaintenanceMethod(), ClusterVerbs::beginMaintenance),
+        verb(AdminGrpc.getEndMaintenanceMethod(), ClusterVerbs::endMaintenance),
+        verb(AdminGrpc.getRemoveNodeMethod(), ClusterVerbs::remove),
+        verb(AdminGrpc.getReplaceNodeMethod(), ClusterVerbs::replace),
+        verb(AdminGrpc.getRebalanceMethod(), ClusterVerbs::rebalance),
+        verb(AdminGrpc.getPauseMovesMethod(), ClusterVerbs::pause),
+        verb(AdminGrpc.getResumeMovesMethod(), ClusterVerbs::resume),
+        verb(AdminGrpc.getCancelMoveMethod(), ClusterVerbs::cancel),
+        verb(AdminGrpc.getLimitMovesMethod(), ClusterVerbs::limit),
+        verb(AdminGrpc.getMoveShardMethod(), ClusterVerbs::moveShard),
+        verb(AdminGrpc.getSplitShardMethod(), ClusterVerbs::split),
+        verb(AdminGrpc.getLimitKeyspaceMethod(), KeyspaceCalls::limit),
+        verb(AdminGrpc.getSetKeyspaceQuotaMethod(), KeyspaceCalls::setQuota),
+        verb(AdminGrpc.getSetQuorumsMethod(), KeyspaceCalls::setQuorums),
+        verb(AdminGrpc.getAccessMethod(), (node, _) -> AccessCalls.list(node)),
+        verb(AdminGrpc.getSetRoleMethod(), AccessCalls::setRole),
+        verb(AdminGrpc.getDropRoleMethod(), AccessCalls::dropRole),
+        verb(AdminGrpc.getSetUserMethod(), AccessCalls::setUser),
+        verb(AdminGrpc.getAddPasswordMethod(), AccessCalls::addPassword),
+        verb(AdminGrpc.getLimitUserMethod(), AccessCalls::limitUser),
+        verb(AdminGrpc.getDropUserMethod(), AccessCalls::dropUser));
+  }
+
+  // The public ones also serve the HTTP API.
+
+  /// Any node can say how the others are; only what it compares them with may be old.
+  public void health(HealthRequest request, StreamObserver<HealthResponse> answer) {
+    Calls.unary(answer, () -> HealthReports.of(nodes.serving()));
+  }
+
+  public void cluster(ClusterRequest request, StreamObserver<ClusterResponse> answer) {
+    atLeader(AdminGrpc.getClusterMethod(), (node, _) -> ClusterAnswers.of(node), request, answer);
+  }
+
+  public void drainNode(NodeRequest request, StreamObserver<ChangeResponse> answer) {
+    atLeader(AdminGrpc.getDrainNodeMethod(), ClusterVerbs::drain, request, answer);
+  }
+
+  public void undrainNode(NodeRequest request, StreamObserver<ChangeResponse> answer) {
+    atLeader(AdminGrpc.getUndrainNodeMethod(), ClusterVerbs::undrain, request, answer);
+  }
+
+  public void createKeyspace(
+      CreateKeyspaceRequest request, StreamObserver<KeyspaceResponse> answer) {
+    atLeader(AdminGrpc.getCreateKeyspaceMethod(), KeyspaceCalls::create, request, answer);
+  }
+
+  public void dropKeyspace(DropKeyspaceRequest request, StreamObserver<ChangeResponse> answer) {
+    atLeader(AdminGrpc.getDropKeyspaceMethod(), KeyspaceCalls::drop, request, answer);
+  }
+
+  private interface Call<Q, A> {
+    A run(Q request) throws InterruptedException;
+  }
+
+  private interface Verb<Q, A> {
+    A run(ServingNode node, Q request) throws InterruptedException;
+  }
+
+  private static <Q, A> ServerMethodDefinition<Q, A> unary(
+      MethodDescriptor<Q, A> method, ServerCalls.UnaryMethod<Q, A> call) {
+    return ServerMethodDefinition.create(method, ServerCalls.asyncUnaryCall(call));
+  }
+
+  /// Carried out on the node that was asked.
+  private static <Q, A> ServerMethodDefinition<Q, A> here(
+      MethodDescriptor<Q, A> method, Call<Q, A> call) {
+    return unary(method, (request, answer) -> Calls.unary(answer, () -> call.run(request)));
+  }
+
+  private <Q, A> ServerMethodDefinition<Q, A> verb(MethodDescriptor<Q, A> method, Verb<Q, A> verb) {
+    return unary(method, (request, answer) -> atLeader(method, verb, request, answer));
+  }
+
+  /// Carried out on the node that leads the meta group, wherever it was asked.
+  private <Q, A> void atLeader(
+      MethodDescriptor<Q, A> method, Verb<Q, A> verb, Q request, StreamObserver<A> answer) {
+    Calls.unary(
+        answer,
+        () -> {
+          ServingNode node = nodes.serving();
+          return MetaLeader.call(
+              node,
+              () -> verb.run(node, request),
+              (store, deadline) -> {
+                var leader = node.peers().admin(store, deadline);
+                return ClientCalls.blockingUnaryCall(
+                    leader.getChannel(), method, leader.getCallOptions(), request);
+              });
+        });
+  }
+
+  private StatusResponse status() {
+    return Statuses.of(nodes).setTraffic(times.traffic()).build();
   }
 
   private MarkDigestResponse markDigest(MarkDigestRequest request) throws InterruptedException {
@@ -95,21 +194,14 @@ public class AdminService extends AdminGrpc.AdminImplBase {
     };
   }
 
-  @Override
-  public void readDigest(ReadDigestRequest request, StreamObserver<ReadDigestResponse> answer) {
-    Calls.unary(answer, () -> readDigest(request));
-  }
-
   private ReadDigestResponse readDigest(ReadDigestRequest request) throws InterruptedException {
     ServingNode node = nodes.serving();
     Digests.Digest digest =
         replica(node, request.getShard()).digest(request.getIndex(), Calls.deadline());
     if (digest == null) {
-      throw Errors.refused(
-          Refusal.of(
-              Refusal.Reason.NOT_READY,
-              "node %s has no digest of shard %d at index %d; put a new mark"
-                  .formatted(node.name(), request.getShard(), request.getIndex())));
+      throw Errors.notReady(
+          "node %s has no digest of shard %d at index %d; put a new mark"
+              .formatted(node.name(), request.getShard(), request.getIndex()));
     }
     return ReadDigestResponse.newBuilder()
         .setSha256(Responses.wrap(digest.sha256()))
@@ -117,171 +209,12 @@ public class AdminService extends AdminGrpc.AdminImplBase {
         .build();
   }
 
-  @Override
-  public void flush(FlushRequest request, StreamObserver<FlushResponse> answer) {
-    Calls.unary(
-        answer,
-        () -> {
-          nodes.serving().raft().flush();
-          return FlushResponse.getDefaultInstance();
-        });
+  private FlushResponse flush() {
+    nodes.serving().raft().flush();
+    return FlushResponse.getDefaultInstance();
   }
 
-  @Override
-  public void cluster(ClusterRequest request, StreamObserver<ClusterResponse> answer) {
-    verb(answer, ClusterAnswers::of, stub -> stub.cluster(request));
-  }
-
-  /// Any node can say how the others are; only what it compares them with may be old.
-  @Override
-  public void health(HealthRequest request, StreamObserver<HealthResponse> answer) {
-    Calls.unary(answer, () -> HealthReports.of(nodes));
-  }
-
-  @Override
-  public void drainNode(NodeRequest request, StreamObserver<ChangeResponse> answer) {
-    verb(answer, node -> ClusterVerbs.drain(node, request), stub -> stub.drainNode(request));
-  }
-
-  @Override
-  public void undrainNode(NodeRequest request, StreamObserver<ChangeResponse> answer) {
-    verb(answer, node -> ClusterVerbs.undrain(node, request), stub -> stub.undrainNode(request));
-  }
-
-  @Override
-  public void beginMaintenance(NodeRequest request, StreamObserver<ChangeResponse> answer) {
-    verb(
-        answer,
-        node -> ClusterVerbs.beginMaintenance(node, request),
-        stub -> stub.beginMaintenance(request));
-  }
-
-  @Override
-  public void endMaintenance(NodeRequest request, StreamObserver<ChangeResponse> answer) {
-    verb(
-        answer,
-        node -> ClusterVerbs.endMaintenance(node, request),
-        stub -> stub.endMaintenance(request));
-  }
-
-  @Override
-  public void removeNode(NodeRequest request, StreamObserver<ChangeResponse> answer) {
-    verb(answer, node -> ClusterVerbs.remove(node, request), stub -> stub.removeNode(request));
-  }
-
-  @Override
-  public void replaceNode(ReplaceNodeRequest request, StreamObserver<ChangeResponse> answer) {
-    verb(answer, node -> ClusterVerbs.replace(node, request), stub -> stub.replaceNode(request));
-  }
-
-  @Override
-  public void rebalance(RebalanceRequest request, StreamObserver<RebalanceResponse> answer) {
-    verb(answer, node -> ClusterVerbs.rebalance(node, request), stub -> stub.rebalance(request));
-  }
-
-  @Override
-  public void pauseMoves(MovesRequest request, StreamObserver<ChangeResponse> answer) {
-    verb(answer, node -> ClusterVerbs.pause(node, request), stub -> stub.pauseMoves(request));
-  }
-
-  @Override
-  public void resumeMoves(MovesRequest request, StreamObserver<ChangeResponse> answer) {
-    verb(answer, node -> ClusterVerbs.resume(node, request), stub -> stub.resumeMoves(request));
-  }
-
-  @Override
-  public void cancelMove(CancelMoveRequest request, StreamObserver<ChangeResponse> answer) {
-    verb(answer, node -> ClusterVerbs.cancel(node, request), stub -> stub.cancelMove(request));
-  }
-
-  @Override
-  public void limitMoves(LimitMovesRequest request, StreamObserver<ChangeResponse> answer) {
-    verb(answer, node -> ClusterVerbs.limit(node, request), stub -> stub.limitMoves(request));
-  }
-
-  @Override
-  public void moveShard(MoveShardRequest request, StreamObserver<RebalanceResponse> answer) {
-    verb(answer, node -> ClusterVerbs.moveShard(node, request), stub -> stub.moveShard(request));
-  }
-
-  @Override
-  public void splitShard(SplitShardRequest request, StreamObserver<ChangeResponse> answer) {
-    verb(answer, node -> ClusterVerbs.split(node, request), stub -> stub.splitShard(request));
-  }
-
-  @Override
-  public void transferLeader(
-      TransferLeaderRequest request, StreamObserver<TransferLeaderResponse> answer) {
-    Calls.unary(answer, () -> ClusterVerbs.transferLeader(nodes.serving(), request));
-  }
-
-  @Override
-  public void createKeyspace(
-      CreateKeyspaceRequest request, StreamObserver<KeyspaceResponse> answer) {
-    verb(answer, node -> KeyspaceCalls.create(node, request), stub -> stub.createKeyspace(request));
-  }
-
-  @Override
-  public void dropKeyspace(DropKeyspaceRequest request, StreamObserver<ChangeResponse> answer) {
-    verb(answer, node -> KeyspaceCalls.drop(node, request), stub -> stub.dropKeyspace(request));
-  }
-
-  @Override
-  public void limitKeyspace(LimitKeyspaceRequest request, StreamObserver<KeyspaceResponse> answer) {
-    verb(answer, node -> KeyspaceCalls.limit(node, request), stub -> stub.limitKeyspace(request));
-  }
-
-  @Override
-  public void setKeyspaceQuota(
-      SetKeyspaceQuotaRequest request, StreamObserver<KeyspaceResponse> answer) {
-    verb(
-        answer,
-        node -> KeyspaceCalls.setQuota(node, request),
-        stub -> stub.setKeyspaceQuota(request));
-  }
-
-  @Override
-  public void setQuorums(SetQuorumsRequest request, StreamObserver<KeyspaceResponse> answer) {
-    verb(answer, node -> KeyspaceCalls.setQuorums(node, request), stub -> stub.setQuorums(request));
-  }
-
-  @Override
-  public void access(AccessRequest request, StreamObserver<AccessResponse> answer) {
-    verb(answer, AccessCalls::list, stub -> stub.access(request));
-  }
-
-  @Override
-  public void setRole(SetRoleRequest request, StreamObserver<ChangeResponse> answer) {
-    verb(answer, node -> AccessCalls.setRole(node, request), stub -> stub.setRole(request));
-  }
-
-  @Override
-  public void dropRole(DropRoleRequest request, StreamObserver<ChangeResponse> answer) {
-    verb(answer, node -> AccessCalls.dropRole(node, request), stub -> stub.dropRole(request));
-  }
-
-  @Override
-  public void setUser(SetUserRequest request, StreamObserver<ChangeResponse> answer) {
-    verb(answer, node -> AccessCalls.setUser(node, request), stub -> stub.setUser(request));
-  }
-
-  @Override
-  public void addPassword(AddPasswordRequest request, StreamObserver<ChangeResponse> answer) {
-    verb(answer, node -> AccessCalls.addPassword(node, request), stub -> stub.addPassword(request));
-  }
-
-  @Override
-  public void limitUser(LimitUserRequest request, StreamObserver<ChangeResponse> answer) {
-    verb(answer, node -> AccessCalls.limitUser(node, request), stub -> stub.limitUser(request));
-  }
-
-  @Override
-  public void dropUser(DropUserRequest request, StreamObserver<ChangeResponse> answer) {
-    verb(answer, node -> AccessCalls.dropUser(node, request), stub -> stub.dropUser(request));
-  }
-
-  @Override
-  public void readHistory(ReadHistoryRequest request, StreamObserver<HistoryPage> answer) {
+  private void readHistory(ReadHistoryRequest request, StreamObserver<HistoryPage> answer) {
     Calls.reading(
         answer,
         request.getWait() ? 0 : Limits.PAGE_BYTES_MAX,
@@ -295,8 +228,7 @@ public class AdminService extends AdminGrpc.AdminImplBase {
                     .read(HistoryPages.query(request), Calls.caller().endsHere())));
   }
 
-  @Override
-  public void openBackup(OpenBackupRequest request, StreamObserver<OpenBackupResponse> answer) {
+  private void openBackup(OpenBackupRequest request, StreamObserver<OpenBackupResponse> answer) {
     Calls.streaming(
         answer,
         stream ->
@@ -307,28 +239,9 @@ public class AdminService extends AdminGrpc.AdminImplBase {
                 stream));
   }
 
-  @Override
-  public void readBackupFile(
+  private void readBackupFile(
       ReadBackupFileRequest request, StreamObserver<ReadBackupFileResponse> answer) {
     Calls.streaming(answer, stream -> BackupCalls.read(nodes.serving(), request, stream));
-  }
-
-  private interface Here<T> {
-    T run(ServingNode node) throws InterruptedException;
-  }
-
-  /// Carried out on the node that leads the meta group, wherever it was asked.
-  private <T> void verb(
-      StreamObserver<T> answer, Here<T> here, Function<AdminGrpc.AdminBlockingStub, T> there) {
-    Calls.unary(
-        answer,
-        () -> {
-          ServingNode node = nodes.serving();
-          return MetaLeader.call(
-              node,
-              () -> here.run(node),
-              (store, deadline) -> there.apply(node.peers().admin(store, deadline)));
-        });
   }
 
   private static Replica replica(ServingNode node, int shard) {

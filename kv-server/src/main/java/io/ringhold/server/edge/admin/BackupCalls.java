@@ -52,10 +52,7 @@ final class BackupCalls {
     if (!request.getClusterId().equals(node.view().state().clusterId())) {
       throw Errors.notReady("node %s belongs to another cluster".formatted(node.name()));
     }
-    if (replica.awaitFresh(new ReadLevel.Linearizable(), Calls.deadline())
-        instanceof Refusal refusal) {
-      throw Errors.refused(refusal);
-    }
+    awaitFresh(replica);
     Checkpoints checkpoints = node.raft().transfers().checkpoints();
     String id = "";
     try {
@@ -86,10 +83,7 @@ final class BackupCalls {
       Arc arc = new Arc(asked.getStart(), asked.getEnd());
       replica.requireOwner(arc);
       // The snapshot can hold a part of the next log entry, which has a later time.
-      if (replica.awaitFresh(new ReadLevel.Linearizable(), Calls.deadline())
-          instanceof Refusal refusal) {
-        throw Errors.refused(refusal);
-      }
+      awaitFresh(replica);
       long atMs = replica.appliedAtMs();
       answer.send(
           OpenBackupResponse.newBuilder()
@@ -118,6 +112,13 @@ final class BackupCalls {
     }
   }
 
+  private static void awaitFresh(Replica replica) throws InterruptedException {
+    if (replica.awaitFresh(new ReadLevel.Linearizable(), Calls.deadline())
+        instanceof Refusal refusal) {
+      throw Errors.refused(refusal);
+    }
+  }
+
   private static void pause(Checkpoints checkpoints, String id)
       throws IOException, InterruptedException {
     var _ = checkpoints.use(id);
@@ -142,18 +143,16 @@ final class BackupCalls {
   static void read(
       ServingNode node, ReadBackupFileRequest request, AnswerStream<ReadBackupFileResponse> answer)
       throws InterruptedException {
+    Checkpoints checkpoints = node.raft().transfers().checkpoints();
     try {
-      node.raft()
-          .transfers()
-          .checkpoints()
-          .read(
-              request.getCheckpoint(),
-              request.getFile(),
-              piece ->
-                  answer.send(
-                      ReadBackupFileResponse.newBuilder()
-                          .setPiece(Responses.wrap(Bytes.wrap(piece)))
-                          .build()));
+      checkpoints.read(
+          request.getCheckpoint(),
+          request.getFile(),
+          piece ->
+              answer.send(
+                  ReadBackupFileResponse.newBuilder()
+                      .setPiece(Responses.wrap(Bytes.wrap(piece)))
+                      .build()));
     } catch (IOException e) {
       throw failure(node, e);
     }

@@ -25,8 +25,12 @@ final class ClusterAnswers {
     return split == null ? 0 : split.spreads() ? Split.missing(state) : 1;
   }
 
+  static ClusterState confirmed(ServingNode node) throws InterruptedException {
+    return MetaLeader.done(node.meta().confirmed(Calls.deadline()));
+  }
+
   static ClusterResponse of(ServingNode node) throws InterruptedException {
-    ClusterState state = MetaLeader.done(node.meta().confirmed(Calls.deadline()));
+    ClusterState state = confirmed(node);
     ClusterResponse.Builder answer =
         ClusterResponse.newBuilder()
             .setCluster(state.cluster())

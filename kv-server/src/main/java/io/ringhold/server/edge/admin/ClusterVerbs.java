@@ -18,7 +18,6 @@ import io.ringhold.server.cluster.Member;
 import io.ringhold.server.cluster.Move;
 import io.ringhold.server.cluster.NextStep;
 import io.ringhold.server.cluster.Verbs;
-import io.ringhold.server.edge.calls.Calls;
 import io.ringhold.server.edge.calls.MetaLeader;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.membership.Groups;
@@ -60,7 +59,7 @@ final class ClusterVerbs {
 
   /// Drained is what is proven: the node says that it holds nothing, and no group names its disk.
   static ChangeResponse remove(ServingNode node, NodeRequest request) throws InterruptedException {
-    ClusterState state = MetaLeader.done(node.meta().confirmed(Calls.deadline()));
+    ClusterState state = ClusterAnswers.confirmed(node);
     Member member = state.node(request.getNode()).orElse(null);
     List<Integer> named =
         member != null && member.state() == Member.State.DRAINING
@@ -130,7 +129,7 @@ final class ClusterVerbs {
   private static RebalanceResponse planned(
       ServingNode node, long epoch, boolean dryRun, Function<Verbs, Decision> verb)
       throws InterruptedException {
-    ClusterState before = MetaLeader.done(node.meta().confirmed(Calls.deadline()));
+    ClusterState before = ClusterAnswers.confirmed(node);
     ClusterState after = dryRun ? tried(before, epoch, verb) : changed(node, epoch, verb);
     List<Long> known = before.moves().open().stream().map(Move::id).toList();
     RebalanceResponse.Builder response =
@@ -228,7 +227,7 @@ final class ClusterVerbs {
   }
 
   /// @throws io.ringhold.server.failure.Failure when it was refused or could not be had
-  static ClusterState changed(ServingNode node, long epoch, Function<Verbs, Decision> verb)
+  private static ClusterState changed(ServingNode node, long epoch, Function<Verbs, Decision> verb)
       throws InterruptedException {
     return MetaLeader.changed(
         node, epoch, state -> verb.apply(Verbs.on(state, System.currentTimeMillis())));

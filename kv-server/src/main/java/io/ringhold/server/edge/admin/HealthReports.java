@@ -12,7 +12,6 @@ import io.ringhold.server.cluster.Member;
 import io.ringhold.server.cluster.Sizes;
 import io.ringhold.server.edge.calls.Calls;
 import io.ringhold.server.membership.NewestState;
-import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.raft.group.ShardGroup;
 import java.util.Arrays;
@@ -27,8 +26,7 @@ import java.util.OptionalLong;
 final class HealthReports {
   private HealthReports() {}
 
-  static HealthResponse of(NodeHolder nodes) throws InterruptedException {
-    ServingNode node = nodes.serving();
+  static HealthResponse of(ServingNode node) throws InterruptedException {
     boolean confirmed =
         new NewestState(node.meta(), node.view(), node.peerCalls()).fetch(Calls.deadline());
     Survey survey = Survey.of(node);
@@ -81,9 +79,9 @@ final class HealthReports {
   private static Sizes sizes(Survey survey) {
     OptionalLong[] bytes = new OptionalLong[survey.state().shards()];
     Arrays.fill(bytes, OptionalLong.empty());
-    survey.byStore().values().stream()
-        .flatMap(status -> status.getReplicasList().stream())
-        .filter(replica -> replica.getRole() == ReplicaStatus.Role.LEADER && replica.hasOwnBytes())
+    survey
+        .leaders()
+        .filter(ReplicaStatus::hasOwnBytes)
         .filter(replica -> replica.getShard() >= 0 && replica.getShard() < bytes.length)
         .forEach(replica -> bytes[replica.getShard()] = OptionalLong.of(replica.getOwnBytes()));
     return new Sizes(List.of(bytes), Sizes.MAX);

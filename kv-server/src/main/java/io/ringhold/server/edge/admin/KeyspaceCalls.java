@@ -14,7 +14,6 @@ import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Decision;
 import io.ringhold.server.cluster.KeyspaceSize;
 import io.ringhold.server.cluster.KeyspaceVerbs;
-import io.ringhold.server.edge.calls.Calls;
 import io.ringhold.server.edge.calls.MetaLeader;
 import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.request.Limits;
@@ -39,14 +38,14 @@ final class KeyspaceCalls {
     List<String> behind = mayServeDropped(node, name);
     Function<KeyspaceVerbs, Decision> verb =
         verbs -> behind.isEmpty() ? create(verbs, request) : nameInUse(name, behind);
-    return answer(changed(node, request.getEpoch(), verb), name);
+    return answer(node, request.getEpoch(), name, verb);
   }
 
   /// The nodes that may still serve a dropped keyspace of this name. They would acknowledge writes
   /// for the new keyspace, and lose them.
   private static List<String> mayServeDropped(ServingNode node, String name)
       throws InterruptedException {
-    ClusterState state = MetaLeader.done(node.meta().confirmed(Calls.deadline()));
+    ClusterState state = ClusterAnswers.confirmed(node);
     return KeyspaceVerbs.wasAvailable(state, name) ? AccessCalls.notTold(node, state) : List.of();
   }
 
@@ -83,12 +82,9 @@ final class KeyspaceCalls {
   static KeyspaceResponse setQuorums(ServingNode node, SetQuorumsRequest request)
       throws InterruptedException {
     Quorums asked = request.getQuorums();
-    return answer(
-        changed(
-            node,
-            request.getEpoch(),
-            verbs -> verbs.setQuorums(request.getName(), asked.getN(), asked.getR(), asked.getW())),
-        request.getName());
+    Function<KeyspaceVerbs, Decision> verb =
+        verbs -> verbs.setQuorums(request.getName(), asked.getN(), asked.getR(), asked.getW());
+    return answer(node, request.getEpoch(), request.getName(), verb);
   }
 
   static ChangeResponse drop(ServingNode node, DropKeyspaceRequest request)
@@ -100,23 +96,17 @@ final class KeyspaceCalls {
 
   static KeyspaceResponse limit(ServingNode node, LimitKeyspaceRequest request)
       throws InterruptedException {
-    return answer(
-        changed(
-            node,
-            request.getEpoch(),
-            verbs ->
-                verbs.limit(
-                    request.getName(), request.getKeyBytesMax(), request.getValueBytesMax())),
-        request.getName());
+    Function<KeyspaceVerbs, Decision> verb =
+        verbs ->
+            verbs.limit(request.getName(), request.getKeyBytesMax(), request.getValueBytesMax());
+    return answer(node, request.getEpoch(), request.getName(), verb);
   }
 
   static KeyspaceResponse setQuota(ServingNode node, SetKeyspaceQuotaRequest request)
       throws InterruptedException {
-    KeyspaceSize quota =
-        new KeyspaceSize(request.getQuota().getBytes(), request.getQuota().getKeys());
-    return answer(
-        changed(node, request.getEpoch(), verbs -> verbs.setQuota(request.getName(), quota)),
-        request.getName());
+    var quota = new KeyspaceSize(request.getQuota().getBytes(), request.getQuota().getKeys());
+    String name = request.getName();
+    return answer(node, request.getEpoch(), name, verbs -> verbs.setQuota(name, quota));
   }
 
   private static ClusterState changed(
@@ -125,7 +115,10 @@ final class KeyspaceCalls {
     return MetaLeader.changed(node, epoch, state -> verb.apply(KeyspaceVerbs.on(state, CEILING)));
   }
 
-  private static KeyspaceResponse answer(ClusterState state, String name) {
+  private static KeyspaceResponse answer(
+      ServingNode node, long epoch, String name, Function<KeyspaceVerbs, Decision> verb)
+      throws InterruptedException {
+    ClusterState state = changed(node, epoch, verb);
     return KeyspaceResponse.newBuilder()
         .setEpoch(state.epoch())
         .setKeyspace(ClusterAnswers.keyspace(state, state.keyspace(name).orElseThrow()))

@@ -19,7 +19,7 @@ import java.util.Objects;
 final class Statuses {
   private Statuses() {}
 
-  static StatusResponse of(NodeHolder nodes) {
+  static StatusResponse.Builder of(NodeHolder nodes) {
     Founding.Introduction self = nodes.introduction();
     StatusResponse.Builder status =
         StatusResponse.newBuilder()
@@ -30,7 +30,7 @@ final class Statuses {
             .setUptimeMs(nodes.uptimeMs());
     ServingNode node = nodes.servingOrNull();
     if (node == null) {
-      return status.setNotReadyReason(nodes.waitingFor()).build();
+      return status.setNotReadyReason(nodes.waitingFor());
     }
     status
         .setReady(true)
@@ -55,7 +55,7 @@ final class Statuses {
             .setProblem(shard.getValue());
       }
     }
-    return status.build();
+    return status;
   }
 
   private static void addAvailable(ServingNode node, StatusResponse.Builder status) {

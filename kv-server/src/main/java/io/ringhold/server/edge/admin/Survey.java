@@ -1,5 +1,6 @@
 package io.ringhold.server.edge.admin;
 
+import com.google.common.collect.Maps;
 import io.grpc.StatusRuntimeException;
 import io.ringhold.api.admin.v1.ReplicaStatus;
 import io.ringhold.api.admin.v1.StatusRequest;
@@ -10,15 +11,15 @@ import io.ringhold.server.cluster.Verbs;
 import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.time.Deadline;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,15 +31,11 @@ public record Survey(ClusterState state, Map<String, StatusResponse> byStore) {
   public static Survey of(ServingNode node) throws InterruptedException {
     ClusterState state = node.view().state();
     Map<String, StatusResponse> answers = new ConcurrentHashMap<>();
-    List<Callable<Void>> asks = new ArrayList<>();
-    for (Member member : state.members()) {
-      if (member.state() != Member.State.REMOVED) {
-        asks.add(() -> {
-          ask(node, member, answers);
-          return null;
-        });
-      }
-    }
+    List<Callable<Object>> asks =
+        state.members().stream()
+            .filter(member -> member.state() != Member.State.REMOVED)
+            .map(member -> Executors.callable(() -> ask(node, member, answers)))
+            .toList();
     try (ExecutorService perNode = Executors.newVirtualThreadPerTaskExecutor()) {
       perNode.invokeAll(asks);
     }
@@ -66,34 +63,25 @@ public record Survey(ClusterState state, Map<String, StatusResponse> byStore) {
   }
 
   Verbs.Facts facts() {
-    List<Integer> leaderless = new ArrayList<>();
-    for (int shard = ClusterState.META; shard < state.shards(); shard++) {
-      int wanted = shard;
-      if (replicas()
-          .noneMatch(r -> r.getShard() == wanted && r.getRole() == ReplicaStatus.Role.LEADER)) {
-        leaderless.add(shard);
-      }
-    }
+    Set<Integer> led = leaders().map(ReplicaStatus::getShard).collect(Collectors.toSet());
     return new Verbs.Facts(
         List.copyOf(byStore.keySet()),
-        byStore.entrySet().stream()
-            .collect(
-                Collectors.toMap(
-                    Map.Entry::getKey,
-                    answer ->
-                        answer.getValue().getReplicasList().stream()
-                            .mapToLong(ReplicaStatus::getTableBytes)
-                            .sum())),
-        byStore.entrySet().stream()
-            .collect(
-                Collectors.toMap(
-                    Map.Entry::getKey, answer -> answer.getValue().getDiskFreeBytes())),
-        leaderless);
+        Maps.transformValues(byStore, Survey::tableBytes),
+        Maps.transformValues(byStore, StatusResponse::getDiskFreeBytes),
+        IntStream.range(ClusterState.META, state.shards())
+            .filter(shard -> !led.contains(shard))
+            .boxed()
+            .toList());
   }
 
-  private Stream<ReplicaStatus> replicas() {
+  private static long tableBytes(StatusResponse answer) {
+    return answer.getReplicasList().stream().mapToLong(ReplicaStatus::getTableBytes).sum();
+  }
+
+  /// The replicas that say that they lead.
+  Stream<ReplicaStatus> leaders() {
     return byStore.values().stream()
-        .filter(Objects::nonNull)
-        .flatMap(answer -> answer.getReplicasList().stream());
+        .flatMap(answer -> answer.getReplicasList().stream())
+        .filter(replica -> replica.getRole() == ReplicaStatus.Role.LEADER);
   }
 }

@@ -17,6 +17,7 @@ import io.ringhold.storage.Checkpoint;
 import io.ringhold.storage.LogPosition;
 import io.ringhold.storage.StorageException;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.UUID;
 
 /// Where other nodes fetch the state of this node's replicas.
@@ -58,10 +59,9 @@ final class CheckpointCalls {
   }
 
   private static OpenCheckpointResponse.File write(CheckpointFile file) {
-    UUID table = file.table();
     return OpenCheckpointResponse.File.newBuilder()
         .setName(file.name())
-        .setTable(table == null ? "" : table.toString())
+        .setTable(Objects.toString(file.table(), ""))
         .setBytes(file.bytes())
         .setChecksum(file.checksum())
         .build();

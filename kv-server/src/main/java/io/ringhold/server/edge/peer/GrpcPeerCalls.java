@@ -36,8 +36,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// What nodes ask of each other to run the cluster, as calls.
-public final class GrpcPeerCalls implements PeerCalls {
+///
+/// @param cluster name of the cluster that this node is configured for
+public record GrpcPeerCalls(String cluster, PeerClients peers) implements PeerCalls {
   private static final Duration SHORT = Duration.ofSeconds(2);
+
+  /// For calls that may be passed on, or wait for a new leader.
+  private static final Duration LONGER = Duration.ofSeconds(6);
 
   /// Long enough for a new replica to catch up with what was written while it was copied.
   private static final Duration CATCHING_UP = Duration.ofSeconds(60);
@@ -47,15 +52,6 @@ public final class GrpcPeerCalls implements PeerCalls {
 
   /// Long enough to read a whole shard.
   private static final Duration COUNTING = Duration.ofMinutes(15);
-
-  private final String cluster;
-  private final PeerClients peers;
-
-  /// @param cluster name of the cluster that this node is configured for
-  public GrpcPeerCalls(String cluster, PeerClients peers) {
-    this.cluster = cluster;
-    this.peers = peers;
-  }
 
   @Override
   public Welcome introduce(String address, Member self, String clusterId) {
@@ -72,12 +68,8 @@ public final class GrpcPeerCalls implements PeerCalls {
             .setFeatureLevel(self.featureLevel())
             .build();
     try {
-      return new Welcome.Heard(
-          ClusterStateCodec.decode(
-              peers
-                  .peerAtAddress(address, Deadline.in(SHORT.multipliedBy(3)))
-                  .introduce(request)
-                  .getState()));
+      var answer = peers.peerAtAddress(address, Deadline.in(LONGER)).introduce(request);
+      return new Welcome.Heard(ClusterStateCodec.decode(answer.getState()));
     } catch (StatusRuntimeException e) {
       return ErrorReader.isFinal(e)
           ? new Welcome.Refused(ErrorReader.reasonAndDescription(e))
@@ -87,15 +79,9 @@ public final class GrpcPeerCalls implements PeerCalls {
 
   @Override
   public void reportDamage(Member self, int shard) {
+    var request = ReportDamageRequest.newBuilder().setStoreId(self.storeId()).setShard(shard);
     try {
-      var _ =
-          peers
-              .peerOfStore(self.storeId(), Deadline.in(SHORT.multipliedBy(3)))
-              .reportDamage(
-                  ReportDamageRequest.newBuilder()
-                      .setStoreId(self.storeId())
-                      .setShard(shard)
-                      .build());
+      var _ = peer(self, LONGER).reportDamage(request.build());
     } catch (StatusRuntimeException _) {
       // Said again in a while.
     }
@@ -103,11 +89,9 @@ public final class GrpcPeerCalls implements PeerCalls {
 
   @Override
   public Optional<ClusterState> newerState(Member from, long knownEpoch) {
+    var request = ReadStateRequest.newBuilder().setKnownEpoch(knownEpoch).build();
     try {
-      ReadStateResponse response =
-          peers
-              .peerOfStore(from.storeId(), Deadline.in(SHORT))
-              .readState(ReadStateRequest.newBuilder().setKnownEpoch(knownEpoch).build());
+      ReadStateResponse response = peer(from, SHORT).readState(request);
       return response.hasState()
           ? Optional.of(ClusterStateCodec.decode(response.getState()))
           : Optional.empty();
@@ -118,12 +102,9 @@ public final class GrpcPeerCalls implements PeerCalls {
 
   @Override
   public NextStep.Replica replica(Member at, int shard, long epoch) {
+    var request = DescribeReplicaRequest.newBuilder().setShard(shard).setEpoch(epoch).build();
     try {
-      DescribeReplicaResponse answer =
-          peers
-              .peerOfStore(at.storeId(), Deadline.in(SHORT))
-              .describeReplica(
-                  DescribeReplicaRequest.newBuilder().setShard(shard).setEpoch(epoch).build());
+      DescribeReplicaResponse answer = peer(at, SHORT).describeReplica(request);
       return switch (answer.getStanding()) {
         case ABSENT -> new NextStep.Replica.Absent();
         case COPYING -> new NextStep.Replica.Copying(answer.getBytesDone(), answer.getBytesTotal());
@@ -140,11 +121,9 @@ public final class GrpcPeerCalls implements PeerCalls {
 
   @Override
   public GroupReport group(Member at, int shard) {
+    var request = DescribeGroupRequest.newBuilder().setShard(shard).build();
     try {
-      DescribeGroupResponse answer =
-          peers
-              .peerOfStore(at.storeId(), Deadline.in(SHORT))
-              .describeGroup(DescribeGroupRequest.newBuilder().setShard(shard).build());
+      DescribeGroupResponse answer = peer(at, SHORT).describeGroup(request);
       return answer.getUnconfirmed().isEmpty()
           ? new GroupReport.Confirmed(
               List.copyOf(answer.getVotersList()),
@@ -153,8 +132,7 @@ public final class GrpcPeerCalls implements PeerCalls {
               answer.hasBytes() ? OptionalLong.of(answer.getBytes()) : OptionalLong.empty())
           : new GroupReport.Unconfirmed(answer.getUnconfirmed());
     } catch (StatusRuntimeException e) {
-      return new GroupReport.Unconfirmed(
-          "node %s: %s".formatted(at.name(), ErrorReader.description(e)));
+      return new GroupReport.Unconfirmed(problem(at, e));
     }
   }
 
@@ -168,7 +146,7 @@ public final class GrpcPeerCalls implements PeerCalls {
             .setKeyspaceId(keyspaceId)
             .build();
     try {
-      var size = peers.peerOfStore(at.storeId(), Deadline.in(COUNTING)).countKeyspace(request);
+      var size = peer(at, COUNTING).countKeyspace(request);
       return Optional.of(new KeyspaceSize(size.getBytes(), size.getKeys()));
     } catch (StatusRuntimeException _) {
       return Optional.empty();
@@ -178,10 +156,7 @@ public final class GrpcPeerCalls implements PeerCalls {
   @Override
   public long freeBytes(Member at) {
     try {
-      return peers
-          .peerOfStore(at.storeId(), Deadline.in(SHORT))
-          .describeDisk(DescribeDiskRequest.getDefaultInstance())
-          .getFreeBytes();
+      return peer(at, SHORT).describeDisk(DescribeDiskRequest.getDefaultInstance()).getFreeBytes();
     } catch (StatusRuntimeException _) {
       return 0;
     }
@@ -234,10 +209,10 @@ public final class GrpcPeerCalls implements PeerCalls {
   private @Nullable String order(
       Member leader, Duration time, Function<PeerGrpc.PeerBlockingStub, String> call) {
     try {
-      String problem = call.apply(peers.peerOfStore(leader.storeId(), Deadline.in(time)));
+      String problem = call.apply(peer(leader, time));
       return problem.isEmpty() ? null : problem;
     } catch (StatusRuntimeException e) {
-      return "node %s: %s".formatted(leader.name(), ErrorReader.description(e));
+      return problem(leader, e);
     }
   }
 
@@ -246,10 +221,18 @@ public final class GrpcPeerCalls implements PeerCalls {
     var request = PassLeadershipRequest.newBuilder().setShard(shard).setToVoter(toPeerId).build();
     return order(
         leader,
-        SHORT.multipliedBy(3),
+        LONGER,
         peer -> {
           var _ = peer.passLeadership(request);
           return "";
         });
+  }
+
+  private PeerGrpc.PeerBlockingStub peer(Member at, Duration time) {
+    return peers.peerOfStore(at.storeId(), Deadline.in(time));
+  }
+
+  private static String problem(Member at, StatusRuntimeException e) {
+    return "node %s: %s".formatted(at.name(), ErrorReader.description(e));
   }
 }

@@ -65,7 +65,7 @@ public final class Introductions implements Founding.Introductions {
   }
 
   private static io.ringhold.api.peer.v1.Roster write(Roster roster) {
-    io.ringhold.api.peer.v1.Roster.Builder written =
+    var written =
         io.ringhold.api.peer.v1.Roster.newBuilder()
             .setCluster(roster.cluster())
             .setClusterId(roster.clusterId())

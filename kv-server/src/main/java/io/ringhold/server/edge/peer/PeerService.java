@@ -1,75 +1,118 @@
 package io.ringhold.server.edge.peer;
 
+import com.google.protobuf.MessageLite;
+import io.grpc.BindableService;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.quarkus.grpc.GrpcService;
-import io.ringhold.api.peer.v1.AskReplicasRequest;
-import io.ringhold.api.peer.v1.AskReplicasResponse;
-import io.ringhold.api.peer.v1.ChangeVotersRequest;
-import io.ringhold.api.peer.v1.ChangeVotersResponse;
-import io.ringhold.api.peer.v1.CloseCheckpointRequest;
-import io.ringhold.api.peer.v1.CloseCheckpointResponse;
+import io.ringhold.api.peer.v1.CandidacyRequest;
+import io.ringhold.api.peer.v1.CandidacyResponse;
 import io.ringhold.api.peer.v1.ConfirmTermsRequest;
 import io.ringhold.api.peer.v1.ConfirmTermsResponse;
-import io.ringhold.api.peer.v1.CountKeyspaceRequest;
-import io.ringhold.api.peer.v1.CountKeyspaceResponse;
-import io.ringhold.api.peer.v1.DescribeDiskRequest;
-import io.ringhold.api.peer.v1.DescribeDiskResponse;
-import io.ringhold.api.peer.v1.DescribeGroupRequest;
-import io.ringhold.api.peer.v1.DescribeGroupResponse;
-import io.ringhold.api.peer.v1.DescribeReplicaRequest;
-import io.ringhold.api.peer.v1.DescribeReplicaResponse;
 import io.ringhold.api.peer.v1.HelloRequest;
 import io.ringhold.api.peer.v1.HelloResponse;
-import io.ringhold.api.peer.v1.IntroduceRequest;
-import io.ringhold.api.peer.v1.IntroduceResponse;
-import io.ringhold.api.peer.v1.OpenCheckpointRequest;
-import io.ringhold.api.peer.v1.OpenCheckpointResponse;
-import io.ringhold.api.peer.v1.PassLeadershipRequest;
-import io.ringhold.api.peer.v1.PassLeadershipResponse;
 import io.ringhold.api.peer.v1.PeerGrpc;
-import io.ringhold.api.peer.v1.ReadCheckpointRequest;
-import io.ringhold.api.peer.v1.ReadCheckpointResponse;
 import io.ringhold.api.peer.v1.ReadIndexRequest;
 import io.ringhold.api.peer.v1.ReadIndexResponse;
-import io.ringhold.api.peer.v1.ReadStateRequest;
-import io.ringhold.api.peer.v1.ReadStateResponse;
-import io.ringhold.api.peer.v1.ReportDamageRequest;
-import io.ringhold.api.peer.v1.ReportDamageResponse;
-import io.ringhold.api.peer.v1.ReportReplicasRequest;
-import io.ringhold.api.peer.v1.ReportReplicasResponse;
 import io.ringhold.api.peer.v1.ScanShardRequest;
 import io.ringhold.api.peer.v1.ScanShardResponse;
-import io.ringhold.api.peer.v1.SplitShardRequest;
-import io.ringhold.api.peer.v1.SplitShardResponse;
+import io.ringhold.server.edge.calls.AnswerStream;
 import io.ringhold.server.edge.calls.Calls;
 import io.ringhold.server.node.NodeHolder;
+import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.raft.replica.ReplicaTransfers;
+import java.util.List;
 
 /// The service for the other nodes of the cluster: which call goes where, and on which thread.
 @GrpcService
-public class PeerService extends PeerGrpc.PeerImplBase {
+public class PeerService implements BindableService {
   private final NodeHolder nodes;
 
   PeerService(NodeHolder nodes) {
     this.nodes = nodes;
   }
 
+  /// Fails when a method of the service is missing here.
   @Override
-  public void hello(HelloRequest request, StreamObserver<HelloResponse> answer) {
+  public ServerServiceDefinition bindService() {
+    var service = ServerServiceDefinition.builder(PeerGrpc.getServiceDescriptor());
+    methods().forEach(service::addMethod);
+    return service.build();
+  }
+
+  private List<ServerMethodDefinition<?, ?>> methods() {
+    return List.of(
+        unary(PeerGrpc.getHelloMethod(), this::hello),
+        unary(PeerGrpc.getConfirmTermsMethod(), this::confirmTerms),
+        unary(PeerGrpc.getReadIndexMethod(), this::readIndex),
+        unary(PeerGrpc.getCandidacyMethod(), PeerService::candidacy),
+        unary(PeerGrpc.getScanShardMethod(), this::scanShard),
+        serving(PeerGrpc.getIntroduceMethod(), DocumentCalls::introduce),
+        serving(PeerGrpc.getReportDamageMethod(), DocumentCalls::reportDamage),
+        serving(PeerGrpc.getReadStateMethod(), DocumentCalls::readState),
+        serving(PeerGrpc.getDescribeReplicaMethod(), MoveCalls::describeReplica),
+        serving(PeerGrpc.getDescribeGroupMethod(), MoveCalls::describeGroup),
+        serving(PeerGrpc.getDescribeDiskMethod(), (node, _) -> MoveCalls.describeDisk(node)),
+        serving(PeerGrpc.getChangeVotersMethod(), MoveCalls::changeVoters),
+        serving(PeerGrpc.getSplitShardMethod(), MoveCalls::splitShard),
+        serving(PeerGrpc.getPassLeadershipMethod(), MoveCalls::passLeadership),
+        serving(PeerGrpc.getCountKeyspaceMethod(), ShardReads::countKeyspace),
+        serving(PeerGrpc.getAskReplicasMethod(), ReplicaCalls::answer),
+        serving(PeerGrpc.getReportReplicasMethod(), ReplicaCalls::reported),
+        serving(
+            PeerGrpc.getCloseCheckpointMethod(),
+            (node, request) -> CheckpointCalls.close(node.raft().transfers(), request)),
+        streaming(PeerGrpc.getOpenCheckpointMethod(), CheckpointCalls::open),
+        streaming(PeerGrpc.getReadCheckpointMethod(), CheckpointCalls::read));
+  }
+
+  private interface Call<Q, A> {
+    A run(ServingNode node, Q request) throws InterruptedException;
+  }
+
+  private interface Transfer<Q, A extends MessageLite> {
+    void run(ReplicaTransfers transfers, Q request, AnswerStream<A> answer)
+        throws InterruptedException;
+  }
+
+  /// Begins on the event loop.
+  private static <Q, A> ServerMethodDefinition<Q, A> unary(
+      MethodDescriptor<Q, A> method, ServerCalls.UnaryMethod<Q, A> call) {
+    return ServerMethodDefinition.create(method, ServerCalls.asyncUnaryCall(call));
+  }
+
+  /// On a virtual thread, and only while the node serves.
+  private <Q, A> ServerMethodDefinition<Q, A> serving(
+      MethodDescriptor<Q, A> method, Call<Q, A> call) {
+    return unary(
+        method, (request, answer) -> Calls.unary(answer, () -> call.run(nodes.serving(), request)));
+  }
+
+  private <Q, A extends MessageLite> ServerMethodDefinition<Q, A> streaming(
+      MethodDescriptor<Q, A> method, Transfer<Q, A> call) {
+    return ServerMethodDefinition.create(
+        method,
+        ServerCalls.asyncServerStreamingCall((request, answer) ->
+            Calls.streaming(
+                answer, stream -> call.run(nodes.serving().raft().transfers(), request, stream))));
+  }
+
+  private void hello(HelloRequest request, StreamObserver<HelloResponse> answer) {
     Calls.unary(answer, () -> Introductions.answer(nodes.introduction()));
   }
 
   /// For nodes of older builds. Stays on the event loop, like the next one: every linearizable read
   /// waits for them.
-  @Override
-  public void confirmTerms(
+  private void confirmTerms(
       ConfirmTermsRequest request, StreamObserver<ConfirmTermsResponse> answer) {
     answer.onNext(new PeerQuestions(nodes).terms(request));
     answer.onCompleted();
   }
 
-  @Override
-  public void readIndex(ReadIndexRequest request, StreamObserver<ReadIndexResponse> answer) {
+  private void readIndex(ReadIndexRequest request, StreamObserver<ReadIndexResponse> answer) {
     var _ =
         new PeerQuestions(nodes)
             .readIndex(request)
@@ -83,98 +126,13 @@ public class PeerService extends PeerGrpc.PeerImplBase {
             });
   }
 
-  @Override
-  public void introduce(IntroduceRequest request, StreamObserver<IntroduceResponse> answer) {
-    Calls.unary(answer, () -> DocumentCalls.introduce(nodes.serving(), request));
+  /// Only the Raft port answers it: see [PeerQuestions].
+  private static void candidacy(
+      CandidacyRequest request, StreamObserver<CandidacyResponse> answer) {
+    ServerCalls.asyncUnimplementedUnaryCall(PeerGrpc.getCandidacyMethod(), answer);
   }
 
-  @Override
-  public void reportDamage(
-      ReportDamageRequest request, StreamObserver<ReportDamageResponse> answer) {
-    Calls.unary(answer, () -> DocumentCalls.reportDamage(nodes.serving(), request));
-  }
-
-  @Override
-  public void readState(ReadStateRequest request, StreamObserver<ReadStateResponse> answer) {
-    Calls.unary(answer, () -> DocumentCalls.readState(nodes.serving(), request));
-  }
-
-  @Override
-  public void describeReplica(
-      DescribeReplicaRequest request, StreamObserver<DescribeReplicaResponse> answer) {
-    Calls.unary(answer, () -> MoveCalls.describeReplica(nodes.serving(), request));
-  }
-
-  @Override
-  public void describeGroup(
-      DescribeGroupRequest request, StreamObserver<DescribeGroupResponse> answer) {
-    Calls.unary(answer, () -> MoveCalls.describeGroup(nodes.serving(), request));
-  }
-
-  @Override
-  public void describeDisk(
-      DescribeDiskRequest request, StreamObserver<DescribeDiskResponse> answer) {
-    Calls.unary(answer, () -> MoveCalls.describeDisk(nodes.serving()));
-  }
-
-  @Override
-  public void countKeyspace(
-      CountKeyspaceRequest request, StreamObserver<CountKeyspaceResponse> answer) {
-    Calls.unary(answer, () -> ShardReads.countKeyspace(nodes.serving(), request));
-  }
-
-  @Override
-  public void changeVoters(
-      ChangeVotersRequest request, StreamObserver<ChangeVotersResponse> answer) {
-    Calls.unary(answer, () -> MoveCalls.changeVoters(nodes.serving(), request));
-  }
-
-  @Override
-  public void splitShard(SplitShardRequest request, StreamObserver<SplitShardResponse> answer) {
-    Calls.unary(answer, () -> MoveCalls.splitShard(nodes.serving(), request));
-  }
-
-  @Override
-  public void passLeadership(
-      PassLeadershipRequest request, StreamObserver<PassLeadershipResponse> answer) {
-    Calls.unary(answer, () -> MoveCalls.passLeadership(nodes.serving(), request));
-  }
-
-  @Override
-  public void askReplicas(AskReplicasRequest request, StreamObserver<AskReplicasResponse> answer) {
-    Calls.unary(answer, () -> ReplicaCalls.answer(nodes.serving(), request));
-  }
-
-  @Override
-  public void reportReplicas(
-      ReportReplicasRequest request, StreamObserver<ReportReplicasResponse> answer) {
-    Calls.unary(answer, () -> ReplicaCalls.reported(nodes.serving(), request));
-  }
-
-  @Override
-  public void scanShard(ScanShardRequest request, StreamObserver<ScanShardResponse> answer) {
+  private void scanShard(ScanShardRequest request, StreamObserver<ScanShardResponse> answer) {
     Calls.reading(answer, request.getBytes(), () -> ShardReads.scanShard(nodes.serving(), request));
-  }
-
-  @Override
-  public void openCheckpoint(
-      OpenCheckpointRequest request, StreamObserver<OpenCheckpointResponse> answer) {
-    Calls.streaming(answer, stream -> CheckpointCalls.open(transfers(), request, stream));
-  }
-
-  @Override
-  public void readCheckpoint(
-      ReadCheckpointRequest request, StreamObserver<ReadCheckpointResponse> answer) {
-    Calls.streaming(answer, stream -> CheckpointCalls.read(transfers(), request, stream));
-  }
-
-  @Override
-  public void closeCheckpoint(
-      CloseCheckpointRequest request, StreamObserver<CloseCheckpointResponse> answer) {
-    Calls.unary(answer, () -> CheckpointCalls.close(transfers(), request));
-  }
-
-  private ReplicaTransfers transfers() {
-    return nodes.serving().raft().transfers();
   }
 }

@@ -10,11 +10,23 @@ import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
-/// Reads the node's certificates, if it shall have some, and whose tokens it believes, before
-/// anybody can connect.
+/// What all parts of the node share: the same [Timing], its certificates if it shall have some, and
+/// whose tokens it believes. They are read before anybody can connect.
 @ApplicationScoped
-public class CertificateSource {
+public class SharedSettings {
+
+  @Produces
+  @Singleton
+  Timing timing(ServerConfig config) {
+    try {
+      return new Timing(config.timeoutScale());
+    } catch (IllegalArgumentException e) {
+      throw exit(e.getMessage(), e);
+    }
+  }
+
   @Produces
   @Singleton
   TokenIssuers issuers(ServerConfig config, Timing timing) {
@@ -32,10 +44,14 @@ public class CertificateSource {
             return new Certificates(
                 Path.of(directory), config.cluster(), Plaintext.of(config.plaintext()), timing);
           } catch (StartRefused e) {
-            System.err.println("ringhold: " + e.why());
-            System.exit(Startup.EXIT_REFUSED);
-            throw new IllegalStateException(e);
+            throw exit(e.why(), e);
           }
         });
+  }
+
+  private static RuntimeException exit(@Nullable String why, Exception cause) {
+    System.err.println("ringhold: " + why);
+    System.exit(Startup.EXIT_REFUSED);
+    return new IllegalStateException(cause);
   }
 }
