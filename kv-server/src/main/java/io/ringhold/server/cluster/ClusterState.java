@@ -68,6 +68,11 @@ public record ClusterState(
     return members.stream().filter(member -> member.storeId().equals(storeId)).findFirst();
   }
 
+  /// Whether the cluster knows this disk, and has it in this state.
+  public boolean has(String storeId, Member.State state) {
+    return store(storeId).filter(member -> member.state() == state).isPresent();
+  }
+
   /// The member that goes by this name now.
   public Optional<Member> node(String name) {
     return belonging().filter(member -> member.name().equals(name)).findFirst();
@@ -186,7 +191,7 @@ public record ClusterState(
     return next(draft -> draft.access = next);
   }
 
-  ClusterState withFeatureLevel(int next) {
+  public ClusterState withFeatureLevel(int next) {
     return next(draft -> draft.featureLevel = next);
   }
 
@@ -196,7 +201,7 @@ public record ClusterState(
   }
 
   private ClusterState next(Consumer<Draft> change) {
-    Draft draft = new Draft(this);
+    Draft draft = new Draft();
     change.accept(draft);
     return new ClusterState(
         cluster,
@@ -216,31 +221,17 @@ public record ClusterState(
   }
 
   /// All that can change.
-  private static final class Draft {
-    private long epoch;
-    private int featureLevel;
-    private List<Member> members;
-    private List<List<String>> placement;
-    private Sharding sharding;
-    private List<String> metaVoters;
-    private List<Keyspace> keyspaces;
-    private Access access;
-    private Moves moves;
-    private @Nullable Split split;
-    private long nextId;
-
-    private Draft(ClusterState before) {
-      epoch = before.epoch + 1;
-      featureLevel = before.featureLevel;
-      members = before.members;
-      placement = before.placement;
-      sharding = before.sharding;
-      metaVoters = before.metaVoters;
-      keyspaces = before.keyspaces;
-      access = before.access;
-      moves = before.moves;
-      split = before.split;
-      nextId = before.nextId;
-    }
+  private final class Draft {
+    private long epoch = ClusterState.this.epoch + 1;
+    private int featureLevel = ClusterState.this.featureLevel;
+    private List<Member> members = ClusterState.this.members;
+    private List<List<String>> placement = ClusterState.this.placement;
+    private Sharding sharding = ClusterState.this.sharding;
+    private List<String> metaVoters = ClusterState.this.metaVoters;
+    private List<Keyspace> keyspaces = ClusterState.this.keyspaces;
+    private Access access = ClusterState.this.access;
+    private Moves moves = ClusterState.this.moves;
+    private @Nullable Split split = ClusterState.this.split;
+    private long nextId = ClusterState.this.nextId;
   }
 }

@@ -79,8 +79,4 @@ public final class Joining {
         .min()
         .orElse(state.featureLevel());
   }
-
-  public static ClusterState raised(ClusterState state, int featureLevel) {
-    return state.withFeatureLevel(featureLevel);
-  }
 }

@@ -13,7 +13,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /// The verbs on keyspaces.
-public final class KeyspaceVerbs {
+public record KeyspaceVerbs(ClusterState state, Ceiling ceiling) {
   private static final Pattern NAME = Pattern.compile("[a-z0-9]([-_a-z0-9]{0,61}[a-z0-9])?");
   private static final int KEYSPACES_MAX = 1_000;
 
@@ -22,14 +22,6 @@ public final class KeyspaceVerbs {
 
   /// Largest key and value that the server takes at all.
   public record Ceiling(int keyBytes, int valueBytes) {}
-
-  private final ClusterState state;
-  private final Ceiling ceiling;
-
-  private KeyspaceVerbs(ClusterState state, Ceiling ceiling) {
-    this.state = state;
-    this.ceiling = ceiling;
-  }
 
   public static KeyspaceVerbs on(ClusterState state, Ceiling ceiling) {
     return new KeyspaceVerbs(state, ceiling);
@@ -146,22 +138,21 @@ public final class KeyspaceVerbs {
     if (name.equals(Keyspace.DEFAULT)) {
       return refused("DEFAULT_KEYSPACE", "the default keyspace cannot be dropped");
     }
-    return state
-        .keyspace(name)
-        .<Decision>map(old ->
+    return ofKeyspace(
+        name,
+        old ->
             new Decision.Accepted(
                 state
                     .withKeyspaces(change(state, old, old.asDropped()), state.nextId())
                     .withAccess(AccessVerbs.withoutKeyspace(state.access(), name))
-                    .asOneChangeOf(state)))
-        .orElseGet(() -> unknown(name));
+                    .asOneChangeOf(state)));
   }
 
   /// @param keyBytesMax 0 = as it was; the same for values
   public Decision limit(String name, int keyBytesMax, int valueBytesMax) {
-    return state
-        .keyspace(name)
-        .map(old -> {
+    return ofKeyspace(
+        name,
+        old -> {
           Keyspace limited =
               new Keyspace(
                   name,
@@ -173,8 +164,7 @@ public final class KeyspaceVerbs {
                   old.full(),
                   old.available());
           return within(limited, change(state, old, limited), state.nextId());
-        })
-        .orElseGet(() -> unknown(name));
+        });
   }
 
   /// With a new quota the keyspace takes puts until it has been counted again.
@@ -187,14 +177,13 @@ public final class KeyspaceVerbs {
           "BUILD_TOO_OLD",
           "some nodes run a version that does not know quotas of keyspaces; upgrade them first");
     }
-    return state
-        .keyspace(name)
-        .map(old ->
+    return ofKeyspace(
+        name,
+        old ->
             old.mode() == Mode.AVAILABLE
                 ? wrongMode(old, Verb.QUOTA_OF_A_KEYSPACE)
                 : replaced(
-                    state, old, old.withQuota(quota, old.full() && quota.equals(old.quota()))))
-        .orElseGet(() -> unknown(name));
+                    state, old, old.withQuota(quota, old.full() && quota.equals(old.quota()))));
   }
 
   /// Changes nothing if somebody has changed the keyspace while it was counted.
@@ -206,6 +195,10 @@ public final class KeyspaceVerbs {
     List<Keyspace> next = change(state, old, changed);
     return new Decision.Accepted(
         next.equals(state.keyspaces()) ? state : state.withKeyspaces(next, state.nextId()));
+  }
+
+  private Decision ofKeyspace(String name, Function<Keyspace, Decision> decide) {
+    return state.keyspace(name).map(decide).orElseGet(() -> unknown(name));
   }
 
   private Decision unknown(String name) {

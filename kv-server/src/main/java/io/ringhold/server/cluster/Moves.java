@@ -2,6 +2,7 @@ package io.ringhold.server.cluster;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// The moves of the cluster and how fast they may go.
 ///
@@ -18,6 +19,11 @@ public record Moves(
   public Moves {
     open = List.copyOf(open);
     ended = List.copyOf(ended);
+  }
+
+  /// The open moves of a shard.
+  public Stream<Move> of(int shard) {
+    return open.stream().filter(move -> move.shard() == shard);
   }
 
   Moves withOpen(List<Move> next) {

@@ -102,8 +102,7 @@ public sealed interface NextStep {
       return new Wait("another move of the shard runs");
     }
     if (!Rebuilding.isRebuild(move)
-        && state.moves().open().stream()
-            .anyMatch(other -> other.shard() == move.shard() && goesFirst(state, other))) {
+        && state.moves().of(move.shard()).anyMatch(other -> goesFirst(state, other))) {
       return new Wait("a damaged replica of the shard is rebuilt first");
     }
     // A move to a silent node loads nobody, and must not hold up those that could go on.
@@ -162,9 +161,10 @@ public sealed interface NextStep {
   /// themselves for one to be taken away, or two pairs would wait for each other.
   private static boolean yields(ClusterState state, Move move) {
     return move.to() == null
-        && state.moves().open().stream()
-            .filter(other -> other.shard() == move.shard() && other.to() != null)
-            .anyMatch(bringing -> !comesBack(state, bringing));
+        && state
+            .moves()
+            .of(move.shard())
+            .anyMatch(other -> other.to() != null && !comesBack(state, other));
   }
 
   /// It brings a replica back that another move has yet to take away.
@@ -282,7 +282,7 @@ public sealed interface NextStep {
   /// order of a move that was called off may still have gone through.
   static NextStep mend(
       ClusterState state, int shard, Group group, Function<String, Replica> replicaOf) {
-    if (state.moves().open().stream().anyMatch(move -> move.shard() == shard && move.isRunning())) {
+    if (state.moves().of(shard).anyMatch(Move::isRunning)) {
       return new Wait("a move of the shard runs");
     }
     return switch (group) {
@@ -354,7 +354,7 @@ public sealed interface NextStep {
   }
 
   private static String name(ClusterState state, @Nullable String storeId) {
-    return storeId == null ? "" : state.nameOf(Objects.requireNonNull(storeId));
+    return storeId == null ? "" : state.nameOf(storeId);
   }
 
   /// The moves that the leader of the meta group has to look after now: all that run, and the first

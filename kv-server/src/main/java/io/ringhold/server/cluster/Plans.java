@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -24,23 +25,17 @@ final class Plans {
   /// The moves that spread the shards evenly over the active members, no more than needed, behind
   /// those that are open; and the meta group over so many of them as it should have.
   static List<Move> even(ClusterState state, String reason, long nowMs) {
-    List<String> metaWill = projectedMeta(state);
-    List<List<String>> shardsWill = projected(state);
-    List<List<String>> will = withMeta(metaWill, shardsWill);
-    List<List<String>> shall = withMeta(meta(state, metaWill), replanned(state, shardsWill));
+    List<List<String>> will = projected(state);
+    List<List<String>> shall =
+        withMeta(meta(state, will.getFirst()), replanned(state, will.subList(1, will.size())));
     List<Node> there =
         state.belonging().map(member -> new Node(member.storeId(), member.zone())).toList();
     List<Move> moves = new ArrayList<>();
-    MovePlanner.moves(new Placement(0, will), new Placement(0, shall), there)
-        .forEach(move ->
-            moves.add(
-                planned(
-                    state.nextId() + moves.size(),
-                    move.shard() + ClusterState.META,
-                    move.from(),
-                    move.to(),
-                    reason,
-                    nowMs)));
+    for (var move : MovePlanner.moves(new Placement(0, will), new Placement(0, shall), there)) {
+      int shard = move.shard() + ClusterState.META;
+      moves.add(
+          planned(state.nextId() + moves.size(), shard, move.from(), move.to(), reason, nowMs));
+    }
     return moves;
   }
 
@@ -121,40 +116,23 @@ final class Plans {
     return new Move(id, shard, from, to, Move.Phase.PLANNED, 0, reason, nowMs, 0);
   }
 
-  /// The placement once all open moves are through.
+  /// The placement once all open moves are through, numbered as by [#withMeta].
   static List<List<String>> projected(ClusterState state) {
-    List<List<String>> will = new ArrayList<>(state.placement());
+    List<List<String>> will = new ArrayList<>(withMeta(state.metaVoters(), state.placement()));
     for (Move move : state.moves().open()) {
-      if (move.shard() != ClusterState.META) {
-        will.set(move.shard(), after(will.get(move.shard()), move));
-      }
-    }
-    return will;
-  }
-
-  static List<String> projectedMeta(ClusterState state) {
-    List<String> will = state.metaVoters();
-    for (Move move : state.moves().open()) {
-      if (move.shard() == ClusterState.META) {
-        will = after(will, move);
-      }
+      int at = move.shard() - ClusterState.META;
+      will.set(at, after(will.get(at), move));
     }
     return will;
   }
 
   /// All that a disk will hold once all open moves are through, the meta group included.
   static List<Integer> projectedShardsOf(ClusterState state, String storeId) {
-    List<Integer> held = new ArrayList<>();
-    if (projectedMeta(state).contains(storeId)) {
-      held.add(ClusterState.META);
-    }
     List<List<String>> will = projected(state);
-    for (int shard = 0; shard < will.size(); shard++) {
-      if (will.get(shard).contains(storeId)) {
-        held.add(shard);
-      }
-    }
-    return held;
+    return IntStream.range(ClusterState.META, state.shards())
+        .filter(shard -> will.get(shard - ClusterState.META).contains(storeId))
+        .boxed()
+        .toList();
   }
 
   /// The disks of a shard after a move: the new one stands where the old one stood.

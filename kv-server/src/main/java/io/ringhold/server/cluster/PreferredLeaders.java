@@ -17,15 +17,11 @@ public final class PreferredLeaders {
     List<String> stores = state.storesOf(shard);
     Stream<String> inService =
         stores.stream()
-            .filter(store -> is(Member.State.ACTIVE, state, store))
+            .filter(store -> state.has(store, Member.State.ACTIVE))
             .filter(store -> !isSwappedOut(state, shard, store));
-    return stores.stream().anyMatch(store -> is(Member.State.MAINTENANCE, state, store))
+    return stores.stream().anyMatch(store -> state.has(store, Member.State.MAINTENANCE))
         ? inService.toList()
         : inService.limit(1).filter(store -> !isBusy(state, store)).toList();
-  }
-
-  private static boolean is(Member.State wanted, ClusterState state, String store) {
-    return state.store(store).filter(member -> member.state() == wanted).isPresent();
   }
 
   private static boolean isBusy(ClusterState state, String store) {
@@ -34,10 +30,9 @@ public final class PreferredLeaders {
 
   /// It passes its leadership on for the swap, and must not get it back before that.
   private static boolean isSwappedOut(ClusterState state, int shard, String store) {
-    return state.moves().open().stream()
-        .anyMatch(move ->
-            move.shard() == shard
-                && move.phase() == Move.Phase.SWAPPING
-                && store.equals(move.from()));
+    return state
+        .moves()
+        .of(shard)
+        .anyMatch(move -> move.phase() == Move.Phase.SWAPPING && store.equals(move.from()));
   }
 }

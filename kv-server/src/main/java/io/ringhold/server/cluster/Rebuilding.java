@@ -37,7 +37,7 @@ public final class Rebuilding {
     }
     // A disk that drains would give the replica up, and not take it back.
     boolean leaves =
-        state.store(storeId).filter(disk -> disk.state() == Member.State.DRAINING).isPresent()
+        state.has(storeId, Member.State.DRAINING)
             && Plans.projectedShardsOf(state, storeId).contains(shard);
     ClusterState planned =
         leaves ? Plans.planned(state, "drain " + state.nameOf(storeId), nowMs) : state;
@@ -48,8 +48,10 @@ public final class Rebuilding {
     String reason = MARK + state.nameOf(storeId);
     // A move that takes the replica away makes a sound one elsewhere, which is as good.
     Move away =
-        state.moves().open().stream()
-            .filter(move -> move.shard() == shard && storeId.equals(move.from()))
+        state
+            .moves()
+            .of(shard)
+            .filter(move -> storeId.equals(move.from()))
             .findFirst()
             .orElse(null);
     List<Move> first =
@@ -95,7 +97,7 @@ public final class Rebuilding {
   }
 
   public static boolean isUnderWay(ClusterState state, int shard) {
-    return state.moves().open().stream().anyMatch(move -> move.shard() == shard && isRebuild(move));
+    return state.moves().of(shard).anyMatch(Rebuilding::isRebuild);
   }
 
   static boolean isRebuild(Move move) {

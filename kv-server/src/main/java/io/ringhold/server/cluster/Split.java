@@ -60,7 +60,7 @@ public record Split(int shard, long border, boolean spreads) {
   /// Why it cannot go on yet; empty when its leader can be told to split it. A move that runs is
   /// waited for: each would fence the other's orders. No other begins meanwhile.
   public Optional<String> obstacle(ClusterState state, Group group) {
-    if (state.moves().open().stream().anyMatch(m -> m.shard() == shard && m.isRunning())) {
+    if (state.moves().of(shard).anyMatch(Move::isRunning)) {
       return Optional.of("a move of the shard runs");
     }
     return switch (group) {

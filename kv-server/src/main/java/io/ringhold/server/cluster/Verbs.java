@@ -13,15 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /// What people and tools may ask of the cluster: each verb looks at the state and the facts and
 /// either makes the next state or says why not.
-public final class Verbs {
-  private final ClusterState state;
-  private final long nowMs;
-
-  private Verbs(ClusterState state, long nowMs) {
-    this.state = state;
-    this.nowMs = nowMs;
-  }
-
+public record Verbs(ClusterState state, long nowMs) {
   public static Verbs on(ClusterState state, long nowMs) {
     return new Verbs(state, nowMs);
   }
@@ -279,7 +271,7 @@ public final class Verbs {
                     "no new disk waits under the name %s; start the node on an empty disk, or name another: kv node replace %s --with NODE",
                     node,
                     node)
-                : refused("UNKNOWN_NODE", "%s", unknown(with));
+                : unknownNode(with);
           }
           List<Integer> held = state.shardsOf(lost.storeId());
           List<Integer> stuck = held.stream().filter(facts.leaderless()::contains).toList();
@@ -412,10 +404,9 @@ public final class Verbs {
 
   public Decision moveShard(int shard, String from, String to) {
     if (shard < ClusterState.META || shard >= state.shards()) {
-      return refused(
-          "UNKNOWN_SHARD", "there is no shard %d; there are 0 to %d", shard, state.shards() - 1);
+      return unknownShard(shard);
     }
-    if (state.moves().open().stream().anyMatch(move -> move.shard() == shard)) {
+    if (state.moves().of(shard).findAny().isPresent()) {
       return refused("MOVE_RUNNING", "a move of shard %s is open already: kv moves", name(shard));
     }
     return ofMember(
@@ -425,8 +416,7 @@ public final class Verbs {
 
   public Decision split(int shard) {
     if (shard < 0 || shard >= state.shards()) {
-      return refused(
-          "UNKNOWN_SHARD", "there is no shard %d; there are 0 to %d", shard, state.shards() - 1);
+      return unknownShard(shard);
     }
     if (!state.allows(Feature.SPLITS)) {
       return refused(
@@ -438,22 +428,28 @@ public final class Verbs {
           "shard %d is being split, and only one shard can be split at a time; try again in a moment",
           state.split().shard());
     }
-    return state.moves().open().stream().anyMatch(move -> move.shard() == shard)
+    return state.moves().of(shard).findAny().isPresent()
         ? refused("MOVE_RUNNING", "a move of shard %d is open; wait for it: kv moves", shard)
         : new Decision.Accepted(Split.half(state, shard));
   }
 
   private Decision ofMember(String node, Function<Member, Decision> decide) {
     Member member = state.node(node).orElse(null);
-    return member == null ? refused("UNKNOWN_NODE", "%s", unknown(node)) : decide.apply(member);
+    return member == null ? unknownNode(node) : decide.apply(member);
   }
 
-  private String unknown(String node) {
-    return "cluster %s has no node %s; it has %s"
-        .formatted(
-            state.cluster(),
-            node,
-            state.belonging().map(Member::name).sorted().collect(Collectors.joining(", ")));
+  private Decision unknownShard(int shard) {
+    return refused(
+        "UNKNOWN_SHARD", "there is no shard %d; there are 0 to %d", shard, state.shards() - 1);
+  }
+
+  private Decision unknownNode(String node) {
+    return refused(
+        "UNKNOWN_NODE",
+        "cluster %s has no node %s; it has %s",
+        state.cluster(),
+        node,
+        state.belonging().map(Member::name).sorted().collect(Collectors.joining(", ")));
   }
 
   public static String name(int shard) {

@@ -18,13 +18,9 @@ final class Ballast {
   private final Path file;
   private volatile boolean there;
 
-  private Ballast(Path file) {
-    this.file = file;
+  Ballast(Path root) {
+    this.file = root.resolve(NAME);
     look();
-  }
-
-  static Ballast in(Path root) {
-    return new Ballast(root.resolve(NAME));
   }
 
   boolean isThere() {

@@ -45,6 +45,11 @@ public final class ChecksummedFile {
     return all.substring(0, end).lines().toList();
   }
 
+  /// Of a line `name=value`.
+  public static String value(String line) {
+    return line.substring(line.indexOf('=') + 1);
+  }
+
   private static String checksum(String text) {
     CRC32C crc = new CRC32C();
     crc.update(text.getBytes(StandardCharsets.UTF_8));

@@ -1,5 +1,7 @@
 package io.ringhold.server.disk;
 
+import static io.ringhold.server.disk.ChecksummedFile.value;
+
 import io.ringhold.storage.io.DiskFileSystem;
 import io.ringhold.storage.io.FileSystem;
 import io.ringhold.storage.io.LockedException;
@@ -139,10 +141,6 @@ public final class DataDirectory implements AutoCloseable {
           "the data directory %s belongs to %s %s, and this node is configured for %s %s. Use the directory that belongs to it"
               .formatted(root, what, value(line), what, wanted));
     }
-  }
-
-  private static String value(String line) {
-    return line.substring(line.indexOf('=') + 1);
   }
 
   private static String newStoreId() {

@@ -44,7 +44,7 @@ public final class DiskGuard {
     this.root = root;
     this.disk = disk;
     this.freeBytesMin = freeBytesMin;
-    this.ballast = Ballast.in(root);
+    this.ballast = new Ballast(root);
     this.freeBytes = disk.getUsableSpace();
   }
 

@@ -1,24 +1,22 @@
 package io.ringhold.server.disk;
 
+import io.ringhold.server.time.Periodic;
 import java.io.IOException;
 import java.lang.System.Logger;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 
 /// Does what a node can do itself about a disk that fills: says so, and at the critical mark gives
 /// up the ballast and its leaderships. Its followers' disks may have room.
 public final class DiskWatch implements AutoCloseable {
   private static final Logger LOG = System.getLogger(DiskWatch.class.getName());
-  private static final long PERIOD_MS = 1_000;
+  private static final Duration PERIOD = Duration.ofSeconds(1);
 
   /// A leadership that came back is not thrown back at once.
   private static final int CRITICAL_LOOKS_PER_RELIEF = 30;
 
   private final DiskGuard guard;
   private final Runnable relief;
-  private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(Thread.ofVirtual().name("disk-watch").factory());
+  private final Periodic timer = new Periodic(Thread.ofVirtual().name("disk-watch"));
   private DiskGuard.Level level = DiskGuard.Level.ENOUGH;
   private int criticalLooks;
 
@@ -29,7 +27,7 @@ public final class DiskWatch implements AutoCloseable {
   }
 
   public void start() {
-    var _ = timer.scheduleWithFixedDelay(this::look, 0, PERIOD_MS, TimeUnit.MILLISECONDS);
+    timer.every(Duration.ZERO, PERIOD, this::look);
   }
 
   void look() {
@@ -69,6 +67,6 @@ public final class DiskWatch implements AutoCloseable {
 
   @Override
   public void close() {
-    timer.shutdownNow();
+    timer.close();
   }
 }

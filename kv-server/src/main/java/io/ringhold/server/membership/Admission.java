@@ -7,24 +7,18 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 
 /// How a node with an empty disk comes into a cluster that exists already: it introduces itself to
 /// nodes whose addresses it was given, and waits until it is let in.
-public final class Admission {
+///
+/// @param seeds host:port of the gRPC services of nodes of the cluster
+public record Admission(Member self, List<String> seeds, PeerCalls peerCalls) {
   private static final Logger LOG = System.getLogger(Admission.class.getName());
   private static final Duration ASK_AGAIN = Duration.ofMillis(500);
   private static final int ASKS_PER_REPORT = 20;
 
-  private final Member self;
-  private final List<String> seeds;
-  private final PeerCalls peerCalls;
-
-  /// @param seeds host:port of the gRPC services of nodes of the cluster
-  public Admission(Member self, List<String> seeds, PeerCalls peerCalls) {
-    this.self = self;
-    this.seeds = List.copyOf(seeds);
-    this.peerCalls = peerCalls;
+  public Admission {
+    seeds = List.copyOf(seeds);
   }
 
   /// Blocks until the cluster counts this disk among its own.
@@ -33,11 +27,10 @@ public final class Admission {
     for (long asked = 0; ; asked++) {
       switch (peerCalls.introduce(seeds.get((int) (asked % seeds.size())), self, "")) {
         case PeerCalls.Welcome.Heard(var state) -> {
-          Optional<Member> me = state.store(self.storeId());
-          if (me.filter(Member::belongs).isPresent()) {
+          if (state.store(self.storeId()).filter(Member::belongs).isPresent()) {
             return state;
           }
-          why = waitsFor(state, me);
+          why = waitsFor(state);
         }
         case PeerCalls.Welcome.Refused(var reason) -> throw new StartRefused(reason);
         case PeerCalls.Welcome.Silent(var reason) -> why = reason;
@@ -49,8 +42,8 @@ public final class Admission {
     }
   }
 
-  private String waitsFor(ClusterState state, Optional<Member> me) throws StartRefused {
-    if (me.filter(m -> m.state() == Member.State.REMOVED).isPresent()) {
+  private String waitsFor(ClusterState state) throws StartRefused {
+    if (state.has(self.storeId(), Member.State.REMOVED)) {
       throw new StartRefused(removed(state, self));
     }
     String known = state.node(self.name()).map(Member::storeId).orElse("?");

@@ -18,16 +18,10 @@ import java.util.List;
 
 /// Deletes the keys of dropped keyspaces, a page at a time, on the nodes that lead their shards.
 /// Never done for good: a node that had not heard of the drop may still have taken a write.
-final class DroppedKeyspaces {
+record DroppedKeyspaces(RaftNode raft) {
   private static final int ROWS = 256;
   private static final int BYTES = 256 * 1024;
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
-
-  private final RaftNode raft;
-
-  DroppedKeyspaces(RaftNode raft) {
-    this.raft = raft;
-  }
 
   /// One page of each dropped keyspace in each shard that is led here.
   void sweep(ClusterState state) throws InterruptedException {

@@ -22,7 +22,11 @@ import java.util.stream.Collectors;
 /// of its disk, then writes the roster. The others wait until somebody has a roster, and adopt it
 /// if it names their disk. There is one founder, so there is one roster; a node whose disk is not
 /// in it was wiped or is foreign, and comes in by [Admission] or not at all.
-public final class Founding {
+public record Founding(
+    Founding.Plan plan,
+    DataDirectory data,
+    Founding.Introductions introductions,
+    ClusterInfo clusterInfo) {
   private static final Logger LOG = System.getLogger(Founding.class.getName());
   private static final Duration ASK_AGAIN = Duration.ofMillis(200);
   private static final int ASKS_PER_REPORT = 50;
@@ -66,19 +70,6 @@ public final class Founding {
     boolean founds() {
       return members.getFirst().name().equals(node);
     }
-  }
-
-  private final Plan plan;
-  private final DataDirectory data;
-  private final Introductions introductions;
-  private final ClusterInfo clusterInfo;
-
-  public Founding(
-      Plan plan, DataDirectory data, Introductions introductions, ClusterInfo clusterInfo) {
-    this.plan = plan;
-    this.data = data;
-    this.introductions = introductions;
-    this.clusterInfo = clusterInfo;
   }
 
   /// Blocks until the cluster is founded. Empty when it was founded without this disk, which must

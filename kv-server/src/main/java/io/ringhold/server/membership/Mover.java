@@ -41,23 +41,16 @@ public final class Mover implements AutoCloseable {
 
   /// Where tests stop a mover, as a kill would.
   public interface Seam {
-    void before(NextStep step);
+    default void before(NextStep step) {}
 
-    void after(NextStep step);
+    default void after(NextStep step) {}
 
     /// How large a shard may be.
     default long shardBytesMax() {
       return Sizes.MAX;
     }
 
-    Seam NONE =
-        new Seam() {
-          @Override
-          public void before(NextStep step) {}
-
-          @Override
-          public void after(NextStep step) {}
-        };
+    Seam NONE = new Seam() {};
   }
 
   private record Order(int shard, String leader) {}
@@ -323,12 +316,7 @@ public final class Mover implements AutoCloseable {
 
   private void raiseFeatureLevel(ClusterState state) throws InterruptedException {
     int common = Joining.commonFeatureLevel(state);
-    if (common > state.featureLevel()
-        && meta.change(
-                Optional.of(state.epoch()),
-                now -> new Decision.Accepted(Joining.raised(now, common)),
-                Deadline.in(TIMEOUT))
-            instanceof MetaGroup.Result.Done) {
+    if (common > state.featureLevel() && write(state, state.withFeatureLevel(common))) {
       LOG.log(Level.INFO, "every node understands feature level {0}: it is on now", common);
     }
   }

@@ -360,7 +360,7 @@ public final class NodeReconciler implements AutoCloseable {
   }
 
   private boolean comes(ClusterState state, int shard) {
-    return state.moves().open().stream().anyMatch(move -> move.shard() == shard && brings(move));
+    return state.moves().of(shard).anyMatch(this::brings);
   }
 
   /// A replica to this disk.
@@ -413,16 +413,12 @@ public final class NodeReconciler implements AutoCloseable {
 
   /// Whether a person works on this node.
   public boolean isInMaintenance() {
-    return is(Member.State.MAINTENANCE);
+    return view.state().has(self.storeId(), Member.State.MAINTENANCE);
   }
 
   /// Whether the cluster has removed this disk.
   public boolean isRemoved() {
-    return is(Member.State.REMOVED);
-  }
-
-  private boolean is(Member.State state) {
-    return view.state().store(self.storeId()).filter(me -> me.state() == state).isPresent();
+    return view.state().has(self.storeId(), Member.State.REMOVED);
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.ringhold.server.membership;
 
+import static io.ringhold.server.disk.ChecksummedFile.value;
+
 import io.ringhold.ring.Node;
 import io.ringhold.ring.Placement;
 import io.ringhold.ring.PlacementPlanner;
@@ -89,19 +91,13 @@ public record Roster(
   /// The Raft groups that have a replica on a node, the meta group first.
   public List<ShardGroup> groupsOf(String node) {
     List<List<String>> replicas = placement().replicas();
+    List<String> metaVoters = metaVoters().stream().map(Entry::name).toList();
     List<ShardGroup> groups = new ArrayList<>();
-    if (metaVoters().stream().anyMatch(voter -> voter.name().equals(node))) {
-      groups.add(
-          new ShardGroup(
-              ShardGroup.META,
-              groupId(ShardGroup.META),
-              metaVoters().stream().map(voter -> member(voter.name())).toList()));
-    }
-    for (int shard = 0; shard < shards; shard++) {
-      if (replicas.get(shard).contains(node)) {
+    for (int shard = ShardGroup.META; shard < shards; shard++) {
+      List<String> names = shard == ShardGroup.META ? metaVoters : replicas.get(shard);
+      if (names.contains(node)) {
         groups.add(
-            new ShardGroup(
-                shard, groupId(shard), replicas.get(shard).stream().map(this::member).toList()));
+            new ShardGroup(shard, groupId(shard), names.stream().map(this::member).toList()));
       }
     }
     return groups;
@@ -161,9 +157,5 @@ public record Roster(
             Integer.parseInt(value(lines.get(3))),
             Integer.parseInt(value(lines.get(4))),
             nodes));
-  }
-
-  private static String value(String line) {
-    return line.substring(line.indexOf('=') + 1);
   }
 }

@@ -35,6 +35,7 @@ import io.ringhold.server.raft.replica.ReplicaTransfers;
 import io.ringhold.server.raft.replica.ReplicaWork;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.time.Deadline;
+import io.ringhold.server.time.Periodic;
 import io.ringhold.server.time.Timing;
 import io.ringhold.server.tls.Certificates;
 import io.ringhold.server.transfer.Checkpoints;
@@ -55,6 +56,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -99,9 +101,10 @@ public final class RaftNode implements AutoCloseable {
   private final TermConfirmation confirmation;
   private final PeerClocks clocks;
   private final Elections elections;
-  private final LeadershipWatchdog watchdog;
   private final LeaderBalancer balancer;
-  private final ReplicaSupervisor supervisor;
+  private final Periodic watching = periodic("leadership-watchdog");
+  private final Periodic balancing = periodic("leader-balancer");
+  private final Periodic supervising = periodic("replica-supervisor");
   private final ExecutorService aside =
       Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("replica-", 0).factory());
   private final ReplicaWork work;
@@ -179,7 +182,7 @@ public final class RaftNode implements AutoCloseable {
     var returning = new ReturningPeers(server, options.timing());
     this.clocks =
         new PeerClocks(peers, clock, options.timing(), this::neighbours, returning::heard);
-    this.watchdog =
+    var watchdog =
         new LeadershipWatchdog(
             this::replicas,
             leaderships,
@@ -189,7 +192,7 @@ public final class RaftNode implements AutoCloseable {
             returning,
             fitness,
             elections);
-    this.balancer = new LeaderBalancer(this::replicas, leaderships, timing(), peers);
+    this.balancer = new LeaderBalancer(leaderships, timing(), peers);
     this.work =
         new ReplicaWork(
             engine,
@@ -208,13 +211,17 @@ public final class RaftNode implements AutoCloseable {
                 this.transfers.checkpoints(),
                 feature -> feature.isOnAt(featureLevel),
                 this::splitOff));
-    this.locals = new LocalReplicas(group -> new LocalReplica(group, work, this.transfers, aside));
-    this.supervisor = new ReplicaSupervisor(this::replicas, options.logs(), options.timing());
+    this.locals = new LocalReplicas(group -> new LocalReplica(group, work, aside));
+    var supervisor = new ReplicaSupervisor(options.logs());
     server.start();
     clocks.start();
-    watchdog.start();
-    balancer.start();
-    supervisor.start();
+    watching.every(timing().watchdogPeriod(), watchdog::look);
+    balancing.every(timing().replicaPeriod(), () -> replicas().forEach(balancer::check));
+    supervising.every(timing().replicaPeriod(), () -> replicas().forEach(supervisor::look));
+  }
+
+  private static Periodic periodic(String thread) {
+    return new Periodic(Thread.ofPlatform().name(thread).daemon());
   }
 
   private StateMachine stateMachine(RaftGroupId groupId) {
@@ -375,16 +382,18 @@ public final class RaftNode implements AutoCloseable {
 
   /// Lets Ratis cut the log of a shard behind what is flushed.
   public void cutLog(String storeName) {
-    replicas().stream()
-        .filter(replica -> ShardGroup.storeName(replica.shard()).equals(storeName))
+    replicasIn(storeName)
         .forEach(replica -> Thread.startVirtualThread(() -> takeSnapshot(replica)));
   }
 
   /// The store of a shard has failed in the background.
   public void storeFailed(String storeName, Throwable cause) {
-    replicas().stream()
-        .filter(replica -> ShardGroup.storeName(replica.shard()).equals(storeName))
-        .forEach(replica -> replica.incarnation().failed(cause));
+    replicasIn(storeName).forEach(replica -> replica.incarnation().failed(cause));
+  }
+
+  private Stream<Replica> replicasIn(String storeName) {
+    return replicas().stream()
+        .filter(replica -> ShardGroup.storeName(replica.shard()).equals(storeName));
   }
 
   /// Flushes all replicas of this node and cuts their logs; blocks until it is done.
@@ -454,8 +463,8 @@ public final class RaftNode implements AutoCloseable {
   /// Leads nothing any more when it returns, as far as other replicas are able to take over; at
   /// most a few seconds.
   public void handOverLeaderships() {
-    watchdog.close();
-    balancer.close();
+    watching.close();
+    balancing.close();
     leaderships.handOverAll(replicas());
   }
 
@@ -472,9 +481,9 @@ public final class RaftNode implements AutoCloseable {
   /// is left to end with the process.
   @Override
   public void close() {
-    watchdog.close();
-    balancer.close();
-    supervisor.close();
+    watching.close();
+    balancing.close();
+    supervising.close();
     var _ = aside.shutdownNow();
     transfers.close();
     confirmation.close();

@@ -31,14 +31,6 @@ public sealed interface Answer {
       this(key, value, version, expiresAtMs, leased, List.of());
     }
 
-    public Row(Bytes key, Bytes value, long version, long expiresAtMs) {
-      this(key, value, version, expiresAtMs, false);
-    }
-
-    public Row(Bytes key, Bytes value, long version) {
-      this(key, value, version, Versioned.NEVER);
-    }
-
     /// Of its key and all its values.
     public long bytes() {
       long bytes = (long) key.length() + value.length();

@@ -4,6 +4,7 @@ import io.ringhold.bytes.Bytes;
 import io.ringhold.ring.Arc;
 import io.ringhold.storage.entry.Entry;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -52,9 +53,7 @@ record Attachment(
       leases.encode(out.put(WITH_LEASES));
     }
     out.put(encoded);
-    byte[] exact = new byte[out.position()];
-    out.flip().get(exact);
-    return Bytes.wrap(exact);
+    return Bytes.wrap(Arrays.copyOf(out.array(), out.position()));
   }
 
   /// @param shard whose state it is now: a new shard finds its own arc in what it was split from

@@ -49,10 +49,7 @@ public record Change(
             | (leased ? LEASED : 0)
             | (knowsOld ? KNOWS_OLD : 0)
             | (old != null ? HAS_OLD : 0);
-    int bytes = 1 + 3 * Long.BYTES;
-    for (Bytes part : parts) {
-      bytes += Integer.BYTES + part.length();
-    }
+    int bytes = 1 + 3 * Long.BYTES + parts.size() * Integer.BYTES + (int) bytes();
     ByteBuffer out =
         ByteBuffer.allocate(bytes)
             .put((byte) flags)

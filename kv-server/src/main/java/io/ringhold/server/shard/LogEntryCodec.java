@@ -5,8 +5,10 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /// Bytes of a [LogEntry], as drawn in `docs/formats.md`; the Raft log frames and checksums them.
@@ -86,9 +88,7 @@ public final class LogEntryCodec {
     }
     out.putLong(entry.timestampMs()).putInt(entry.commands().size());
     entry.commands().forEach(command -> encode(command, out));
-    byte[] encoded = new byte[out.position()];
-    out.flip().get(encoded);
-    return encoded;
+    return Arrays.copyOf(out.array(), out.position());
   }
 
   private static void encode(Command command, ByteBuffer out) {
@@ -194,22 +194,16 @@ public final class LogEntryCodec {
             ? new LogEntry.Clocks(in.getLong(), in.getLong(), in.getLong())
             : null;
     long timestampMs = in.getLong();
-    int count = length(in);
-    List<Command> commands = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      commands.add(decodeCommand(in));
-    }
+    List<Command> commands = getList(in, () -> decodeCommand(in));
     return new LogEntry(timestampMs, commands, format != FORMAT, clocks);
   }
 
   private static Command decodeCommand(ByteBuffer in) {
     byte kind = in.get();
     return switch (kind) {
-      case WRITE -> new Command.Write(null, decodeOperations(in));
-      case WRITE_WITH_IDENTITY -> {
-        RequestIdentity identity = decodeIdentity(in);
-        yield new Command.Write(identity, decodeOperations(in));
-      }
+      case WRITE -> new Command.Write(null, getList(in, () -> decodeOperation(in)));
+      case WRITE_WITH_IDENTITY ->
+          new Command.Write(decodeIdentity(in), getList(in, () -> decodeOperation(in)));
       case DIGEST_MARK -> new Command.DigestMark();
       case RENEW -> new Command.Renew(getBytes(in), in.getLong());
       case KEEP_HISTORY -> getLimits(in);
@@ -220,18 +214,18 @@ public final class LogEntryCodec {
               in.getInt(),
               new UUID(in.getLong(), in.getLong()),
               in.getLong(),
-              decodeVoters(in));
+              getList(in, () -> new Command.Voter(getText(in), getText(in))));
       default -> throw new IllegalArgumentException("unknown command kind " + kind);
     };
   }
 
-  private static List<Command.Voter> decodeVoters(ByteBuffer in) {
+  private static <T> List<T> getList(ByteBuffer in, Supplier<T> next) {
     int count = length(in);
-    List<Command.Voter> voters = new ArrayList<>(count);
+    List<T> all = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
-      voters.add(new Command.Voter(getText(in), getText(in)));
+      all.add(next.get());
     }
-    return voters;
+    return all;
   }
 
   private static String getText(ByteBuffer in) {
@@ -242,15 +236,6 @@ public final class LogEntryCodec {
     byte[] clientId = new byte[RequestIdentity.CLIENT_ID_BYTES];
     in.get(clientId);
     return new RequestIdentity(Bytes.wrap(clientId), in.getLong(), in.getLong(), in.getLong());
-  }
-
-  private static List<Operation> decodeOperations(ByteBuffer in) {
-    int count = length(in);
-    List<Operation> operations = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      operations.add(decodeOperation(in));
-    }
-    return operations;
   }
 
   private static Operation decodeOperation(ByteBuffer in) {

@@ -13,16 +13,19 @@ final class OutcomeCodec {
   private OutcomeCodec() {}
 
   static byte[] encode(Outcome outcome) {
-    ByteBuffer out = ByteBuffer.allocate(bytes(outcome));
-    encode(outcome, out);
-    return out.array();
-  }
-
-  private static int bytes(Outcome outcome) {
     return switch (outcome) {
-      case Outcome.Written(var _, var _, var existed) ->
-          1 + RECEIPT_BYTES + Long.BYTES + Short.BYTES + existed.size();
-      case Outcome.ConditionFailed _ -> 1 + RECEIPT_BYTES + Short.BYTES + Long.BYTES;
+      case Outcome.Written(var receipt, var firstVersion, var existed) -> {
+        byte[] bytes = new byte[1 + RECEIPT_BYTES + Long.BYTES + Short.BYTES + existed.size()];
+        ByteBuffer out = begin(bytes, WRITTEN, receipt);
+        out.putLong(firstVersion).putShort((short) existed.size());
+        existed.forEach(e -> out.put((byte) (e ? 1 : 0)));
+        yield bytes;
+      }
+      case Outcome.ConditionFailed(var receipt, var operation, var currentVersion) -> {
+        byte[] bytes = new byte[1 + RECEIPT_BYTES + Short.BYTES + Long.BYTES];
+        begin(bytes, CONDITION_FAILED, receipt).putShort((short) operation).putLong(currentVersion);
+        yield bytes;
+      }
       case Outcome.SessionExpired _,
           Outcome.ClockAhead _,
           Outcome.Marked _,
@@ -33,29 +36,9 @@ final class OutcomeCodec {
     };
   }
 
-  private static void encode(Outcome outcome, ByteBuffer out) {
-    switch (outcome) {
-      case Outcome.Written(var receipt, var firstVersion, var existed) -> {
-        encode(receipt, out.put(WRITTEN));
-        out.putLong(firstVersion).putShort((short) existed.size());
-        existed.forEach(e -> out.put((byte) (e ? 1 : 0)));
-      }
-      case Outcome.ConditionFailed(var receipt, var operation, var currentVersion) -> {
-        encode(receipt, out.put(CONDITION_FAILED));
-        out.putShort((short) operation).putLong(currentVersion);
-      }
-      case Outcome.SessionExpired _,
-          Outcome.ClockAhead _,
-          Outcome.Marked _,
-          Outcome.Fenced _,
-          Outcome.Refused _,
-          Outcome.Indeterminate _ ->
-          throw new IllegalArgumentException("not remembered: " + outcome);
-    }
-  }
-
-  private static void encode(Receipt receipt, ByteBuffer out) {
-    out.putInt(receipt.shard()).putLong(receipt.term()).putLong(receipt.index());
+  private static ByteBuffer begin(byte[] bytes, byte kind, Receipt receipt) {
+    ByteBuffer out = ByteBuffer.wrap(bytes).put(kind);
+    return out.putInt(receipt.shard()).putLong(receipt.term()).putLong(receipt.index());
   }
 
   static Outcome decode(ByteBuffer in) {

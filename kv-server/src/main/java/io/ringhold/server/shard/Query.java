@@ -14,9 +14,5 @@ public sealed interface Query {
   ///
   /// @param arc of the shard, as whoever asks knows it. Other keys are left out; when the shard has
   ///   less than that, the page is refused
-  record Scan(KeyRange range, Direction direction, int rows, int bytes, Arc arc) implements Query {
-    public Scan(KeyRange range, Direction direction, int rows, int bytes) {
-      this(range, direction, rows, bytes, Arc.ALL);
-    }
-  }
+  record Scan(KeyRange range, Direction direction, int rows, int bytes, Arc arc) implements Query {}
 }

@@ -1,5 +1,6 @@
 package io.ringhold.server.transfer;
 
+import io.ringhold.server.disk.Trees;
 import io.ringhold.storage.Checkpoint;
 import io.ringhold.storage.LogPosition;
 import io.ringhold.storage.Shard;
@@ -16,18 +17,11 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /// Brings a checkpoint of another node here, as far as it is not here already.
-public final class CheckpointFetch {
+///
+/// @param bytesReceived counts what came over the network
+public record CheckpointFetch(CheckpointSource source, LongAdder bytesReceived) {
   /// Room that a transfer leaves on the disk.
   private static final long FREE_BYTES_MIN = 64L << 20;
-
-  private final CheckpointSource source;
-  private final LongAdder bytesReceived;
-
-  /// @param bytesReceived counts what came over the network
-  public CheckpointFetch(CheckpointSource source, LongAdder bytesReceived) {
-    this.source = source;
-    this.bytesReceived = bytesReceived;
-  }
 
   /// @param indexMin the least that the checkpoint must hold
   public record Wanted(String node, int shard, UUID group, long indexMin) {}

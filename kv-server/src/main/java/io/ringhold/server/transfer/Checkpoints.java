@@ -1,5 +1,7 @@
 package io.ringhold.server.transfer;
 
+import io.ringhold.server.disk.Trees;
+import io.ringhold.server.time.Periodic;
 import io.ringhold.storage.Checkpoint;
 import io.ringhold.storage.LogPosition;
 import io.ringhold.storage.Shard;
@@ -18,9 +20,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +35,7 @@ public final class Checkpoints implements AutoCloseable {
   /// A reader that was not heard of for so long has gone.
   static final Duration IDLE_MAX = Duration.ofSeconds(60);
 
-  private static final long SWEEP_EVERY_MS = 10_000;
+  private static final Duration SWEEP_EVERY = Duration.ofSeconds(10);
 
   private final Path root;
   private final Throttle throttle;
@@ -44,8 +43,7 @@ public final class Checkpoints implements AutoCloseable {
   private final Maker maker;
   private final Map<String, Kept> kept = new ConcurrentHashMap<>();
   private final LongAdder bytesSent = new LongAdder();
-  private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(Thread.ofVirtual().name("checkpoints").factory());
+  private final Periodic timer = new Periodic(Thread.ofVirtual().name("checkpoints"));
 
   /// Makes a checkpoint. A seam: tests make one that lies.
   public interface Maker {
@@ -87,9 +85,7 @@ public final class Checkpoints implements AutoCloseable {
     this.maker = maker;
     Trees.delete(root);
     Files.createDirectories(root);
-    var _ =
-        timer.scheduleWithFixedDelay(
-            this::sweep, SWEEP_EVERY_MS, SWEEP_EVERY_MS, TimeUnit.MILLISECONDS);
+    timer.every(SWEEP_EVERY, this::sweep);
   }
 
   /// A checkpoint that is kept already and reaches far enough, so that a transfer that begins again
@@ -229,7 +225,7 @@ public final class Checkpoints implements AutoCloseable {
 
   @Override
   public void close() {
-    timer.shutdownNow();
+    timer.close();
     kept.values().forEach(Checkpoints::delete);
     kept.clear();
   }

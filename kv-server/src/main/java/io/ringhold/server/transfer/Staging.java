@@ -1,7 +1,10 @@
 package io.ringhold.server.transfer;
 
+import static io.ringhold.server.disk.ChecksummedFile.value;
+
 import io.ringhold.server.disk.ChecksummedFile;
 import io.ringhold.server.disk.StartRefused;
+import io.ringhold.server.disk.Trees;
 import io.ringhold.storage.Checkpoint;
 import io.ringhold.storage.Engine;
 import io.ringhold.storage.LogPosition;
@@ -19,7 +22,6 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Where the checkpoint of one shard arrives, on the file system of the stores.
@@ -95,7 +97,7 @@ public final class Staging {
     }
     Files.createDirectories(arrived);
     Set<String> wanted = list.files().stream().map(Staging::key).collect(Collectors.toSet());
-    for (Path file : children(arrived)) {
+    for (Path file : Trees.children(arrived)) {
       if (!wanted.contains(file.getFileName().toString())) {
         Files.delete(file);
       }
@@ -233,7 +235,7 @@ public final class Staging {
   /// Deletes what arrived; for a transfer that is over.
   public void clear() throws IOException {
     if (Files.exists(root) && !Files.exists(commit)) {
-      for (Path child : children(root)) {
+      for (Path child : Trees.children(root)) {
         if (!child.equals(installed)) {
           Trees.delete(child);
         }
@@ -261,16 +263,6 @@ public final class Staging {
       return null;
     } catch (StartRefused e) {
       throw new IOException(e.why());
-    }
-  }
-
-  private static String value(String line) {
-    return line.substring(line.indexOf('=') + 1);
-  }
-
-  private static List<Path> children(Path directory) throws IOException {
-    try (Stream<Path> children = Files.list(directory)) {
-      return children.toList();
     }
   }
 

@@ -123,7 +123,7 @@ class JoiningTest {
     ClusterState all =
         introduced(introduced(mixed, build("b", "b2", "1.0", 1)), build("b", disk("b"), "2.0", 2));
     assertThat(Joining.commonFeatureLevel(all)).isEqualTo(2);
-    ClusterState raised = Joining.raised(all, 2);
+    ClusterState raised = all.withFeatureLevel(2);
     refuses("BUILD_TOO_OLD", raised, build("a", disk("a"), "1.0", 1));
     refuses("BUILD_TOO_OLD", raised, build("c", disk("c"), "1.0", 1));
     refuses("BUILD_TOO_OLD", raised, build("b", "b2", "1.0", 1));

@@ -111,6 +111,7 @@ class SplitRulesTest {
     ClusterState planned = rebalanced(state);
     Map<String, Long> replicas =
         Plans.projected(planned).stream()
+            .skip(1) // the meta group
             .flatMap(List::stream)
             .collect(Collectors.groupingBy(store -> store, Collectors.counting()));
     int mean = shards * 3 / 64;

@@ -8,7 +8,6 @@ import io.ringhold.bytes.Bytes;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Decision;
 import io.ringhold.server.cluster.Feature;
-import io.ringhold.server.cluster.Joining;
 import io.ringhold.server.cluster.Move;
 import io.ringhold.server.cluster.Verbs;
 import io.ringhold.server.raft.group.ShardGroup;
@@ -171,7 +170,7 @@ class SplitTest {
         .until(() ->
             cluster
                 .tryToChange(
-                    state -> new Decision.Accepted(Joining.raised(state, Feature.SPLITS.level())))
+                    state -> new Decision.Accepted(state.withFeatureLevel(Feature.SPLITS.level())))
                 .isPresent());
   }
 

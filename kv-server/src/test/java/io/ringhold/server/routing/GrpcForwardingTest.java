@@ -27,6 +27,7 @@ import io.ringhold.api.v1.PutRequest;
 import io.ringhold.api.v1.PutResponse;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
+import io.ringhold.ring.Arc;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.edge.kv.Answers;
 import io.ringhold.server.edge.kv.Questions;
@@ -240,11 +241,13 @@ class GrpcForwardingTest {
     answer =
         new Answer.Page(
             RECEIPT,
-            List.of(new Answer.Row(KEY, Bytes.utf8("v"), 4), new Answer.Row(KEY, KEY, 5, 99)),
+            List.of(
+                new Answer.Row(KEY, Bytes.utf8("v"), 4, Versioned.NEVER, false),
+                new Answer.Row(KEY, KEY, 5, 99, false)),
             true);
     for (KeyRange range : List.of(KEYSPACE.range(), new KeyRange(KEY, null))) {
       for (Direction direction : Direction.values()) {
-        Query.Scan page = new Query.Scan(range, direction, 10, 1_000);
+        Query.Scan page = new Query.Scan(range, direction, 10, 1_000, Arc.ALL);
         assertThat(forwarding.scan("b", 3, page, new ReadLevel.Stale(), soon())).isEqualTo(answer);
         assertThat(heard).containsExactly(page, new ReadLevel.Stale());
         heard.clear();

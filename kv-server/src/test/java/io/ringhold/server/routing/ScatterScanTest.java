@@ -14,6 +14,7 @@ import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.Receipt;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.storage.Direction;
+import io.ringhold.storage.Versioned;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -72,7 +73,7 @@ class ScatterScanTest {
         .filter(e -> e.getKey().compareTo(range.from()) >= 0)
         .filter(e -> to == null || e.getKey().compareTo(to) < 0)
         .sorted(Map.Entry.comparingByKey(order))
-        .map(e -> new Answer.Row(e.getKey(), e.getValue(), 1))
+        .map(e -> new Answer.Row(e.getKey(), e.getValue(), 1, Versioned.NEVER, false))
         .toList();
   }
 

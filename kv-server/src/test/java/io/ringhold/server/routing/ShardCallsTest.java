@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
+import io.ringhold.ring.Arc;
 import io.ringhold.ring.Sharding;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.disk.DiskGuard;
@@ -167,7 +168,7 @@ class ShardCallsTest {
   }
 
   private Answer scan(ReadLevel level) throws InterruptedException {
-    Query.Scan page = new Query.Scan(KeyRange.all(), Direction.FORWARD, 10, 10);
+    Query.Scan page = new Query.Scan(KeyRange.all(), Direction.FORWARD, 10, 10, Arc.ALL);
     return calls.scan(SHARD, page, level, client(LONG));
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
+import io.ringhold.ring.Arc;
 import io.ringhold.storage.Direction;
 import io.ringhold.storage.Engine;
 import io.ringhold.storage.EngineListener;
@@ -126,7 +127,8 @@ class DeterminismTest {
 
   private static List<Answer.Row> rows(ShardMachine machine) {
     var all =
-        new Query.Scan(KeyRange.all(), Direction.FORWARD, Integer.MAX_VALUE, Integer.MAX_VALUE);
+        new Query.Scan(
+            KeyRange.all(), Direction.FORWARD, Integer.MAX_VALUE, Integer.MAX_VALUE, Arc.ALL);
     return ((Answer.Page) machine.answer(all)).rows();
   }
 }

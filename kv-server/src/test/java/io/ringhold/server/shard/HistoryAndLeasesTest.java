@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
+import io.ringhold.ring.Arc;
 import io.ringhold.server.wire.ShardPages;
 import io.ringhold.storage.Cursor;
 import io.ringhold.storage.Direction;
@@ -200,7 +201,8 @@ class HistoryAndLeasesTest {
 
     var page =
         (Answer.Page)
-            machine.answer(new Query.Scan(KeyRange.prefix(key("")), Direction.FORWARD, 10, 1_000));
+            machine.answer(
+                new Query.Scan(KeyRange.prefix(key("")), Direction.FORWARD, 10, 1_000, Arc.ALL));
 
     assertThat(page.rows()).extracting(Answer.Row::leased).containsExactly(true, true, false);
     assertThat(ShardPages.page(ShardPages.response(page))).isEqualTo(page);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
+import io.ringhold.ring.Arc;
 import io.ringhold.storage.Direction;
 import io.ringhold.storage.Engine;
 import io.ringhold.storage.EngineListener;
@@ -321,7 +322,7 @@ class ShardMachineTest {
   }
 
   private Answer.Page scan(KeyRange range, Direction direction, int rows, int bytes) {
-    return (Answer.Page) machine.answer(new Query.Scan(range, direction, rows, bytes));
+    return (Answer.Page) machine.answer(new Query.Scan(range, direction, rows, bytes, Arc.ALL));
   }
 
   private static List<String> keys(Answer.Page page) {

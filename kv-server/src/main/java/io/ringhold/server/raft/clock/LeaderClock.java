@@ -100,21 +100,17 @@ public final class LeaderClock {
             others,
             peer -> {
               heard.add(peer);
-              if (isMajority(claim, heard)) {
+              if (VotersOf.majorityIn(claim.voters(), heard)) {
                 majority.complete(true);
               }
             });
     all.copy().completeOnTimeout(null, ALL_ANSWER_MS_MAX, TimeUnit.MILLISECONDS).join();
     CompletableFuture.anyOf(majority, all).join();
-    if (!isMajority(claim, heard)) {
+    if (!VotersOf.majorityIn(claim.voters(), heard)) {
       return false;
     }
     asked = new Asked(claim.term(), claim.voters(), others, aheadOfSteadyMs);
     return true;
-  }
-
-  private static boolean isMajority(Standing.Claim claim, Set<String> heard) {
-    return claim.voters().stream().allMatch(voters -> VotersOf.majorityIn(voters, heard));
   }
 
   public MedianTime now() {

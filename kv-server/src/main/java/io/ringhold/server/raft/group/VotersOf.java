@@ -27,8 +27,10 @@ public final class VotersOf {
     return peers.stream().map(peer -> peer.getId().toString()).collect(Collectors.toSet());
   }
 
-  public static boolean majorityIn(Set<String> voters, Set<String> some) {
-    return voters.stream().filter(some::contains).count() * 2 > voters.size();
+  /// Whether these are a majority in each half of a configuration.
+  public static boolean majorityIn(List<Set<String>> halves, Set<String> some) {
+    return halves.stream()
+        .allMatch(voters -> voters.stream().filter(some::contains).count() * 2 > voters.size());
   }
 
   /// Of those that vote in the newest configuration.

@@ -16,23 +16,13 @@ import org.apache.ratis.server.RaftServer;
 
 /// Gives a shard that was just split off its first leader, as soon as a majority has opened it.
 /// Without this it would stand still until an election timeout has passed.
-public final class FirstElection {
+public record FirstElection(RaftServer server, Peers peers) {
   private static final Logger LOG = System.getLogger(FirstElection.class.getName());
   private static final Duration POLL = Duration.ofMillis(10);
   private static final long ANSWER_TIMEOUT_MS = 500;
 
   /// By then the shard has elected a leader by itself.
   private static final Duration WAIT_MAX = Duration.ofSeconds(2);
-
-  private final RaftServer server;
-  private final Peers peers;
-  private final String self;
-
-  public FirstElection(RaftServer server, Peers peers) {
-    this.server = server;
-    this.peers = peers;
-    this.self = server.getId().toString();
-  }
 
   /// Makes this node the leader; returns when the election has begun. What goes wrong is no loss:
   /// the shard then elects a leader by itself.
@@ -62,14 +52,18 @@ public final class FirstElection {
                     .orTimeout(ANSWER_TIMEOUT_MS, TimeUnit.MILLISECONDS)
                     .handle((terms, _) -> terms != null && terms[0] > 0))
             .toList();
-    return answers.get(voters.indexOf(self)).join()
+    return answers.get(voters.indexOf(self())).join()
         && answers.stream().filter(CompletableFuture::join).count() * 2 > voters.size();
+  }
+
+  private String self() {
+    return server.getId().toString();
   }
 
   private void start(RaftGroupId group) throws IOException {
     RaftServer.Division division = server.getDivision(group);
     var _ =
         Transport.standForElection(
-            division, self, division.getStateMachine().getLastAppliedTermIndex());
+            division, self(), division.getStateMachine().getLastAppliedTermIndex());
   }
 }

@@ -7,17 +7,13 @@ import io.ringhold.server.raft.group.Seat;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.time.Timing;
-import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.lang.System.Logger;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /// Gives each shard back to its preferred leader, so that the leaderships are spread as the
@@ -26,7 +22,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 /// Elections know no preference: after a start the first node that is up leads nearly everything. A
 /// leadership moves only to a preferred node that has answered promptly and kept up for a while;
 /// one that is stopping or has just come back is left alone.
-public final class LeaderBalancer implements AutoCloseable {
+public final class LeaderBalancer {
   private static final Logger LOG = System.getLogger(LeaderBalancer.class.getName());
 
   /// Longer than a stopping node, which has given its leaderships away, stays open.
@@ -42,20 +38,14 @@ public final class LeaderBalancer implements AutoCloseable {
     }
   }
 
-  private final Supplier<List<Replica>> replicas;
   private final Leaderships leaderships;
   private final Timing timing;
   private final Peers peers;
   private volatile Map<Integer, List<String>> preferredLeaders = Map.of();
   private final Map<Integer, Streak> goodChecks = new ConcurrentHashMap<>();
   private final Map<Integer, Long> givenAtNanos = new ConcurrentHashMap<>();
-  private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(
-          Thread.ofPlatform().name("leader-balancer").daemon().factory());
 
-  public LeaderBalancer(
-      Supplier<List<Replica>> replicas, Leaderships leaderships, Timing timing, Peers peers) {
-    this.replicas = replicas;
+  public LeaderBalancer(Leaderships leaderships, Timing timing, Peers peers) {
     this.leaderships = leaderships;
     this.timing = timing;
     this.peers = peers;
@@ -65,14 +55,7 @@ public final class LeaderBalancer implements AutoCloseable {
     preferredLeaders = Map.copyOf(peerIds);
   }
 
-  public void start() {
-    long periodMs = timing.replicaPeriod().toMillis();
-    var _ =
-        timer.scheduleWithFixedDelay(
-            () -> replicas.get().forEach(this::check), periodMs, periodMs, TimeUnit.MILLISECONDS);
-  }
-
-  private void check(Replica replica) {
+  public void check(Replica replica) {
     try {
       Map<Integer, List<String>> wishes = preferredLeaders;
       // It stays with a peer that is doing well, or a better one that comes and goes would hold it
@@ -134,10 +117,5 @@ public final class LeaderBalancer implements AutoCloseable {
   private boolean hasJustComeBack(int shard) {
     Long given = givenAtNanos.get(shard);
     return given != null && System.nanoTime() - given < timing.betweenHandovers().toNanos();
-  }
-
-  @Override
-  public void close() {
-    timer.shutdownNow();
   }
 }

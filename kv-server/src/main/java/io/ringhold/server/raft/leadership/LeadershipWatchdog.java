@@ -10,9 +10,6 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.server.DivisionInfo;
@@ -24,12 +21,11 @@ import org.apache.ratis.server.RaftServer;
 /// Ratis 3.3.0 looks at its followers only while nothing else happens in the group, so a cut-off
 /// leader that still receives writes would never step down by itself. And it may refuse them for
 /// ever, see `RefusedWrites`.
-public final class LeadershipWatchdog implements AutoCloseable {
+public final class LeadershipWatchdog {
   private static final Logger LOG = System.getLogger(LeadershipWatchdog.class.getName());
 
   private final Supplier<List<Replica>> replicas;
   private final Leaderships leaderships;
-  private final Timing timing;
   private final boolean forcesDown;
   private final long silenceMsMax;
   private final Duration refusingMax;
@@ -38,9 +34,6 @@ public final class LeadershipWatchdog implements AutoCloseable {
   private final Fitness fitness;
   private final Elections elections;
   private final OnePerShard handovers = new OnePerShard("hand-over-");
-  private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(
-          Thread.ofPlatform().name("leadership-watchdog").daemon().factory());
 
   /// @param forcesDown false only in tests that show what happens without it
   public LeadershipWatchdog(
@@ -56,7 +49,6 @@ public final class LeadershipWatchdog implements AutoCloseable {
     this.elections = elections;
     this.replicas = replicas;
     this.leaderships = leaderships;
-    this.timing = timing;
     this.forcesDown = forcesDown;
     this.silenceMsMax = timing.majoritySilence().toMillis();
     this.refusingMax = timing.handover().plus(timing.majoritySilence());
@@ -64,22 +56,15 @@ public final class LeadershipWatchdog implements AutoCloseable {
     this.silentPeers = new SilentPeers(timing, returning);
   }
 
-  public void start() {
-    long periodMs = timing.watchdogPeriod().toMillis();
-    var _ =
-        timer.scheduleWithFixedDelay(
-            () -> {
-              fitness.look(replicas.get());
-              elections.look(replicas.get());
-              if (forcesDown) {
-                replicas.get().forEach(this::check);
-              }
-              silentPeers.look(replicas.get());
-              wedged.look(replicas.get());
-            },
-            periodMs,
-            periodMs,
-            TimeUnit.MILLISECONDS);
+  /// For one thread.
+  public void look() {
+    fitness.look(replicas.get());
+    elections.look(replicas.get());
+    if (forcesDown) {
+      replicas.get().forEach(this::check);
+    }
+    silentPeers.look(replicas.get());
+    wedged.look(replicas.get());
   }
 
   private void check(Replica replica) {
@@ -135,12 +120,6 @@ public final class LeadershipWatchdog implements AutoCloseable {
     role.getLeaderInfo().getFollowerInfoList().stream()
         .filter(follower -> follower.getLastRpcElapsedTimeMs() <= silenceMsMax)
         .forEach(follower -> heard.add(follower.getId().getId().toStringUtf8()));
-    return !VotersOf.halves(division.getRaftConf()).stream()
-        .allMatch(voters -> VotersOf.majorityIn(voters, heard));
-  }
-
-  @Override
-  public void close() {
-    timer.shutdownNow();
+    return !VotersOf.majorityIn(VotersOf.halves(division.getRaftConf()), heard);
   }
 }

@@ -25,21 +25,11 @@ import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
 /// Gives leaderships away: to a follower, or to nobody.
-public final class Leaderships {
+public record Leaderships(RaftServer server, Peers peers, Timing timing) {
   private static final Logger LOG = System.getLogger(Leaderships.class.getName());
 
   private static final ClientId CLIENT = ClientId.randomId();
   private static final AtomicLong CALL_IDS = new AtomicLong();
-
-  private final RaftServer server;
-  private final Peers peers;
-  private final Timing timing;
-
-  public Leaderships(RaftServer server, Peers peers, Timing timing) {
-    this.peers = peers;
-    this.server = server;
-    this.timing = timing;
-  }
 
   /// All that this node leads, in parallel; over when all are done.
   public void handOverAll(Collection<Replica> replicas) {

@@ -52,7 +52,11 @@ public final class CommandLane implements AutoCloseable {
       int bytes,
       long sinceNanos,
       Deadline deadline,
-      CompletableFuture<Outcome> outcome) {}
+      CompletableFuture<Outcome> outcome) {
+    void answer(Outcome answer) {
+      outcome.complete(answer);
+    }
+  }
 
   private final int shard;
   private final Proposer proposer;
@@ -206,12 +210,10 @@ public final class CommandLane implements AutoCloseable {
     lookedAtNanos = System.nanoTime();
     for (Waiting waiting : underWay) {
       if (waiting.deadline().isOver()) {
-        waiting
-            .outcome()
-            .complete(
-                new Outcome.Indeterminate(
-                    "the deadline passed while shard %d was committing the write; it may still be applied"
-                        .formatted(shard)));
+        waiting.answer(
+            new Outcome.Indeterminate(
+                "the deadline passed while shard %d was committing the write; it may still be applied"
+                    .formatted(shard)));
       }
     }
     queue.removeIf(this::isOverdue);
@@ -222,12 +224,10 @@ public final class CommandLane implements AutoCloseable {
       return false;
     }
     queuedBytes -= waiting.bytes();
-    waiting
-        .outcome()
-        .complete(
-            refused(
-                Refusal.Reason.DEADLINE,
-                "the deadline passed while the write waited for shard %d; not applied"));
+    waiting.answer(
+        refused(
+            Refusal.Reason.DEADLINE,
+            "the deadline passed while the write waited for shard %d; not applied"));
     return true;
   }
 
@@ -259,7 +259,7 @@ public final class CommandLane implements AutoCloseable {
             .whenComplete((outcomes, error) -> {
               applied(group.size());
               for (int i = 0; i < group.size(); i++) {
-                group.get(i).outcome().complete(error == null ? outcomes.get(i) : unknown(error));
+                group.get(i).answer(error == null ? outcomes.get(i) : unknown(error));
               }
             });
   }
@@ -311,10 +311,7 @@ public final class CommandLane implements AutoCloseable {
       lock.unlock();
     }
     refused.forEach(waiting ->
-        waiting
-            .outcome()
-            .complete(
-                refused(
-                    Refusal.Reason.NOT_READY, "shard %d is closing on this node; not applied")));
+        waiting.answer(
+            refused(Refusal.Reason.NOT_READY, "shard %d is closing on this node; not applied")));
   }
 }

@@ -1,5 +1,9 @@
 package io.ringhold.server.raft.log;
 
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
+import com.google.common.primitives.Ints;
+import com.google.common.primitives.Longs;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.ring.Arc;
 import io.ringhold.server.shard.StorageKeys;
@@ -9,9 +13,6 @@ import io.ringhold.storage.Direction;
 import io.ringhold.storage.Snapshot;
 import io.ringhold.storage.StorageException;
 import io.ringhold.storage.Versioned;
-import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -72,7 +73,8 @@ public final class Digests {
   }
 
   private static Digest hash(Snapshot snapshot, Arc arc, Bytes attachment) {
-    MessageDigest sha256 = sha256();
+    // Numbers go in as bytes: a hasher would put them with the lowest byte first.
+    Hasher sha256 = Hashing.sha256().newHasher();
     long entries = 0;
     // What has expired some replicas have dropped already.
     long nowMs = snapshot.position().timestampMs();
@@ -84,31 +86,18 @@ public final class Digests {
         }
         update(sha256, cursor.key());
         update(sha256, cursor.value());
-        update(sha256, cursor.version());
+        sha256.putBytes(Longs.toByteArray(cursor.version()));
         if (cursor.expiresAtMs() != Versioned.NEVER) {
-          update(sha256, cursor.expiresAtMs());
+          sha256.putBytes(Longs.toByteArray(cursor.expiresAtMs()));
         }
         entries++;
       }
     }
     update(sha256, attachment);
-    return new Digest(Bytes.wrap(sha256.digest()), entries);
+    return new Digest(Bytes.wrap(sha256.hash().asBytes()), entries);
   }
 
-  private static void update(MessageDigest sha256, long number) {
-    sha256.update(ByteBuffer.allocate(Long.BYTES).putLong(number).flip());
-  }
-
-  private static void update(MessageDigest sha256, Bytes bytes) {
-    sha256.update(ByteBuffer.allocate(Integer.BYTES).putInt(bytes.length()).flip());
-    sha256.update(bytes.toArray());
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
-    }
+  private static void update(Hasher sha256, Bytes bytes) {
+    sha256.putBytes(Ints.toByteArray(bytes.length())).putBytes(bytes.array());
   }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.ringhold.server.disk.ChecksummedFile;
 import io.ringhold.server.disk.StartRefused;
+import io.ringhold.server.disk.Trees;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -41,11 +42,11 @@ public record LogDirectories(Path served, Path parked) {
   }
 
   public void parkAll() throws IOException {
-    for (Path log : children(served).stream().filter(Files::isDirectory).toList()) {
+    for (Path log : Trees.children(served).stream().filter(Files::isDirectory).toList()) {
       Files.move(log, parked.resolve(log.getFileName()), StandardCopyOption.ATOMIC_MOVE);
     }
-    forceDirectory(parked);
-    forceDirectory(served);
+    Trees.force(parked);
+    Trees.force(served);
   }
 
   /// Whether a parked log has entries. One that has only its votes is the rest of a replica that
@@ -70,9 +71,9 @@ public record LogDirectories(Path served, Path parked) {
     Files.createDirectories(files);
     write(files.resolve(CONFIGURATION), configuration);
     writeVotes(files.resolve(VOTES), term);
-    forceDirectory(files);
-    forceDirectory(parked.resolve(group.toString()));
-    forceDirectory(parked);
+    Trees.force(files);
+    Trees.force(parked.resolve(group.toString()));
+    Trees.force(parked);
   }
 
   /// No vote yet in this term, and none any more in an earlier one.
@@ -83,6 +84,10 @@ public record LogDirectories(Path served, Path parked) {
   private static void write(Path file, byte[] bytes) throws IOException {
     Path part = file.resolveSibling(file.getFileName() + ".part");
     Files.write(part, bytes);
+    replace(file, part);
+  }
+
+  private static void replace(Path file, Path part) throws IOException {
     try (FileChannel channel = FileChannel.open(part, StandardOpenOption.WRITE)) {
       channel.force(true);
     }
@@ -141,13 +146,10 @@ public record LogDirectories(Path served, Path parked) {
     for (Segment segment : segments(parkedFiles(group))) {
       Path copy = segment.file().resolveSibling("rewritten");
       Files.copy(segment.file(), copy, StandardCopyOption.REPLACE_EXISTING);
-      try (FileChannel channel = FileChannel.open(copy, StandardOpenOption.WRITE)) {
-        channel.force(true);
-      }
-      Files.move(copy, segment.file(), StandardCopyOption.ATOMIC_MOVE);
+      replace(segment.file(), copy);
     }
     if (Files.isDirectory(parkedFiles(group))) {
-      forceDirectory(parkedFiles(group));
+      Trees.force(parkedFiles(group));
     }
   }
 
@@ -183,18 +185,18 @@ public record LogDirectories(Path served, Path parked) {
     }
     writeVotes(
         votes, Math.max(System.currentTimeMillis(), durableTerm + Duration.ofDays(1).toMillis()));
-    forceDirectory(servedFiles(group));
+    Trees.force(servedFiles(group));
     return true;
   }
 
   private static void deleteAllBut(Path directory, Set<String> kept) throws IOException {
     if (Files.isDirectory(directory)) {
-      for (Path file : children(directory)) {
+      for (Path file : Trees.children(directory)) {
         if (!kept.contains(file.getFileName().toString())) {
           Files.delete(file);
         }
       }
-      forceDirectory(directory);
+      Trees.force(directory);
     }
   }
 
@@ -210,17 +212,11 @@ public record LogDirectories(Path served, Path parked) {
     if (!Files.isDirectory(directory)) {
       return List.of();
     }
-    return children(directory).stream()
+    return Trees.children(directory).stream()
         .map(Segment::of)
         .flatMap(Optional::stream)
         .sorted(Comparator.comparingLong(Segment::first))
         .toList();
-  }
-
-  private static List<Path> children(Path directory) throws IOException {
-    try (Stream<Path> children = Files.list(directory)) {
-      return children.toList();
-    }
   }
 
   /// @param last index of a closed segment's last entry; [Long#MAX_VALUE] while it is written
@@ -260,8 +256,8 @@ public record LogDirectories(Path served, Path parked) {
     Path log = served.resolve(group.toString());
     if (Files.isDirectory(log)) {
       Files.move(log, parked.resolve(group.toString()), StandardCopyOption.ATOMIC_MOVE);
-      forceDirectory(parked);
-      forceDirectory(served);
+      Trees.force(parked);
+      Trees.force(served);
     }
   }
 
@@ -278,9 +274,9 @@ public record LogDirectories(Path served, Path parked) {
   /// under its first votes.
   public void force(UUID group) throws IOException {
     Path log = served.resolve(group.toString());
-    forceDirectory(log.resolve(FILES));
-    forceDirectory(log);
-    forceDirectory(served);
+    Trees.force(log.resolve(FILES));
+    Trees.force(log);
+    Trees.force(served);
   }
 
   /// Bytes of a group's log on disk.
@@ -298,12 +294,6 @@ public record LogDirectories(Path served, Path parked) {
     } catch (IOException _) {
       // Cut away while we looked.
       return 0;
-    }
-  }
-
-  private static void forceDirectory(Path directory) throws IOException {
-    try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-      channel.force(true);
     }
   }
 }

@@ -2,6 +2,7 @@ package io.ringhold.server.raft.log;
 
 import io.ringhold.server.raft.ratis.RaftSettings;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -192,10 +193,7 @@ final class LogTailRepair {
   }
 
   private int checksumAt(int at) {
-    return bytes[at] << 24
-        | (bytes[at + 1] & 0xff) << 16
-        | (bytes[at + 2] & 0xff) << 8
-        | (bytes[at + 3] & 0xff);
+    return ByteBuffer.wrap(bytes).getInt(at);
   }
 
   /// What follows the number at this place; -1 when there is none.

@@ -331,16 +331,6 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
     }
 
     @Override
-    public long getTerm() {
-      return termIndex.getTerm();
-    }
-
-    @Override
-    public long getIndex() {
-      return termIndex.getIndex();
-    }
-
-    @Override
     public List<FileInfo> getFiles() {
       return List.of();
     }

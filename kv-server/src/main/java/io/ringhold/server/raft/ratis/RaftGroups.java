@@ -61,19 +61,18 @@ public final class RaftGroups {
   }
 
   public static RaftPeer peer(ShardGroup.Member member) {
-    return RaftPeer.newBuilder().setId(member.peerId()).setAddress(member.raftAddress()).build();
+    return peer(member.peerId(), member.raftAddress());
+  }
+
+  private static RaftPeer peer(String id, String address) {
+    return RaftPeer.newBuilder().setId(id).setAddress(address).build();
   }
 
   /// The voters of a group as Ratis writes them down.
   public static byte[] configuration(long term, long index, List<Command.Voter> voters) {
     RaftConfigurationProto.Builder configuration = RaftConfigurationProto.newBuilder();
     for (Command.Voter voter : voters) {
-      configuration.addPeers(
-          RaftPeer.newBuilder()
-              .setId(voter.peerId())
-              .setAddress(voter.raftAddress())
-              .build()
-              .getRaftPeerProto());
+      configuration.addPeers(peer(voter.peerId(), voter.raftAddress()).getRaftPeerProto());
     }
     return LogEntryProto.newBuilder()
         .setTerm(term)

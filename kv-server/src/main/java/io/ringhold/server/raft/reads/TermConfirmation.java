@@ -3,6 +3,7 @@ package io.ringhold.server.raft.reads;
 import io.ringhold.server.raft.group.Leader;
 import io.ringhold.server.raft.group.Peers;
 import io.ringhold.server.raft.group.Standing;
+import io.ringhold.server.raft.group.VotersOf;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.time.Deadline;
 import java.time.Duration;
@@ -77,7 +78,6 @@ public final class TermConfirmation implements AutoCloseable {
       return ask(leader).get(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException _) {
       return denied(
-          Refusal.Reason.NO_LEADER,
           "no majority confirmed in time that this node leads shard %d".formatted(leader.shard()));
     } catch (ExecutionException e) {
       throw new IllegalStateException(e.getCause());
@@ -108,7 +108,6 @@ public final class TermConfirmation implements AutoCloseable {
               .answer()
               .complete(
                   denied(
-                      Refusal.Reason.NO_LEADER,
                       "the leadership of shard %d could not be confirmed: %s"
                           .formatted(asked.leader().shard(), e))));
     }
@@ -203,22 +202,17 @@ public final class TermConfirmation implements AutoCloseable {
     synchronized void heard(String voter) {
       heard.add(voter);
       if (answered.getCount() > 0
-          && claim.voters().stream().allMatch(this::hasMajority)
+          && VotersOf.majorityIn(claim.voters(), heard)
           && leader.stillLeads(claim.term())) {
         lastMajorities.put(leader.shard(), Set.copyOf(heard));
         answer(new Confirmation.Confirmed(claim.readIndex()));
       }
     }
 
-    private boolean hasMajority(Set<String> voters) {
-      return voters.stream().filter(heard::contains).count() * 2 > voters.size();
-    }
-
     /// Everybody who would answer has; a ballot that is still open has failed.
     synchronized void close() {
       answer(
           denied(
-              Refusal.Reason.NO_LEADER,
               "this node cannot reach a majority of shard %d to confirm that it still leads it; the read was not served"
                   .formatted(leader.shard())));
     }
@@ -229,8 +223,8 @@ public final class TermConfirmation implements AutoCloseable {
     }
   }
 
-  private static Confirmation denied(Refusal.Reason reason, String message) {
-    return new Confirmation.Denied(Refusal.of(reason, message));
+  private static Confirmation denied(String message) {
+    return new Confirmation.Denied(Refusal.of(Refusal.Reason.NO_LEADER, message));
   }
 
   @Override

@@ -30,19 +30,9 @@ import org.jspecify.annotations.Nullable;
 /// changes nothing: a fence with the order's epoch goes through the shard's log first, and is
 /// refused behind a newer one; and nothing happens unless the voters are those that the order
 /// names.
-public final class GroupChange {
+public record GroupChange(RaftServer server, Replica replica, boolean fences) {
   private static final ClientId CLIENT = ClientId.randomId();
   private static final AtomicLong CALL_IDS = new AtomicLong();
-
-  private final RaftServer server;
-  private final Replica replica;
-  private final boolean fences;
-
-  public GroupChange(RaftServer server, Replica replica, boolean fences) {
-    this.server = server;
-    this.replica = replica;
-    this.fences = fences;
-  }
 
   private interface Change {
     @Nullable String make() throws InterruptedException;

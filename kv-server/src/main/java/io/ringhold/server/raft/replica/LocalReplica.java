@@ -1,5 +1,6 @@
 package io.ringhold.server.raft.replica;
 
+import com.google.common.base.Throwables;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.raft.ratis.RaftGroups;
@@ -42,7 +43,6 @@ public final class LocalReplica {
 
   private final int shard;
   private final ReplicaWork work;
-  private final ReplicaTransfers transfers;
   private final Executor aside;
   private volatile ShardGroup group;
   private volatile ReplicaState state = new ReplicaState.Absent(0);
@@ -55,11 +55,9 @@ public final class LocalReplica {
   private @Nullable Long failedAtNanos;
 
   /// @param aside runs what must not hold up whoever says that a replica has failed
-  public LocalReplica(
-      ShardGroup group, ReplicaWork work, ReplicaTransfers transfers, Executor aside) {
+  public LocalReplica(ShardGroup group, ReplicaWork work, Executor aside) {
     this.shard = group.shard();
     this.work = work;
-    this.transfers = transfers;
     this.aside = aside;
     this.group = group;
   }
@@ -185,14 +183,11 @@ public final class LocalReplica {
   }
 
   private static boolean isInterrupt(Throwable failure) {
-    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      if (cause instanceof InterruptedException
-          || cause instanceof InterruptedIOException
-          || cause instanceof ClosedByInterruptException) {
-        return true;
-      }
-    }
-    return false;
+    return Throwables.getCausalChain(failure).stream()
+        .anyMatch(cause ->
+            cause instanceof InterruptedException
+                || cause instanceof InterruptedIOException
+                || cause instanceof ClosedByInterruptException);
   }
 
   private @Nullable Event awaitRoom() {
@@ -313,7 +308,7 @@ public final class LocalReplica {
   /// no split begins in the same directory meanwhile.
   public synchronized void dropPartialCopy() throws IOException {
     if (state instanceof ReplicaState.Absent && !work.isOnDisk(group)) {
-      transfers.staging(shard).drop();
+      work.transfers().staging(shard).drop();
     }
   }
 
@@ -363,12 +358,8 @@ public final class LocalReplica {
   }
 
   private static boolean isDamage(Throwable failure) {
-    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      if (cause instanceof StorageException.Corruption) {
-        return true;
-      }
-    }
-    return false;
+    return Throwables.getCausalChain(failure).stream()
+        .anyMatch(StorageException.Corruption.class::isInstance);
   }
 
   /// The replica from one opening to the next. What is said of it later changes nothing.
@@ -413,7 +404,7 @@ public final class LocalReplica {
       if (behind == null || problem() != null) {
         answer.completeExceptionally(new IOException("the replica is closed"));
       } else {
-        transfers.catchUp(behind, leader, firstIndex, answer);
+        work.transfers().catchUp(behind, leader, firstIndex, answer);
       }
     }
 

@@ -16,6 +16,7 @@ import io.ringhold.server.raft.log.AppliedIndex;
 import io.ringhold.server.raft.log.CommandLane;
 import io.ringhold.server.raft.log.Digests;
 import io.ringhold.server.raft.log.LogDirectories;
+import io.ringhold.server.raft.log.LogKeeping;
 import io.ringhold.server.raft.log.RatisProposer;
 import io.ringhold.server.raft.log.ShardStateMachine;
 import io.ringhold.server.raft.ratis.RaftGroups;
@@ -51,8 +52,12 @@ import org.jspecify.annotations.Nullable;
 public final class Replica implements ShardReplica {
   private final ShardGroup group;
   private final Seat seat;
-  private final Parts parts;
-  private final AppliedIndex applied;
+  private final LocalReplica.Incarnation incarnation;
+  private final Shard store;
+  private final ShardMachine machine;
+  private final ShardStateMachine stateMachine;
+  private final AppliedIndex applied = new AppliedIndex();
+  private final Digests digests = new Digests();
   private final RatisProposer proposer;
   private final LogDirectories logs;
   private final LeaderClock clock;
@@ -65,28 +70,37 @@ public final class Replica implements ShardReplica {
   /// Of its group; only for who closes it, one thread at a time.
   private @Nullable CompletableFuture<Void> removal;
 
-  /// What is this replica's alone.
-  record Parts(
-      LocalReplica.Incarnation incarnation,
-      Shard store,
-      ShardMachine machine,
-      ShardStateMachine stateMachine,
-      AppliedIndex applied,
-      Digests digests) {}
-
-  Replica(ReplicaAssembly common, ShardGroup group, Parts parts) {
+  Replica(
+      ReplicaAssembly common, ShardGroup group, Shard store, LocalReplica.Incarnation incarnation) {
     this.group = group;
-    this.seat = new Seat(group, common.self(), common.timing(), parts.incarnation()::problem);
+    this.incarnation = incarnation;
+    this.store = store;
+    this.machine = new ShardMachine(group.shard(), store);
+    var keeping =
+        new LogKeeping(
+            common.logs(),
+            group.id(),
+            common.logBytesForLate(),
+            () -> common.checkpoints().heldFrom(ShardGroup.storeName(group.shard())));
+    this.stateMachine =
+        new ShardStateMachine(
+            store,
+            machine,
+            applied,
+            digests,
+            keeping,
+            incarnation::failed,
+            incarnation::behind,
+            common.division());
+    this.seat = new Seat(group, common.self(), common.timing(), incarnation::problem);
     this.refusedWrites = new RefusedWrites(common.timing().handover());
-    this.parts = parts;
-    this.applied = parts.applied();
     this.logs = common.logs();
     this.clock =
         new LeaderClock(
             seat.peerId(),
             common.clocks(),
             this::appliedAtMs,
-            new EntryStopwatch(System::nanoTime, parts.stateMachine()::appliedAtNanos),
+            new EntryStopwatch(System::nanoTime, stateMachine::appliedAtNanos),
             common.allowed());
     this.confirmation = common.confirmation();
     this.freshness = new Freshness(seat, applied, confirmation, common.peers());
@@ -100,12 +114,12 @@ public final class Replica implements ShardReplica {
 
   /// See [io.ringhold.server.shard.ShardMachine#arc].
   public Arc arc() {
-    return parts.machine().arc();
+    return machine.arc();
   }
 
   /// See [io.ringhold.server.shard.ShardMachine#bytes].
   public OptionalLong bytes() {
-    return parts.machine().bytes();
+    return machine.bytes();
   }
 
   @Override
@@ -173,7 +187,7 @@ public final class Replica implements ShardReplica {
     Answer answer = now.earliestMs() < logged.expiresAtMs() ? logged : answerLater(query, deadline);
     // What is still there by the earliest time may have expired by the latest.
     return answer.expiresAtMs() < now.latestMs() - MedianTime.TOLERANCE_MS
-        ? new Answer.Refused(parts.machine().clocksDiffer(now.doubtMs()))
+        ? new Answer.Refused(machine.clocksDiffer(now.doubtMs()))
         : answer;
   }
 
@@ -190,7 +204,7 @@ public final class Replica implements ShardReplica {
 
   private Answer answer(Query query) {
     try {
-      return parts.machine().answer(query);
+      return machine.answer(query);
     } catch (StorageException e) {
       return new Answer.Refused(unreadable(e));
     }
@@ -202,7 +216,7 @@ public final class Replica implements ShardReplica {
         .ask(seat)
         .thenApply(answer -> {
           if (answer instanceof Confirmation.Confirmed(var readIndex)) {
-            parts.stateMachine().appenders().forEach(appender -> appender.tell(readIndex));
+            stateMachine.appenders().forEach(appender -> appender.tell(readIndex));
           }
           return answer;
         });
@@ -246,11 +260,11 @@ public final class Replica implements ShardReplica {
   }
 
   public LocalReplica.Incarnation incarnation() {
-    return parts.incarnation();
+    return incarnation;
   }
 
   public ShardStateMachine stateMachine() {
-    return parts.stateMachine();
+    return stateMachine;
   }
 
   /// How the replica stands; asks nobody.
@@ -267,10 +281,10 @@ public final class Replica implements ShardReplica {
         division == null ? -1 : division.getRaftLog().getLastCommittedIndex(),
         applied.get(),
         lag(),
-        parts.store().durable(),
+        store.durable(),
         lastVersion(),
         logs.bytes(group.id()),
-        parts.store().stats(),
+        store.stats(),
         problem,
         division == null ? List.of() : VotersOf.peerIds(division.getRaftConf()),
         division == null ? List.of() : ReplicaReport.PeerProgress.of(division.getInfo()));
@@ -295,35 +309,35 @@ public final class Replica implements ShardReplica {
 
   public Digests.@Nullable Digest digest(long index, Deadline deadline)
       throws InterruptedException {
-    return applied.await(index, deadline) ? parts.digests().await(index, deadline) : null;
+    return applied.await(index, deadline) ? digests.await(index, deadline) : null;
   }
 
   /// The version of the newest change.
   public long lastVersion() {
-    return parts.store().lastSequence();
+    return store.lastSequence();
   }
 
   /// The shard's time: that of the last entry applied.
   public long appliedAtMs() {
-    return parts.store().applied().timestampMs();
+    return store.applied().timestampMs();
   }
 
   /// From 1 on, the store is written faster than it flushes.
   public double pressure() {
-    return parts.store().pressure();
+    return store.pressure();
   }
 
   public int leases() {
-    return parts.machine().leases();
+    return machine.leases();
   }
 
   /// Holds the state still until the caller closes it.
   public Snapshot snapshot() {
-    return parts.store().snapshot();
+    return store.snapshot();
   }
 
   public Shard store() {
-    return parts.store();
+    return store;
   }
 
   /// Entries that the shard has committed, as far as this replica has heard, and that it has not
@@ -342,7 +356,7 @@ public final class Replica implements ShardReplica {
   }
 
   public ShardMachine machine() {
-    return parts.machine();
+    return machine;
   }
 
   /// Waits until the state is as fresh as the level asks. Returns why that failed, or null.
@@ -362,20 +376,20 @@ public final class Replica implements ShardReplica {
 
   /// Reports that the store could not be read, which closes the replica.
   Refusal unreadable(StorageException cause) {
-    parts.stateMachine().unreadable(cause);
+    stateMachine.unreadable(cause);
     return seat.unavailable();
   }
 
   /// Call it after taking a snapshot: what the shard still owns now, it owned then.
   public void requireOwner(Arc asked) {
     if (!arc().covers(asked)) {
-      throw Errors.refused(parts.machine().split());
+      throw Errors.refused(machine.split());
     }
   }
 
   /// Only a log entry ends a lease, and an idle shard has none.
   public void endDueLeases() throws InterruptedException {
-    long endMs = parts.machine().nextLeaseEndMs();
+    long endMs = machine.nextLeaseEndMs();
     Deadline deadline = Deadline.in(Duration.ofMillis(250));
     if (endMs != Long.MAX_VALUE && awaitTime(deadline) == null && clock.needsEntry(endMs)) {
       var _ = write(Command.Write.NOTHING, deadline); // the next round tries again
@@ -387,12 +401,12 @@ public final class Replica implements ShardReplica {
   }
 
   public void requestFlush() {
-    parts.stateMachine().requestFlush();
+    stateMachine.requestFlush();
   }
 
   /// Why the replica has stopped for good; null while it serves, or is being opened.
   public @Nullable String problem() {
-    return parts.incarnation().problem();
+    return incarnation.problem();
   }
 
   public void close() {

@@ -2,47 +2,27 @@ package io.ringhold.server.raft.replica;
 
 import io.ringhold.server.raft.group.VotersOf;
 import io.ringhold.server.raft.log.LogDirectories;
-import io.ringhold.server.time.Timing;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.LifeCycle;
 
 /// Looks at the Raft groups of this node's replicas, and says which have closed themselves.
-public final class ReplicaSupervisor implements AutoCloseable {
+public final class ReplicaSupervisor {
   private static final Logger LOG = System.getLogger(ReplicaSupervisor.class.getName());
 
-  private final Supplier<List<Replica>> replicas;
   private final LogDirectories logs;
-  private final long periodMs;
 
-  /// What the last look saw; only its own thread uses it.
+  /// What the last look saw; only the one thread that looks uses it.
   private final Map<Integer, Committed> committed = new HashMap<>();
 
-  private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(
-          Thread.ofPlatform().name("replica-supervisor").daemon().factory());
-
-  public ReplicaSupervisor(Supplier<List<Replica>> replicas, LogDirectories logs, Timing timing) {
-    this.periodMs = timing.replicaPeriod().toMillis();
-    this.replicas = replicas;
+  public ReplicaSupervisor(LogDirectories logs) {
     this.logs = logs;
-  }
-
-  public void start() {
-    var _ =
-        timer.scheduleWithFixedDelay(
-            () -> replicas.get().forEach(this::look), periodMs, periodMs, TimeUnit.MILLISECONDS);
   }
 
   /// Ratis closes a group by itself, for instance when it could not apply or flush, and says so
@@ -51,7 +31,7 @@ public final class ReplicaSupervisor implements AutoCloseable {
   /// It also closes the group of a replica without a vote when it hears no leader any more: of one
   /// that has been voted out, but also of one that catches up to get its vote, or is just given it,
   /// when the leader dies under it.
-  private void look(Replica replica) {
+  public void look(Replica replica) {
     try {
       RaftServer.Division division = replica.seat().division();
       LifeCycle.State state = division.getInfo().getLifeCycleState();
@@ -91,10 +71,5 @@ public final class ReplicaSupervisor implements AutoCloseable {
   /// that was copied here knows none until its shard's leader has added it.
   static boolean votes(RaftConfiguration configuration, RaftPeerId self) {
     return VotersOf.halves(configuration).stream().allMatch(half -> half.contains(self.toString()));
-  }
-
-  @Override
-  public void close() {
-    timer.shutdownNow();
   }
 }

@@ -28,25 +28,15 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Opening brings the two halves of a replica, tables and Raft log, together, or says why they do
 /// not fit.
-public final class ReplicaWork {
+public record ReplicaWork(
+    Engine engine, RaftGroups groups, ReplicaTransfers transfers, ReplicaAssembly assembly) {
   private static final Logger LOG = System.getLogger(ReplicaWork.class.getName());
 
   /// Room that a log needs to be opened and to grow.
   private static final long FREE_BYTES_MIN = 64L << 20;
 
-  private final LogDirectories logs;
-  private final Engine engine;
-  private final RaftGroups groups;
-  private final ReplicaTransfers transfers;
-  private final ReplicaAssembly assembly;
-
-  public ReplicaWork(
-      Engine engine, RaftGroups groups, ReplicaTransfers transfers, ReplicaAssembly assembly) {
-    this.logs = assembly.logs();
-    this.engine = engine;
-    this.groups = groups;
-    this.transfers = transfers;
-    this.assembly = assembly;
+  private LogDirectories logs() {
+    return assembly.logs();
   }
 
   Timing timing() {
@@ -63,13 +53,13 @@ public final class ReplicaWork {
   void fetch(ShardGroup group, String from, TransferProgress progress)
       throws IOException, InterruptedException {
     if (!isOnDisk(group)) {
-      transfers.fetch(group, from, logs.hasVotes(group.id()), progress);
+      transfers.fetch(group, from, logs().hasVotes(group.id()), progress);
     }
   }
 
   /// Whether this node has ever had the replica, whatever has become of it since.
   boolean hasVotes(ShardGroup group) {
-    return logs.hasVotes(group.id());
+    return logs().hasVotes(group.id());
   }
 
   /// Makes a replica of a new shard from the state of the one that it is split off.
@@ -79,10 +69,11 @@ public final class ReplicaWork {
       store.flush(attachment);
       staging.take(store);
     }
-    logs.begin(
-        split.group(),
-        term,
-        RaftGroups.configuration(term, store.durable().index(), split.voters()));
+    logs()
+        .begin(
+            split.group(),
+            term,
+            RaftGroups.configuration(term, store.durable().index(), split.voters()));
   }
 
   /// @param begun is given the replica before its group starts: the replay of its log may fail, and
@@ -95,7 +86,7 @@ public final class ReplicaWork {
     }
     Staging staging = transfers.staging(group.shard());
     Shard store = openStore(group, staging);
-    Replica replica = assembly.replica(group, store, incarnation);
+    Replica replica = new Replica(assembly, group, store, incarnation);
     begun.accept(replica);
     try {
       replica.opened(join(group, store, staging));
@@ -104,7 +95,7 @@ public final class ReplicaWork {
       replica.close();
       store.close();
       if (!(e instanceof RaftGroups.NotClosed)) {
-        logs.park(group.id());
+        logs().park(group.id());
       }
       throw e;
     }
@@ -114,9 +105,9 @@ public final class ReplicaWork {
   /// for a store that is new or was just installed, and for no other.
   private Shard openStore(ShardGroup group, Staging staging) throws IOException {
     String name = ShardGroup.storeName(group.shard());
-    staging.finish(engine, name, () -> logs.discardEntries(group.id()));
-    boolean entries = logs.hasEntries(group.id());
-    boolean votes = logs.hasVotes(group.id());
+    staging.finish(engine, name, () -> logs().discardEntries(group.id()));
+    boolean entries = logs().hasEntries(group.id());
+    boolean votes = logs().hasVotes(group.id());
     if (!engine.shardExists(name) && !entries && group.members().isEmpty()) {
       throw new IOException("it was not copied to its end; copy it again");
     }
@@ -153,14 +144,14 @@ public final class ReplicaWork {
   /// not be opened again before the node restarts.
   private RaftServer.Division join(ShardGroup group, Shard store, Staging staging)
       throws IOException {
-    logs.serve(group.id());
+    logs().serve(group.id());
     mend(group, store.durable());
     try {
       groups.add(group);
     } catch (IOException e) {
       throw new IOException(
           "its Raft log in %s cannot be opened: %s; replace the replica"
-              .formatted(logs.parked().resolve(group.id().toString()), RootCause.message(e)));
+              .formatted(logs().parked().resolve(group.id().toString()), RootCause.message(e)));
     }
     RaftGroupId groupId = RaftGroupId.valueOf(group.id());
     try {
@@ -168,7 +159,7 @@ public final class ReplicaWork {
       requireNoGap(division, store.durable());
       // Before it is open and hears calls: an entry that it confirms must not be in a log that a
       // power cut takes away.
-      logs.force(group.id());
+      logs().force(group.id());
       Staging.Installed installed = staging.installed();
       if (installed != null && !installed.votes()) {
         staging.votes(installed);
@@ -181,13 +172,13 @@ public final class ReplicaWork {
   }
 
   private void mend(ShardGroup group, LogPosition durable) throws IOException {
-    if (logs.mendVotes(group.id(), durable.term())) {
+    if (logs().mendVotes(group.id(), durable.term())) {
       LOG.log(
           Level.WARNING,
           "shard={0} its Raft log had lost the term of its last vote, as on a full disk; its next vote will be in a term that nobody has used",
           group.shard());
     }
-    long cut = logs.mend(group.id(), next(durable) - 1);
+    long cut = logs().mend(group.id(), next(durable) - 1);
     if (cut > 0) {
       LOG.log(
           Level.WARNING,
@@ -219,24 +210,24 @@ public final class ReplicaWork {
     // Who applies entries may wait there for room on the disk, and the group waits for him.
     Thread.startVirtualThread(replica.store()::close);
     RaftGroups.await(replica.removal(groups));
-    logs.park(replica.group().id());
+    logs().park(replica.group().id());
     replica.store().close();
   }
 
   boolean hasRoom() throws IOException {
-    return Files.getFileStore(logs.parked()).getUsableSpace() >= FREE_BYTES_MIN;
+    return Files.getFileStore(logs().parked()).getUsableSpace() >= FREE_BYTES_MIN;
   }
 
   void rewriteLog(ShardGroup group) throws IOException {
-    logs.rewriteEntries(group.id());
+    logs().rewriteEntries(group.id());
     LOG.log(Level.INFO, "shard={0} replica is opened again", group.shard());
   }
 
   /// All but term and vote, see [LocalReplica#drop].
   void delete(ShardGroup group) throws IOException {
-    logs.park(group.id());
+    logs().park(group.id());
     transfers.staging(group.shard()).drop();
     engine.dropShard(ShardGroup.storeName(group.shard()));
-    logs.discardAllButVotes(group.id());
+    logs().discardAllButVotes(group.id());
   }
 }

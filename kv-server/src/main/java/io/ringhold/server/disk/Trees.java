@@ -1,4 +1,4 @@
-package io.ringhold.server.transfer;
+package io.ringhold.server.disk;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /// Directories with what is in them.
-final class Trees {
+public final class Trees {
   private Trees() {}
 
   /// Deletes a directory and all below it; nothing happens when there is none.
-  static void delete(Path root) throws IOException {
+  public static void delete(Path root) throws IOException {
     if (!Files.exists(root)) {
       return;
     }
@@ -27,7 +27,13 @@ final class Trees {
     }
   }
 
-  static void force(Path directory) throws IOException {
+  public static List<Path> children(Path directory) throws IOException {
+    try (Stream<Path> children = Files.list(directory)) {
+      return children.toList();
+    }
+  }
+
+  public static void force(Path directory) throws IOException {
     try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
       channel.force(true);
     }
