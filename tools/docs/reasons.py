@@ -15,7 +15,9 @@ NO_REASON = re.compile(r"(RINGHOLD|AWS|XDG|JAVA|JDK|QUARKUS)_\w+|KV_AOT|PER_SHAR
 ONE_WORD = re.compile(r'\b(?:error|invalid|\w*[rR]efused|KvException|own|report|say)\((?:[^"()]|\([^"()]*\))*"([A-Z]{2,})"')
 CONSTANT = re.compile(r'\bString ([A-Z]+) = "\1"')
 # The names of these constants go to the client as they are.
-SQL_REASONS = re.compile(r"class SqlException\b.*?enum Reason \{(.*?)\}", re.DOTALL)
+ENUMS = re.compile(r"(?:class SqlException|record Refusal)\b.*?enum Reason \{(.*?)\}", re.DOTALL)
+# This one is told as NOT_APPLIED.
+RENAMED = "DEADLINE"
 
 
 def problems(files: Files) -> Iterator[str]:
@@ -30,8 +32,8 @@ def problems(files: Files) -> Iterator[str]:
 def in_source(source: str) -> Iterator[str]:
     for pattern in (SEVERAL_WORDS, ONE_WORD, CONSTANT):
         yield from (word for word in pattern.findall(source) if not NO_REASON.fullmatch(word))
-    for constants in SQL_REASONS.findall(source):
-        yield from re.findall(r"\w+", constants)
+    for constants in ENUMS.findall(source):
+        yield from (word for word in re.findall(r"\w+", constants) if word != RENAMED)
 
 
 def in_page(page: str) -> set[str]:

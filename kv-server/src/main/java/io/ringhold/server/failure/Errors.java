@@ -48,7 +48,7 @@ public final class Errors {
   }
 
   public static Failure invalid(String reason, String message) {
-    return error(Kind.INVALID_ARGUMENT, reason, message, Map.of(), null);
+    return error(Kind.INVALID_ARGUMENT, reason, message);
   }
 
   public static Failure unknownKeyspace(String name) {
@@ -61,7 +61,7 @@ public final class Errors {
   }
 
   public static Failure denied(String message) {
-    return error(Kind.PERMISSION_DENIED, "PERMISSION_DENIED", message, Map.of(), null);
+    return error(Kind.PERMISSION_DENIED, "PERMISSION_DENIED", message);
   }
 
   public static Failure overQuota(String message, Duration retryAfter) {
@@ -79,12 +79,12 @@ public final class Errors {
   }
 
   public static Failure keyspaceFull(String message) {
-    return error(Kind.RESOURCE_EXHAUSTED, "KEYSPACE_FULL", message, Map.of(), null);
+    return error(Kind.RESOURCE_EXHAUSTED, "KEYSPACE_FULL", message);
   }
 
   /// The mode or the policy of the keyspace does not allow the request.
   public static Failure wrongMode(String message) {
-    return error(Kind.FAILED_PRECONDITION, "WRONG_MODE", message, Map.of(), null);
+    return error(Kind.FAILED_PRECONDITION, "WRONG_MODE", message);
   }
 
   public static Failure tooFewReplicas(String message) {
@@ -97,13 +97,11 @@ public final class Errors {
         Kind.UNKNOWN,
         INDETERMINATE,
         message
-            + ". The write may still spread. A retry is another write: an increment may count twice",
-        Map.of(),
-        null);
+            + ". The write may still spread. A retry is another write: an increment may count twice");
   }
 
   public static Failure unauthenticated(String message) {
-    return error(Kind.UNAUTHENTICATED, "UNAUTHENTICATED", message, Map.of(), null);
+    return error(Kind.UNAUTHENTICATED, "UNAUTHENTICATED", message);
   }
 
   public static Failure notReady(String message) {
@@ -163,7 +161,7 @@ public final class Errors {
   }
 
   public static Failure indeterminate(String message) {
-    return error(Kind.UNKNOWN, INDETERMINATE, message + FIND_OUT, Map.of(), null);
+    return error(Kind.UNKNOWN, INDETERMINATE, message + FIND_OUT);
   }
 
   /// An SQL statement failed after it had changed rows, or may have.
@@ -205,7 +203,7 @@ public final class Errors {
 
   /// Nobody hears of it but the metrics.
   public static Failure clientHasGone() {
-    return error(Kind.CANCELLED, Kind.CANCELLED.name(), "the client has gone", Map.of(), null);
+    return error(Kind.CANCELLED, Kind.CANCELLED.name(), "the client has gone");
   }
 
   public static Failure overloaded(String message) {
@@ -249,7 +247,7 @@ public final class Errors {
         reason.startsWith("UNKNOWN_")
             ? Kind.NOT_FOUND
             : INVALID.contains(reason) ? Kind.INVALID_ARGUMENT : Kind.FAILED_PRECONDITION;
-    return error(kind, reason, message, Map.of(), null);
+    return error(kind, reason, message);
   }
 
   /// What a caller is told about anything that was thrown.
@@ -299,6 +297,10 @@ public final class Errors {
       throw refused(refusal);
     }
     return expected.cast(answer);
+  }
+
+  private static Failure error(Kind kind, String reason, String message) {
+    return error(kind, reason, message, Map.of(), null);
   }
 
   private static Failure error(

@@ -9,6 +9,7 @@ import io.ringhold.server.access.Quota;
 import io.ringhold.server.access.Usage;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Keyspace;
+import io.ringhold.server.failure.Attempt;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.shard.StorageKeys;
 import io.ringhold.server.time.Time;
@@ -33,8 +34,7 @@ public final class Gate {
   ///
   /// @param bytes of the request
   /// @param answerBytes are charged afterwards
-  <T> T pass(
-      Identity who, Use use, long bytes, Result.Attempt<T> work, ToLongFunction<T> answerBytes) {
+  <T> T pass(Identity who, Use use, long bytes, Attempt<T> work, ToLongFunction<T> answerBytes) {
     enter(who, use);
     T answer = count(who, List.of(use), bytes, work).orThrow();
     usage.charge(who, 0, () -> answerBytes.applyAsLong(answer));
@@ -99,7 +99,7 @@ public final class Gate {
   }
 
   /// Charges for what was permitted and admitted, does it, and logs how it ended.
-  <T> Result<T> count(Identity who, List<Use> uses, long bytes, Result.Attempt<T> work) {
+  <T> Result<T> count(Identity who, List<Use> uses, long bytes, Attempt<T> work) {
     usage.charge(who, uses.size(), () -> bytes);
     Result<T> result = null;
     try {

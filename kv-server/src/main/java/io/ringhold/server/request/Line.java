@@ -1,5 +1,6 @@
 package io.ringhold.server.request;
 
+import io.ringhold.server.failure.Attempt;
 import io.ringhold.server.time.Deadline;
 
 /// The way back to a caller, as its protocol keeps it: how long it waits, and the memory that its
@@ -11,7 +12,7 @@ public interface Line {
   boolean hasGone();
 
   /// For work on another thread: what that passes on to other nodes ends when the caller has gone.
-  <T> T within(Result.Attempt<T> work) throws InterruptedException;
+  <T> T within(Attempt<T> work) throws InterruptedException;
 
   Memory memory();
 }

@@ -1,20 +1,17 @@
 package io.ringhold.server.request;
 
 import io.ringhold.server.access.Identity;
+import io.ringhold.server.failure.Attempt;
 
 /// The memory of one call's answers, out of a budget for all calls. Without room it fails with
 /// `OVERLOADED`.
 public interface Memory {
-  interface Read<T, E extends Exception> {
-    T call() throws E;
-  }
-
   /// Reads an answer when there is room for it. How large it is shows when it is there: if it does
   /// not fit, it is thrown away and read again when there is as much room.
   ///
   /// @param expected is awaited before anything is read; 0 for what is small as a rule
   /// @param read says by [#grows] what it has read
-  <T, E extends Exception> T answer(long expected, Read<T, E> read) throws E, InterruptedException;
+  <T> T answer(long expected, Attempt<T> read) throws InterruptedException;
 
   void grows(long bytes);
 

@@ -5,6 +5,7 @@ import io.ringhold.available.Verb;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.access.Permission;
 import io.ringhold.server.cluster.Keyspace;
+import io.ringhold.server.failure.Attempt;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
@@ -59,13 +60,9 @@ public record Requests(
   }
 
   private <T> T read(
-      Caller caller,
-      Keyspace keyspace,
-      Bytes key,
-      Result.Attempt<T> read,
-      ToLongFunction<T> bytes) {
+      Caller caller, Keyspace keyspace, Bytes key, Attempt<T> read, ToLongFunction<T> bytes) {
     Memory memory = caller.line().memory();
-    Memory.Read<T, InterruptedException> counted =
+    Attempt<T> counted =
         () -> {
           T found = read.make();
           memory.grows(key.length() + bytes.applyAsLong(found));
@@ -128,7 +125,7 @@ public record Requests(
   }
 
   private Result<Write.Done> count(
-      Caller caller, Command.Write command, Result.Attempt<Outcome.Written> work) {
+      Caller caller, Command.Write command, Attempt<Outcome.Written> work) {
     long bytes = command.operations().stream().mapToLong(Limits::bytes).sum();
     return gate.count(caller.who(), Use.of(command), bytes, () -> Write.Done.of(work.make()));
   }
@@ -178,7 +175,7 @@ public record Requests(
       }
       AvailableKeys.In keys = available.in(keyspace, caller);
       Quorums quorums = keys.quorums(0, update.w());
-      Result.Attempt<Values> work =
+      Attempt<Values> work =
           () -> {
             Values values = keys.update(update, quorums, nowMs.getAsLong());
             return gate.permits(caller.who(), Permission.READ, use) ? values : Values.HIDDEN;

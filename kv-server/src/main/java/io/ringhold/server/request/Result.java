@@ -1,5 +1,6 @@
 package io.ringhold.server.request;
 
+import io.ringhold.server.failure.Attempt;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
 
@@ -8,11 +9,6 @@ public sealed interface Result<T> {
   record Done<T>(T value) implements Result<T> {}
 
   record Failed<T>(Failure why) implements Result<T> {}
-
-  interface Attempt<T> {
-    /// @throws Failure when it has no result
-    T make() throws InterruptedException;
-  }
 
   static <T> Result<T> of(Attempt<T> attempt) {
     try {

@@ -8,6 +8,7 @@ import io.ringhold.bytes.KeyRange;
 import io.ringhold.ring.KeyHash;
 import io.ringhold.ring.Sharding;
 import io.ringhold.server.cluster.Keyspace;
+import io.ringhold.server.failure.Attempt;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
 import io.ringhold.server.shard.Change;
@@ -189,7 +190,7 @@ public final class Watcher {
     return List.of();
   }
 
-  private <T> T count(long bytes, Result.Attempt<T> work) {
+  private <T> T count(long bytes, Attempt<T> work) {
     return requests.gate().count(caller.who(), List.of(use), bytes, work).orThrow();
   }
 

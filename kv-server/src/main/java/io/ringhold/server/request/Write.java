@@ -29,7 +29,8 @@ public record Write(
   public record Done(List<Long> versions, List<Receipt> receipts, boolean existed) {
     public static Done of(Outcome.Written written) {
       return new Done(
-          LongStream.range(0, written.existed().size())
+          // A renewal has no operation, but a version.
+          LongStream.range(0, Math.max(1, written.existed().size()))
               .mapToObj(i -> written.firstVersion() + i)
               .toList(),
           List.of(written.receipt()),

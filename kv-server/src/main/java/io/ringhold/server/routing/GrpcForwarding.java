@@ -22,13 +22,7 @@ import java.util.function.Supplier;
 
 /// Passes requests on through the other nodes' gRPC services, and reads their responses and errors
 /// back into outcomes and answers.
-public final class GrpcForwarding implements Forwarding {
-  private final PeerClients peers;
-
-  public GrpcForwarding(PeerClients peers) {
-    this.peers = peers;
-  }
-
+public record GrpcForwarding(PeerClients peers) implements Forwarding {
   /// A batch of one operation goes as that operation.
   @Override
   public Outcome write(String node, Keyspace keyspace, Command.Write write, Deadline deadline)

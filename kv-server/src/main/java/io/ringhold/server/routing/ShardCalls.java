@@ -4,6 +4,7 @@ import io.ringhold.bytes.Bytes;
 import io.ringhold.ring.Sharding;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.disk.DiskGuard;
+import io.ringhold.server.failure.Attempt;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
 import io.ringhold.server.raft.replica.ShardReplica;
@@ -13,7 +14,6 @@ import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Refusal;
-import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Time;
 import java.time.Duration;
 import java.util.function.IntSupplier;
@@ -26,26 +26,12 @@ import org.jspecify.annotations.Nullable;
 /// The answers are values, and the two kinds of failure stay apart in them: what was refused was
 /// surely not carried out, what is indeterminate may have been. Only a refusal is tried again, and
 /// only while the shard has no leader or another one than was thought.
-public final class ShardCalls {
+public record ShardCalls(String self, Routes routes, Forwarding others, DiskGuard disk, Time time) {
   private static final Duration ELECTION_MAX = Duration.ofSeconds(5);
   private static final Duration PAUSE = Duration.ofMillis(50);
 
   /// Many requests may wait, and the nodes need their processors for the election.
   private static final Duration PAUSE_MAX = Duration.ofMillis(400);
-
-  private final String self;
-  private final Routes routes;
-  private final Forwarding others;
-  private final DiskGuard disk;
-  private final Time time;
-
-  public ShardCalls(String self, Routes routes, Forwarding others, DiskGuard disk, Time time) {
-    this.self = self;
-    this.routes = routes;
-    this.others = others;
-    this.disk = disk;
-    this.time = time;
-  }
 
   public Sharding sharding() {
     return routes.sharding();
@@ -65,11 +51,11 @@ public final class ShardCalls {
         () -> {
           int shard = shardOf(userKey);
           return switch (routes.forWrite(shard, trip.endsHere())) {
-            case Route.Local(var replica) -> writeHere(replica, write, trip.deadline());
-            case Route.Remote(var node) -> {
-              requireFirst(trip, node);
-              yield writeThere(node, shard, keyspace, write, trip.deadline());
-            }
+            case Route.Local(var replica) ->
+                noRoom() instanceof Refusal full
+                    ? new Outcome.Refused(full)
+                    : replica.write(write, trip.deadline());
+            case Route.Remote(var node) -> writeThere(node, shard, keyspace, write, trip);
             case Route.Refused(var refusal) -> new Outcome.Refused(refusal);
           };
         },
@@ -161,16 +147,9 @@ public final class ShardCalls {
       throws InterruptedException {
     return switch (route) {
       case Route.Local(var replica) -> replica.read(query, level, trip.deadline());
-      case Route.Remote(var node) -> {
-        requireFirst(trip, node);
-        yield readThere(node, shard, level, remote);
-      }
+      case Route.Remote(var node) -> readThere(node, shard, level, trip, remote);
       case Route.Refused(var refusal) -> new Answer.Refused(refusal);
     };
-  }
-
-  private interface Attempt<T> {
-    T make() throws InterruptedException;
   }
 
   /// Waits out an election, or the end of a split, on the caller's behalf.
@@ -206,16 +185,11 @@ public final class ShardCalls {
     }
   }
 
-  private Outcome writeHere(ShardReplica replica, Command.Write write, Deadline deadline)
-      throws InterruptedException {
-    Refusal noRoom = noRoom();
-    return noRoom == null ? replica.write(write, deadline) : new Outcome.Refused(noRoom);
-  }
-
   private Outcome writeThere(
-      String node, int shard, Keyspace keyspace, Command.Write write, Deadline deadline) {
+      String node, int shard, Keyspace keyspace, Command.Write write, Trip trip) {
+    requireFirst(trip, node);
     try {
-      Outcome outcome = others.write(node, keyspace, write, deadline);
+      Outcome outcome = others.write(node, keyspace, write, trip.deadline());
       if (outcome instanceof Outcome.Refused(var refusal)) {
         learn(shard, node, refusal);
       }
@@ -230,7 +204,8 @@ public final class ShardCalls {
     }
   }
 
-  private Answer readThere(String node, int shard, ReadLevel level, RemoteRead remote) {
+  private Answer readThere(String node, int shard, ReadLevel level, Trip trip, RemoteRead remote) {
+    requireFirst(trip, node);
     try {
       Answer answer = remote.from(node, shard, level);
       if (answer instanceof Answer.Refused(var refusal)) {

@@ -1,5 +1,6 @@
 package io.ringhold.server.request;
 
+import io.ringhold.server.failure.Attempt;
 import io.ringhold.server.time.Deadline;
 import java.time.Duration;
 
@@ -16,7 +17,7 @@ public record PatientLine() implements Line {
   }
 
   @Override
-  public <T> T within(Result.Attempt<T> work) throws InterruptedException {
+  public <T> T within(Attempt<T> work) throws InterruptedException {
     return work.make();
   }
 

@@ -16,7 +16,7 @@ import io.ringhold.server.node.ServingNode;
 import org.jspecify.annotations.Nullable;
 
 /// The confirmed document of the cluster, for people and tools.
-final class ClusterAnswers {
+public final class ClusterAnswers {
   private ClusterAnswers() {}
 
   /// How many new shards are still to be made by splitting.
@@ -29,7 +29,7 @@ final class ClusterAnswers {
     return MetaLeader.done(node.meta().confirmed(Calls.deadline()));
   }
 
-  static ClusterResponse of(ServingNode node) throws InterruptedException {
+  public static ClusterResponse of(ServingNode node) throws InterruptedException {
     ClusterState state = confirmed(node);
     ClusterResponse.Builder answer =
         ClusterResponse.newBuilder()

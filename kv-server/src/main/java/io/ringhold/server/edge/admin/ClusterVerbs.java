@@ -32,18 +32,20 @@ import org.jspecify.annotations.Nullable;
 
 /// The verbs that change the cluster, on the node that leads the meta group: gather the facts,
 /// decide, write.
-final class ClusterVerbs {
+public final class ClusterVerbs {
   private static final int GROUPS_AT_ONCE = 32;
 
   private ClusterVerbs() {}
 
-  static ChangeResponse drain(ServingNode node, NodeRequest request) throws InterruptedException {
+  public static ChangeResponse drain(ServingNode node, NodeRequest request)
+      throws InterruptedException {
     Survey survey = Survey.of(node);
     return change(
         node, request.getEpoch(), verbs -> verbs.drain(request.getNode(), survey.facts()));
   }
 
-  static ChangeResponse undrain(ServingNode node, NodeRequest request) throws InterruptedException {
+  public static ChangeResponse undrain(ServingNode node, NodeRequest request)
+      throws InterruptedException {
     return change(node, request.getEpoch(), verbs -> verbs.undrain(request.getNode()));
   }
 

@@ -23,10 +23,10 @@ import java.util.Map;
 import java.util.OptionalLong;
 
 /// The cluster's health: a survey of all nodes, judged.
-final class HealthReports {
+public final class HealthReports {
   private HealthReports() {}
 
-  static HealthResponse of(ServingNode node) throws InterruptedException {
+  public static HealthResponse of(ServingNode node) throws InterruptedException {
     boolean confirmed =
         new NewestState(node.meta(), node.view(), node.peerCalls()).fetch(Calls.deadline());
     Survey survey = Survey.of(node);

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.function.Function;
 
 /// The verbs on keyspaces, on the node that leads the meta group.
-final class KeyspaceCalls {
+public final class KeyspaceCalls {
   private static final KeyspaceVerbs.Ceiling CEILING =
       new KeyspaceVerbs.Ceiling(Limits.KEY_BYTES_MAX, Limits.VALUE_BYTES_MAX);
 
@@ -32,7 +32,7 @@ final class KeyspaceCalls {
 
   private KeyspaceCalls() {}
 
-  static KeyspaceResponse create(ServingNode node, CreateKeyspaceRequest request)
+  public static KeyspaceResponse create(ServingNode node, CreateKeyspaceRequest request)
       throws InterruptedException {
     String name = request.getName();
     List<String> behind = mayServeDropped(node, name);
@@ -87,7 +87,7 @@ final class KeyspaceCalls {
     return answer(node, request.getEpoch(), request.getName(), verb);
   }
 
-  static ChangeResponse drop(ServingNode node, DropKeyspaceRequest request)
+  public static ChangeResponse drop(ServingNode node, DropKeyspaceRequest request)
       throws InterruptedException {
     ClusterState next = changed(node, request.getEpoch(), verbs -> verbs.drop(request.getName()));
     // Its permissions go with it. They must not apply to a new keyspace of the same name.

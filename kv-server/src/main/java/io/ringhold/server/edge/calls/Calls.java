@@ -9,11 +9,11 @@ import io.grpc.stub.StreamObserver;
 import io.ringhold.server.edge.load.CallMemory;
 import io.ringhold.server.edge.load.Inflow;
 import io.ringhold.server.edge.login.Login;
+import io.ringhold.server.failure.Attempt;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.request.Caller;
 import io.ringhold.server.request.Line;
 import io.ringhold.server.request.Memory;
-import io.ringhold.server.request.Result;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.wire.GrpcErrors;
@@ -74,9 +74,9 @@ public final class Calls {
   ///
   /// @param expected bytes for which it waits before it begins
   public static <T extends MessageLite> void reading(
-      StreamObserver<T> observer, long expected, Callable<T> call) {
+      StreamObserver<T> observer, long expected, Attempt<T> call) {
     CallMemory memory = CallMemory.current();
-    unary(observer, () -> memory.answer(expected, () -> memory.grows(call.call())));
+    unary(observer, () -> memory.answer(expected, () -> memory.grows(call.make())));
   }
 
   /// A call whose body sends its answers itself and waits, by the stream, for a client that reads
@@ -168,7 +168,7 @@ public final class Calls {
     }
 
     @Override
-    public <T> T within(Result.Attempt<T> work) throws InterruptedException {
+    public <T> T within(Attempt<T> work) throws InterruptedException {
       Context before = call.attach();
       try {
         return work.make();

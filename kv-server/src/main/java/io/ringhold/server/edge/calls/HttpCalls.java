@@ -71,7 +71,7 @@ public class HttpCalls {
           Calls.run(
               context,
               thrown -> {
-                // The routes for administrators go through the gRPC service.
+                // The leader of the meta group answers an administrator through gRPC.
                 Failure error =
                     thrown instanceof StatusRuntimeException e
                         ? ErrorReader.failure(e)

@@ -1,9 +1,12 @@
 package io.ringhold.server.edge.calls;
 
+import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ClientCalls;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Decision;
 import io.ringhold.server.cluster.Member;
+import io.ringhold.server.failure.Attempt;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.membership.MetaGroup;
 import io.ringhold.server.node.ServingNode;
@@ -13,7 +16,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.function.Function;
 
 /// Brings a request that concerns the whole cluster to the node that leads the meta group, once.
@@ -28,15 +30,29 @@ public final class MetaLeader {
     T call(String storeId, Deadline deadline);
   }
 
+  /// For a method of the service for administrators.
+  public static <Q, A> A call(
+      ServingNode node, MethodDescriptor<Q, A> method, Q request, Methods.Call<Q, A> here)
+      throws InterruptedException {
+    return call(
+        node,
+        () -> here.run(node, request),
+        (store, deadline) -> {
+          var leader = node.peers().admin(store, deadline);
+          return ClientCalls.blockingUnaryCall(
+              leader.getChannel(), method, leader.getCallOptions(), request);
+        });
+  }
+
   /// Runs `here` where the meta group is led, else passes the request on with `remote`.
-  public static <T> T call(ServingNode node, Callable<T> here, Remote<T> remote)
+  public static <T> T call(ServingNode node, Attempt<T> here, Remote<T> remote)
       throws InterruptedException {
     Deadline callers = Calls.deadline();
     Deadline election = Deadline.in(ELECTION);
     String why = "no node leads it";
     do {
       if (node.meta().isLedHere()) {
-        return local(here);
+        return here.make();
       }
       if (ForwardingHeader.mustEndHere()) {
         throw Errors.metaUnavailable("node %s does not lead the meta group".formatted(node.name()));
@@ -61,16 +77,6 @@ public final class MetaLeader {
     throw Errors.metaUnavailable(
         "no leader of the meta group could be reached (%s). Nothing was changed, and this says nothing about the cluster; bring a majority of %s back"
             .formatted(why, node.view().state().nodesOf(ClusterState.META)));
-  }
-
-  private static <T> T local(Callable<T> here) throws InterruptedException {
-    try {
-      return here.call();
-    } catch (InterruptedException | RuntimeException e) {
-      throw e;
-    } catch (Exception e) {
-      throw new IllegalStateException(e);
-    }
   }
 
   /// The one that is known to lead first, then all others that vote.

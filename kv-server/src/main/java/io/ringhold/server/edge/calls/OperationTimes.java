@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.DoubleStream;
 import org.jspecify.annotations.Nullable;
 
 /// Times every operation of a client, from its arrival at this node to its end, by verb and
@@ -38,22 +39,10 @@ public class OperationTimes implements ServerInterceptor {
   /// These take long on purpose, and would hide how fast the node is.
   private static final Set<String> WAITING = Set.of("watch", "acquirelease");
 
-  private static final Duration[] BUCKETS = {
-    Duration.ofNanos(250_000),
-    Duration.ofNanos(500_000),
-    Duration.ofMillis(1),
-    Duration.ofNanos(2_500_000),
-    Duration.ofMillis(5),
-    Duration.ofMillis(10),
-    Duration.ofMillis(25),
-    Duration.ofMillis(50),
-    Duration.ofMillis(100),
-    Duration.ofMillis(250),
-    Duration.ofMillis(500),
-    Duration.ofSeconds(1),
-    Duration.ofMillis(2_500),
-    Duration.ofSeconds(10),
-  };
+  private static final Duration[] BUCKETS =
+      DoubleStream.of(0.25, 0.5, 1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 10_000)
+          .mapToObj(ms -> Duration.ofNanos((long) (ms * 1e6)))
+          .toArray(Duration[]::new);
 
   private record Operation(String verb, String outcome) {}
 

@@ -4,29 +4,30 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.Descriptors;
 import com.google.protobuf.Message;
-import io.grpc.StatusRuntimeException;
-import io.grpc.stub.StreamObserver;
+import io.grpc.MethodDescriptor;
+import io.ringhold.api.admin.v1.AdminGrpc;
 import io.ringhold.api.admin.v1.ClusterRequest;
 import io.ringhold.api.admin.v1.ClusterResponse;
 import io.ringhold.api.admin.v1.CreateKeyspaceRequest;
 import io.ringhold.api.admin.v1.DropKeyspaceRequest;
-import io.ringhold.api.admin.v1.HealthRequest;
 import io.ringhold.api.admin.v1.NodeRequest;
 import io.ringhold.api.admin.v1.StatusResponse;
-import io.ringhold.server.edge.admin.AdminService;
+import io.ringhold.server.edge.admin.ClusterAnswers;
+import io.ringhold.server.edge.admin.ClusterVerbs;
+import io.ringhold.server.edge.admin.HealthReports;
+import io.ringhold.server.edge.admin.KeyspaceCalls;
 import io.ringhold.server.edge.admin.Survey;
+import io.ringhold.server.edge.calls.MetaLeader;
+import io.ringhold.server.edge.calls.Methods;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.node.ServingNode;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.function.BiConsumer;
 
 /// The state of the cluster, keyspaces and drains. The answers are the messages of admin.proto.
-record ClusterEndpoints(NodeHolder nodes, AdminService admin) {
+record ClusterEndpoints(NodeHolder nodes) {
   Reply stats() throws InterruptedException {
     ServingNode node = nodes.serving();
     Survey survey = Survey.of(node);
@@ -37,42 +38,36 @@ record ClusterEndpoints(NodeHolder nodes, AdminService admin) {
     return Reply.json(Map.of("nodes", plain(answers)));
   }
 
-  Reply health() {
-    return reply(admin::health, HealthRequest.getDefaultInstance());
+  Reply health() throws InterruptedException {
+    return Reply.json(members(HealthReports.of(nodes.serving())));
   }
 
-  Reply describe() {
+  Reply describe() throws InterruptedException {
     return Reply.json(members(cluster()));
   }
 
-  Reply keyspaces() {
+  Reply keyspaces() throws InterruptedException {
     return Reply.json(Map.of("keyspaces", plain(cluster().getKeyspacesList())));
   }
 
-  Reply createKeyspace(Request request) {
-    return reply(
-        admin::createKeyspace,
-        CreateKeyspaceRequest.newBuilder()
-            .setName(name(request))
-            .setEpoch(cluster().getEpoch())
-            .build());
+  Reply createKeyspace(Request request) throws InterruptedException {
+    var create =
+        CreateKeyspaceRequest.newBuilder().setName(name(request)).setEpoch(cluster().getEpoch());
+    return reply(AdminGrpc.getCreateKeyspaceMethod(), create.build(), KeyspaceCalls::create);
   }
 
-  Reply dropKeyspace(Request request) {
-    return reply(
-        admin::dropKeyspace,
-        DropKeyspaceRequest.newBuilder()
-            .setName(name(request))
-            .setEpoch(cluster().getEpoch())
-            .build());
+  Reply dropKeyspace(Request request) throws InterruptedException {
+    var drop =
+        DropKeyspaceRequest.newBuilder().setName(name(request)).setEpoch(cluster().getEpoch());
+    return reply(AdminGrpc.getDropKeyspaceMethod(), drop.build(), KeyspaceCalls::drop);
   }
 
-  Reply drain(Request request) {
-    return reply(admin::drainNode, node(request));
+  Reply drain(Request request) throws InterruptedException {
+    return reply(AdminGrpc.getDrainNodeMethod(), node(request), ClusterVerbs::drain);
   }
 
-  Reply undrain(Request request) {
-    return reply(admin::undrainNode, node(request));
+  Reply undrain(Request request) throws InterruptedException {
+    return reply(AdminGrpc.getUndrainNodeMethod(), node(request), ClusterVerbs::undrain);
   }
 
   private static String name(Request request) {
@@ -81,42 +76,22 @@ record ClusterEndpoints(NodeHolder nodes, AdminService admin) {
     return new String(request.name().array(), UTF_8);
   }
 
-  private NodeRequest node(Request request) {
+  private NodeRequest node(Request request) throws InterruptedException {
     return NodeRequest.newBuilder().setNode(name(request)).setEpoch(cluster().getEpoch()).build();
   }
 
-  private ClusterResponse cluster() {
-    return call(admin::cluster, ClusterRequest.getDefaultInstance());
+  private ClusterResponse cluster() throws InterruptedException {
+    return MetaLeader.call(
+        nodes.serving(),
+        AdminGrpc.getClusterMethod(),
+        ClusterRequest.getDefaultInstance(),
+        (node, _) -> ClusterAnswers.of(node));
   }
 
-  private static <Q, A extends Message> Reply reply(
-      BiConsumer<Q, StreamObserver<A>> method, Q request) {
-    return Reply.json(members(call(method, request)));
-  }
-
-  private static <Q, A> A call(BiConsumer<Q, StreamObserver<A>> method, Q request) {
-    var answer = new CompletableFuture<A>();
-    method.accept(
-        request,
-        new StreamObserver<>() {
-          @Override
-          public void onNext(A value) {
-            answer.complete(value);
-          }
-
-          @Override
-          public void onError(Throwable error) {
-            answer.completeExceptionally(error);
-          }
-
-          @Override
-          public void onCompleted() {}
-        });
-    try {
-      return answer.join();
-    } catch (CompletionException e) {
-      throw e.getCause() instanceof StatusRuntimeException error ? error : e;
-    }
+  private <Q, A extends Message> Reply reply(
+      MethodDescriptor<Q, A> method, Q request, Methods.Call<Q, A> verb)
+      throws InterruptedException {
+    return Reply.json(members(MetaLeader.call(nodes.serving(), method, request, verb)));
   }
 
   /// Not by protobuf's JsonFormat, which writes every 64-bit number as a string.

@@ -12,8 +12,4 @@ record Endpoint(MethodDescriptor<?, ?> counterpart, Set<String> parameters, Hand
   interface Handler {
     Reply answer(Request request) throws Exception;
   }
-
-  Endpoint(MethodDescriptor<?, ?> counterpart, Handler handler, String... parameters) {
-    this(counterpart, Set.of(parameters), handler);
-  }
 }

@@ -3,11 +3,10 @@ package io.ringhold.server.edge.http;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
-import io.quarkus.grpc.GrpcService;
+import io.grpc.MethodDescriptor;
 import io.quarkus.vertx.http.ManagementInterface;
 import io.ringhold.api.admin.v1.AdminGrpc;
 import io.ringhold.api.v1.KvGrpc;
-import io.ringhold.server.edge.admin.AdminService;
 import io.ringhold.server.edge.calls.HttpCalls;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
@@ -24,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
@@ -45,7 +45,6 @@ class HttpApi {
   HttpApi(
       NodeHolder nodes,
       HttpCalls calls,
-      @GrpcService AdminService admin,
       @ConfigProperty(name = "quarkus.http.host") String host,
       @ConfigProperty(name = "ringhold.http-hosts") Optional<List<String>> listed,
       @ConfigProperty(name = "kubernetes.service.host") Optional<String> kubernetes,
@@ -55,84 +54,37 @@ class HttpApi {
     this.names = new HostNames(host, listed.orElse(List.of()), kubernetes.isPresent());
     var siblings = new SiblingEndpoints(nodes);
     var keys = new KeyEndpoints(nodes, siblings);
-    var cluster = new ClusterEndpoints(nodes, admin);
+    var cluster = new ClusterEndpoints(nodes);
+    add("GET kv/*?key&keyspace&level&pointer&r", KvGrpc.getGetMethod(), keys::get);
+    add("PUT kv/*?key&keyspace&ttl&fence&w&replace", KvGrpc.getPutMethod(), keys::put);
+    add("POST kv/*?key&keyspace&w&increment&add&remove", KvGrpc.getUpdateMethod(), siblings::post);
+    add("PATCH kv/*?key&keyspace", KvGrpc.getPutMethod(), keys::patch);
+    add("DELETE kv/*?key&keyspace&fence&w", KvGrpc.getDeleteMethod(), keys::delete);
+    add("POST kv/batch?keyspace", KvGrpc.getBatchMethod(), new BatchEndpoint(nodes));
     add(
-        "GET",
-        "kv/*",
-        new Endpoint(KvGrpc.getGetMethod(), keys::get, "key", "keyspace", "level", "pointer", "r"));
+        "GET kv/range?keyspace&level&prefix&from&to&reverse&limit&cursor&keys_only",
+        KvGrpc.getScanMethod(),
+        new RangeEndpoint(nodes));
     add(
-        "PUT",
-        "kv/*",
-        new Endpoint(
-            KvGrpc.getPutMethod(), keys::put, "key", "keyspace", "ttl", "fence", "w", "replace"));
-    add(
-        "POST",
-        "kv/*",
-        new Endpoint(
-            KvGrpc.getUpdateMethod(),
-            siblings::post,
-            "key",
-            "keyspace",
-            "w",
-            "increment",
-            "add",
-            "remove"));
-    add("PATCH", "kv/*", new Endpoint(KvGrpc.getPutMethod(), keys::patch, "key", "keyspace"));
-    add(
-        "DELETE",
-        "kv/*",
-        new Endpoint(KvGrpc.getDeleteMethod(), keys::delete, "key", "keyspace", "fence", "w"));
-    add(
-        "POST",
-        "kv/batch",
-        new Endpoint(KvGrpc.getBatchMethod(), new BatchEndpoint(nodes), "keyspace"));
-    add(
-        "GET",
-        "kv/range",
-        new Endpoint(
-            KvGrpc.getScanMethod(),
-            new RangeEndpoint(nodes),
-            "keyspace",
-            "level",
-            "prefix",
-            "from",
-            "to",
-            "reverse",
-            "limit",
-            "cursor",
-            "keys_only"));
-    add(
-        "GET",
-        "watch",
-        new Endpoint(
-            KvGrpc.getWatchMethod(),
-            new WatchEndpoint(nodes),
-            "keyspace",
-            "prefix",
-            "from",
-            "to",
-            "position",
-            "after",
-            "old_values"));
-    add("POST", "sql", new Endpoint(KvGrpc.getSqlMethod(), new SqlEndpoint(nodes)));
-    add("GET", "stats", new Endpoint(AdminGrpc.getStatusMethod(), _ -> cluster.stats()));
-    add("GET", "health", new Endpoint(AdminGrpc.getHealthMethod(), _ -> cluster.health()));
-    add("GET", "cluster", new Endpoint(AdminGrpc.getClusterMethod(), _ -> cluster.describe()));
-    add("GET", "keyspaces", new Endpoint(AdminGrpc.getClusterMethod(), _ -> cluster.keyspaces()));
-    add(
-        "PUT",
-        "keyspaces/*",
-        new Endpoint(AdminGrpc.getCreateKeyspaceMethod(), cluster::createKeyspace));
-    add(
-        "DELETE",
-        "keyspaces/*",
-        new Endpoint(AdminGrpc.getDropKeyspaceMethod(), cluster::dropKeyspace));
-    add("PUT", "drains/*", new Endpoint(AdminGrpc.getDrainNodeMethod(), cluster::drain));
-    add("DELETE", "drains/*", new Endpoint(AdminGrpc.getUndrainNodeMethod(), cluster::undrain));
+        "GET watch?keyspace&prefix&from&to&position&after&old_values",
+        KvGrpc.getWatchMethod(),
+        new WatchEndpoint(nodes));
+    add("POST sql", KvGrpc.getSqlMethod(), new SqlEndpoint(nodes));
+    add("GET stats", AdminGrpc.getStatusMethod(), _ -> cluster.stats());
+    add("GET health", AdminGrpc.getHealthMethod(), _ -> cluster.health());
+    add("GET cluster", AdminGrpc.getClusterMethod(), _ -> cluster.describe());
+    add("GET keyspaces", AdminGrpc.getClusterMethod(), _ -> cluster.keyspaces());
+    add("PUT keyspaces/*", AdminGrpc.getCreateKeyspaceMethod(), cluster::createKeyspace);
+    add("DELETE keyspaces/*", AdminGrpc.getDropKeyspaceMethod(), cluster::dropKeyspace);
+    add("PUT drains/*", AdminGrpc.getDrainNodeMethod(), cluster::drain);
+    add("DELETE drains/*", AdminGrpc.getUndrainNodeMethod(), cluster::undrain);
   }
 
-  private void add(String method, String path, Endpoint endpoint) {
-    endpoints.computeIfAbsent(path, _ -> new TreeMap<>()).put(method, endpoint);
+  /// @param route the method, the path, and the names of the parameters
+  private void add(String route, MethodDescriptor<?, ?> counterpart, Endpoint.Handler handler) {
+    List<String> words = List.of(route.split("[ ?&]", -1));
+    var endpoint = new Endpoint(counterpart, Set.copyOf(words.subList(2, words.size())), handler);
+    endpoints.computeIfAbsent(words.get(1), _ -> new TreeMap<>()).put(words.get(0), endpoint);
   }
 
   void register(@Observes Router router) {

@@ -6,6 +6,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.ringhold.server.access.Identity;
+import io.ringhold.server.failure.Attempt;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
 import io.ringhold.server.request.Memory;
@@ -267,17 +268,16 @@ public final class CallMemory extends ServerStreamTracer implements Memory {
   }
 
   @Override
-  public <T, E extends Exception> T answer(long expected, Read<T, E> read)
-      throws E, InterruptedException {
+  public <T> T answer(long expected, Attempt<T> read) throws InterruptedException {
     if (expected > 0 && !finds(expected)) {
       take(expected, soon());
     }
     T whole;
     try {
-      whole = read.call();
+      whole = read.make();
     } catch (NoRoom _) {
       awaitRoom(soon());
-      whole = read.call();
+      whole = read.make();
     }
     giveBack();
     return whole;

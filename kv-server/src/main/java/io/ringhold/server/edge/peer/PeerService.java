@@ -1,9 +1,6 @@
 package io.ringhold.server.edge.peer;
 
-import com.google.protobuf.MessageLite;
 import io.grpc.BindableService;
-import io.grpc.MethodDescriptor;
-import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
@@ -19,12 +16,9 @@ import io.ringhold.api.peer.v1.ReadIndexRequest;
 import io.ringhold.api.peer.v1.ReadIndexResponse;
 import io.ringhold.api.peer.v1.ScanShardRequest;
 import io.ringhold.api.peer.v1.ScanShardResponse;
-import io.ringhold.server.edge.calls.AnswerStream;
 import io.ringhold.server.edge.calls.Calls;
+import io.ringhold.server.edge.calls.Methods;
 import io.ringhold.server.node.NodeHolder;
-import io.ringhold.server.node.ServingNode;
-import io.ringhold.server.raft.replica.ReplicaTransfers;
-import java.util.List;
 
 /// The service for the other nodes of the cluster: which call goes where, and on which thread.
 @GrpcService
@@ -35,69 +29,38 @@ public class PeerService implements BindableService {
     this.nodes = nodes;
   }
 
-  /// Fails when a method of the service is missing here.
   @Override
   public ServerServiceDefinition bindService() {
-    var service = ServerServiceDefinition.builder(PeerGrpc.getServiceDescriptor());
-    methods().forEach(service::addMethod);
-    return service.build();
-  }
-
-  private List<ServerMethodDefinition<?, ?>> methods() {
-    return List.of(
-        unary(PeerGrpc.getHelloMethod(), this::hello),
-        unary(PeerGrpc.getConfirmTermsMethod(), this::confirmTerms),
-        unary(PeerGrpc.getReadIndexMethod(), this::readIndex),
-        unary(PeerGrpc.getCandidacyMethod(), PeerService::candidacy),
-        unary(PeerGrpc.getScanShardMethod(), this::scanShard),
-        serving(PeerGrpc.getIntroduceMethod(), DocumentCalls::introduce),
-        serving(PeerGrpc.getReportDamageMethod(), DocumentCalls::reportDamage),
-        serving(PeerGrpc.getReadStateMethod(), DocumentCalls::readState),
-        serving(PeerGrpc.getDescribeReplicaMethod(), MoveCalls::describeReplica),
-        serving(PeerGrpc.getDescribeGroupMethod(), MoveCalls::describeGroup),
-        serving(PeerGrpc.getDescribeDiskMethod(), (node, _) -> MoveCalls.describeDisk(node)),
-        serving(PeerGrpc.getChangeVotersMethod(), MoveCalls::changeVoters),
-        serving(PeerGrpc.getSplitShardMethod(), MoveCalls::splitShard),
-        serving(PeerGrpc.getPassLeadershipMethod(), MoveCalls::passLeadership),
-        serving(PeerGrpc.getCountKeyspaceMethod(), ShardReads::countKeyspace),
-        serving(PeerGrpc.getAskReplicasMethod(), ReplicaCalls::answer),
-        serving(PeerGrpc.getReportReplicasMethod(), ReplicaCalls::reported),
-        serving(
-            PeerGrpc.getCloseCheckpointMethod(),
-            (node, request) -> CheckpointCalls.close(node.raft().transfers(), request)),
-        streaming(PeerGrpc.getOpenCheckpointMethod(), CheckpointCalls::open),
-        streaming(PeerGrpc.getReadCheckpointMethod(), CheckpointCalls::read));
-  }
-
-  private interface Call<Q, A> {
-    A run(ServingNode node, Q request) throws InterruptedException;
-  }
-
-  private interface Transfer<Q, A extends MessageLite> {
-    void run(ReplicaTransfers transfers, Q request, AnswerStream<A> answer)
-        throws InterruptedException;
-  }
-
-  /// Begins on the event loop.
-  private static <Q, A> ServerMethodDefinition<Q, A> unary(
-      MethodDescriptor<Q, A> method, ServerCalls.UnaryMethod<Q, A> call) {
-    return ServerMethodDefinition.create(method, ServerCalls.asyncUnaryCall(call));
-  }
-
-  /// On a virtual thread, and only while the node serves.
-  private <Q, A> ServerMethodDefinition<Q, A> serving(
-      MethodDescriptor<Q, A> method, Call<Q, A> call) {
-    return unary(
-        method, (request, answer) -> Calls.unary(answer, () -> call.run(nodes.serving(), request)));
-  }
-
-  private <Q, A extends MessageLite> ServerMethodDefinition<Q, A> streaming(
-      MethodDescriptor<Q, A> method, Transfer<Q, A> call) {
-    return ServerMethodDefinition.create(
-        method,
-        ServerCalls.asyncServerStreamingCall((request, answer) ->
-            Calls.streaming(
-                answer, stream -> call.run(nodes.serving().raft().transfers(), request, stream))));
+    return new Methods(PeerGrpc.getServiceDescriptor(), nodes)
+            .raw(PeerGrpc.getHelloMethod(), this::hello)
+            .raw(PeerGrpc.getConfirmTermsMethod(), this::confirmTerms)
+            .raw(PeerGrpc.getReadIndexMethod(), this::readIndex)
+            .raw(PeerGrpc.getCandidacyMethod(), PeerService::candidacy)
+            .raw(PeerGrpc.getScanShardMethod(), this::scanShard)
+            .unary(PeerGrpc.getIntroduceMethod(), DocumentCalls::introduce)
+            .unary(PeerGrpc.getReportDamageMethod(), DocumentCalls::reportDamage)
+            .unary(PeerGrpc.getReadStateMethod(), DocumentCalls::readState)
+            .unary(PeerGrpc.getDescribeReplicaMethod(), MoveCalls::describeReplica)
+            .unary(PeerGrpc.getDescribeGroupMethod(), MoveCalls::describeGroup)
+            .unary(PeerGrpc.getDescribeDiskMethod(), (node, _) -> MoveCalls.describeDisk(node))
+            .unary(PeerGrpc.getChangeVotersMethod(), MoveCalls::changeVoters)
+            .unary(PeerGrpc.getSplitShardMethod(), MoveCalls::splitShard)
+            .unary(PeerGrpc.getPassLeadershipMethod(), MoveCalls::passLeadership)
+            .unary(PeerGrpc.getCountKeyspaceMethod(), ShardReads::countKeyspace)
+            .unary(PeerGrpc.getAskReplicasMethod(), ReplicaCalls::answer)
+            .unary(PeerGrpc.getReportReplicasMethod(), ReplicaCalls::reported)
+            .unary(
+                PeerGrpc.getCloseCheckpointMethod(),
+                (node, request) -> CheckpointCalls.close(node.raft().transfers(), request))
+            .stream(
+                PeerGrpc.getOpenCheckpointMethod(),
+                (node, request, answer) ->
+                    CheckpointCalls.open(node.raft().transfers(), request, answer))
+            .stream(
+                PeerGrpc.getReadCheckpointMethod(),
+                (node, request, answer) ->
+                    CheckpointCalls.read(node.raft().transfers(), request, answer))
+            .all();
   }
 
   private void hello(HelloRequest request, StreamObserver<HelloResponse> answer) {

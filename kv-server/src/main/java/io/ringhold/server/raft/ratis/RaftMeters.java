@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.Metrics;
 import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
+import java.util.stream.DoubleStream;
 
 /// What replication measures, all shards of the node together. The meters live in Micrometer's
 /// global registry: Ratis asks for its timers before anything could hand it another one.
@@ -32,18 +33,9 @@ public final class RaftMeters {
   private static Timer latency(Timer.Builder timer) {
     return timer
         .serviceLevelObjectives(
-            Duration.ofNanos(100_000),
-            Duration.ofNanos(250_000),
-            Duration.ofNanos(500_000),
-            Duration.ofMillis(1),
-            Duration.ofNanos(2_500_000),
-            Duration.ofMillis(5),
-            Duration.ofMillis(10),
-            Duration.ofMillis(25),
-            Duration.ofMillis(50),
-            Duration.ofMillis(100),
-            Duration.ofMillis(250),
-            Duration.ofMillis(1000))
+            DoubleStream.of(0.1, 0.25, 0.5, 1, 2.5, 5, 10, 25, 50, 100, 250, 1_000)
+                .mapToObj(ms -> Duration.ofNanos(Math.round(ms * 1e6)))
+                .toArray(Duration[]::new))
         .register(Metrics.globalRegistry);
   }
 }

@@ -1,0 +1,58 @@
+package io.ringhold.server.edge.calls;
+
+import com.google.protobuf.MessageLite;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.ServiceDescriptor;
+import io.grpc.stub.ServerCalls;
+import io.ringhold.server.node.NodeHolder;
+import io.ringhold.server.node.ServingNode;
+
+/// The table of a gRPC service. A method that is missing from it fails the start.
+public final class Methods {
+  public interface Call<Q, A> {
+    A run(ServingNode node, Q request) throws InterruptedException;
+  }
+
+  public interface Stream<Q, A extends MessageLite> {
+    void run(ServingNode node, Q request, AnswerStream<A> answers) throws InterruptedException;
+  }
+
+  private final NodeHolder nodes;
+  private final ServerServiceDefinition.Builder service;
+
+  public Methods(ServiceDescriptor descriptor, NodeHolder nodes) {
+    this.nodes = nodes;
+    this.service = ServerServiceDefinition.builder(descriptor);
+  }
+
+  /// Begins on the event loop.
+  public <Q, A> Methods raw(MethodDescriptor<Q, A> method, ServerCalls.UnaryMethod<Q, A> call) {
+    service.addMethod(method, ServerCalls.asyncUnaryCall(call));
+    return this;
+  }
+
+  /// On a virtual thread, and only while the node serves; the same for a stream.
+  public <Q, A> Methods unary(MethodDescriptor<Q, A> method, Call<Q, A> call) {
+    return raw(
+        method, (request, answer) -> Calls.unary(answer, () -> call.run(nodes.serving(), request)));
+  }
+
+  /// On the node that leads the meta group, wherever it was asked.
+  public <Q, A> Methods atMetaLeader(MethodDescriptor<Q, A> method, Call<Q, A> call) {
+    return unary(method, (node, request) -> MetaLeader.call(node, method, request, call));
+  }
+
+  public <Q, A extends MessageLite> Methods stream(
+      MethodDescriptor<Q, A> method, Stream<Q, A> call) {
+    service.addMethod(
+        method,
+        ServerCalls.asyncServerStreamingCall((request, answer) ->
+            Calls.streaming(answer, stream -> call.run(nodes.serving(), request, stream))));
+    return this;
+  }
+
+  public ServerServiceDefinition all() {
+    return service.build();
+  }
+}
