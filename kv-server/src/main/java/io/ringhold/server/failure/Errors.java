@@ -39,12 +39,9 @@ public final class Errors {
   private Errors() {}
 
   public static Failure limit(String what, long is, long max, String unit) {
-    return error(
-        Kind.INVALID_ARGUMENT,
-        "LIMIT_EXCEEDED",
-        "%s has %d %s, the limit is %d".formatted(what, is, unit, max),
-        Map.of("limit", Long.toString(max), "actual", Long.toString(is), "what", what),
-        null);
+    String message = "%s has %d %s, the limit is %d".formatted(what, is, unit, max);
+    var metadata = Map.of("limit", Long.toString(max), "actual", Long.toString(is), "what", what);
+    return error(Kind.INVALID_ARGUMENT, "LIMIT_EXCEEDED", message, metadata, null);
   }
 
   public static Failure invalid(String reason, String message) {
@@ -52,12 +49,8 @@ public final class Errors {
   }
 
   public static Failure unknownKeyspace(String name) {
-    return error(
-        Kind.NOT_FOUND,
-        "UNKNOWN_KEYSPACE",
-        "there is no keyspace '%s'; an empty name means 'default'".formatted(name),
-        Map.of("keyspace", name),
-        null);
+    String message = "there is no keyspace '%s'; an empty name means 'default'".formatted(name);
+    return error(Kind.NOT_FOUND, "UNKNOWN_KEYSPACE", message, Map.of("keyspace", name), null);
   }
 
   public static Failure denied(String message) {
@@ -93,11 +86,9 @@ public final class Errors {
 
   /// For a write to an AVAILABLE keyspace, which has no identity.
   public static Failure unconfirmed(String message) {
-    return error(
-        Kind.UNKNOWN,
-        INDETERMINATE,
-        message
-            + ". The write may still spread. A retry is another write: an increment may count twice");
+    String advice =
+        ". The write may still spread. A retry is another write: an increment may count twice";
+    return error(Kind.UNKNOWN, INDETERMINATE, message + advice);
   }
 
   public static Failure unauthenticated(String message) {
@@ -143,21 +134,14 @@ public final class Errors {
   }
 
   public static Failure sessionExpired(Outcome.SessionExpired expired) {
-    return error(
-        Kind.FAILED_PRECONDITION,
-        SESSION_EXPIRED,
-        expired.message(),
-        Map.of("shard", Integer.toString(expired.receipt().shard())),
-        null);
+    var metadata = Map.of("shard", Integer.toString(expired.receipt().shard()));
+    return error(Kind.FAILED_PRECONDITION, SESSION_EXPIRED, expired.message(), metadata, null);
   }
 
   public static Failure clockAhead(Outcome.ClockAhead ahead) {
-    return error(
-        Kind.FAILED_PRECONDITION,
-        CLOCK_AHEAD,
-        ahead.message(),
-        Map.of("shard", Integer.toString(ahead.receipt().shard())),
-        Duration.ofMillis(Math.max(ahead.waitMs(), LATER.toMillis())));
+    var metadata = Map.of("shard", Integer.toString(ahead.receipt().shard()));
+    Duration wait = Duration.ofMillis(Math.max(ahead.waitMs(), LATER.toMillis()));
+    return error(Kind.FAILED_PRECONDITION, CLOCK_AHEAD, ahead.message(), metadata, wait);
   }
 
   public static Failure indeterminate(String message) {

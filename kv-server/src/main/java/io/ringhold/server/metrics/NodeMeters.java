@@ -14,6 +14,7 @@ import io.ringhold.storage.ShardStats;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
@@ -50,13 +51,11 @@ public final class NodeMeters implements AutoCloseable {
         "Leases in the shards that this node leads.",
         () -> raft.replicas().stream().filter(Replica::leads).mapToInt(Replica::leases).sum());
     gauge(REPLICAS, "Replicas on this node.", () -> replicas.reports().size());
+    Predicate<ReplicaReport> leads = report -> report.role() == ReplicaReport.Role.LEADER;
     gauge(
         "ringhold.node.leaderships",
         "Shards that this node leads.",
-        () ->
-            replicas.reports().stream()
-                .filter(report -> report.role() == ReplicaReport.Role.LEADER)
-                .count());
+        () -> replicas.reports().stream().filter(leads).count());
     gauge(
         "ringhold.node.quarantined",
         "Shards that this node should serve and does not.",
@@ -119,11 +118,9 @@ public final class NodeMeters implements AutoCloseable {
   }
 
   private void cacheReads(Engine engine, String result, ToDoubleFunction<EngineStats> figure) {
+    ToDoubleFunction<Engine> reads = source -> figure.applyAsDouble(source.stats());
     meters.add(
-        FunctionCounter.builder(
-                "ringhold.storage.cache.reads",
-                engine,
-                source -> figure.applyAsDouble(source.stats()))
+        FunctionCounter.builder("ringhold.storage.cache.reads", engine, reads)
             .description("Blocks asked of the block cache.")
             .tag("result", result)
             .register(registry));

@@ -4,6 +4,7 @@ import io.ringhold.server.access.AuditLog;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.membership.Founding;
 import io.ringhold.server.raft.RaftNode;
+import io.ringhold.server.request.Requests;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -110,6 +111,10 @@ public final class NodeHolder {
       throw Errors.notReady(waitingFor);
     }
     return node;
+  }
+
+  public Requests requests() {
+    return serving().requests();
   }
 
   public @Nullable ServingNode servingOrNull() {

@@ -105,11 +105,9 @@ public record AvailableKeys(
     }
 
     private Values values(Bytes key, Siblings siblings) {
-      return new Values(
-          available.policy().values(siblings),
-          Base64.getUrlEncoder()
-              .withoutPadding()
-              .encodeToString(contexts().seal(key, siblings.vector())));
+      byte[] context = contexts().seal(key, siblings.vector());
+      String encoded = Base64.getUrlEncoder().withoutPadding().encodeToString(context);
+      return new Values(available.policy().values(siblings), encoded);
     }
 
     private Contexts contexts() {
@@ -152,12 +150,9 @@ public record AvailableKeys(
     Answer.Page scan(int shard, Query.Scan query, boolean stale) throws InterruptedException {
       Quorums quorums = quorums(stale ? 1 : 0, 0);
       Bytes end = requireNonNull(query.range().to());
-      var range =
-          new Range(
-              new KeyRange(
-                  Keyspace.userKey(query.range().from()),
-                  Objects.equals(end, keyspace.range().to()) ? null : Keyspace.userKey(end)),
-              query.direction() == Direction.REVERSE);
+      Bytes from = Keyspace.userKey(query.range().from());
+      Bytes to = Objects.equals(end, keyspace.range().to()) ? null : Keyspace.userKey(end);
+      var range = new Range(new KeyRange(from, to), query.direction() == Direction.REVERSE);
       List<Answer.Row> rows = new ArrayList<>();
       while (true) {
         Reply.Page page =

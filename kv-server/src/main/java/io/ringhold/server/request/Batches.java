@@ -75,16 +75,14 @@ record Batches(ShardCalls shards, BiFunction<Command.Write, Caller, Result<Write
       return new Write.Done(List.of(versions), receipts, false);
     }
     Failure worst = Errors.worst(lost.stream().map(part -> inWhole(part.why(), lost)).toList());
+    if (lost.size() == parts.size()) {
+      throw worst;
+    }
     // What one part says of itself ("not applied") would be wrong for the whole.
-    throw lost.size() == parts.size()
-        ? worst
-        : Errors.indeterminate(
-            "%d of the batch's %d parts, one for each shard, are applied; of the others: %s: %s"
-                .formatted(
-                    parts.size() - lost.size(),
-                    parts.size(),
-                    worst.facts().kind(),
-                    worst.getMessage()));
+    int applied = parts.size() - lost.size();
+    throw Errors.indeterminate(
+        "%d of the batch's %d parts, one for each shard, are applied; of the others: %s: %s"
+            .formatted(applied, parts.size(), worst.facts().kind(), worst.getMessage()));
   }
 
   private List<Ended> write(Part whole, @Nullable RequestIdentity identity, Caller caller)
@@ -117,10 +115,9 @@ record Batches(ShardCalls shards, BiFunction<Command.Write, Caller, Result<Write
     Map<Integer, Part> byShard = new TreeMap<>();
     for (int i = 0; i < whole.operations().size(); i++) {
       Operation operation = whole.operations().get(i);
+      int shard = shards.shardOf(Keyspace.userKey(operation.key()));
       Part part =
-          byShard.computeIfAbsent(
-              shards.shardOf(Keyspace.userKey(operation.key())),
-              _ -> new Part(new ArrayList<>(), new ArrayList<>()));
+          byShard.computeIfAbsent(shard, _ -> new Part(new ArrayList<>(), new ArrayList<>()));
       part.operations().add(operation);
       part.positions().add(whole.positions().get(i));
     }

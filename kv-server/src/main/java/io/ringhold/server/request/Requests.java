@@ -40,12 +40,8 @@ public record Requests(
     return Result.of(() -> {
       Keyspace keyspace =
           keyspaces.named(caller, name, level == null ? Verb.VERSION_AND_RECEIPT : Verb.READ_LEVEL);
-      return read(
-          caller,
-          keyspace,
-          key,
-          () -> strong.get(caller, keyspace, key, level),
-          Entry.Found::bytes);
+      Attempt<Entry.Found> get = () -> strong.get(caller, keyspace, key, level);
+      return read(caller, keyspace, key, get, Entry.Found::bytes);
     });
   }
 
@@ -81,8 +77,7 @@ public record Requests(
           Command.Write command = Limits.command(keyspace, write);
           boolean mayBeDivided =
               Batches.mayBeDivided(strong.shards(), command, write.scope(), caller);
-          permit(caller, keyspace, command);
-          gate.admit(caller.who());
+          enter(caller, keyspace, List.of(command));
           return mayBeDivided
               ? new Batches(strong.shards(), (part, by) -> write(by, keyspace, part))
                   .write(command, caller)
@@ -99,14 +94,18 @@ public record Requests(
           operations.stream()
               .map(one -> Limits.command(keyspace, new Write(name, one, null)))
               .toList();
-      commands.forEach(command -> permit(caller, keyspace, command));
-      gate.admit(caller.who());
+      enter(caller, keyspace, commands);
       return caller.sideBySide(commands, command -> write(caller, keyspace, command));
     });
   }
 
   private Result<Write.Done> write(Caller caller, Keyspace keyspace, Command.Write command) {
     return count(caller, command, () -> strong.write(caller, keyspace, command));
+  }
+
+  private void enter(Caller caller, Keyspace keyspace, List<Command.Write> commands) {
+    commands.forEach(command -> permit(caller, keyspace, command));
+    gate.admit(caller.who());
   }
 
   private void permit(Caller caller, Keyspace keyspace, Command.Write command) {
@@ -136,16 +135,13 @@ public record Requests(
     return Result.of(() -> {
       Keyspace keyspace = keyspaces.named(caller, write.keyspace(), Verb.LEASE);
       Command.Write command = Limits.command(keyspace, write);
-      permit(caller, keyspace, command);
-      gate.admit(caller.who());
-      return count(
-              caller,
-              command,
-              () ->
-                  strong
-                      .leaders()
-                      .acquire(keyspace, command, waitMs, caller.trip(), caller.line()::hasGone))
-          .orThrow();
+      enter(caller, keyspace, List.of(command));
+      Attempt<Outcome.Written> acquire =
+          () ->
+              strong
+                  .leaders()
+                  .acquire(keyspace, command, waitMs, caller.trip(), caller.line()::hasGone);
+      return count(caller, command, acquire).orThrow();
     });
   }
 
@@ -155,12 +151,10 @@ public record Requests(
       Keyspace keyspace = keyspaces.named(caller, name, Verb.LEASE);
       var renew = new Command.Renew(Limits.storageKey(keyspace, key), token);
       keyspaces.requireLeasesAndHistories();
-      return gate.pass(
-          caller.who(),
-          Use.write("put", renew.lease(), true),
-          key.length(),
-          () -> Write.Done.of(strong.leaders().renew(keyspace, renew, caller.trip())),
-          _ -> 0);
+      Use use = Use.write("put", renew.lease(), true);
+      Attempt<Write.Done> work =
+          () -> Write.Done.of(strong.leaders().renew(keyspace, renew, caller.trip()));
+      return gate.pass(caller.who(), use, key.length(), work, _ -> 0);
     });
   }
 

@@ -52,19 +52,13 @@ public final class Scan {
     this.caller = caller;
     this.options = options;
     boolean isOrdered = options.level() != null && !(options.level() instanceof ReadLevel.Stale);
-    keyspace =
-        requests
-            .keyspaces()
-            .named(caller, options.keyspace(), isOrdered ? Verb.READ_LEVEL : Verb.SCAN);
+    Verb verb = isOrdered ? Verb.READ_LEVEL : Verb.SCAN;
+    keyspace = requests.keyspaces().named(caller, options.keyspace(), verb);
     KeyRange range = Limits.range(keyspace, options.start(), options.end());
     use = Use.read("scan", range);
     memory = caller.line().memory();
-    scan =
-        new ScatterScan(
-            sharding(),
-            range,
-            options.reverse() ? Direction.REVERSE : Direction.FORWARD,
-            this::read);
+    Direction direction = options.reverse() ? Direction.REVERSE : Direction.FORWARD;
+    scan = new ScatterScan(sharding(), range, direction, this::read);
     rowsLeft = options.limit() <= 0 ? Long.MAX_VALUE : options.limit();
   }
 
@@ -82,16 +76,12 @@ public final class Scan {
   /// A scan is charged for the pages that its caller gets, not for what it reads ahead. After a
   /// failure the page can be asked for again.
   public Result<Page> next() {
-    return Result.of(() ->
-        page(
-            requests
-                .gate()
-                .pass(
-                    caller.who(),
-                    use,
-                    0,
-                    this::withinMemory,
-                    page -> page.rows().stream().mapToLong(Answer.Row::bytes).sum())));
+    Gate gate = requests.gate();
+    return Result.of(() -> page(gate.pass(caller.who(), use, 0, this::withinMemory, Scan::bytes)));
+  }
+
+  private static long bytes(ScatterScan.Page page) {
+    return page.rows().stream().mapToLong(Answer.Row::bytes).sum();
   }
 
   /// For a client that is slow to take a page: what was read ahead of it is read again later.
@@ -141,12 +131,11 @@ public final class Scan {
 
   /// On any of the scan's threads.
   private Answer.Page read(int shard, Query.Scan query) throws InterruptedException {
+    ReadLevel level = options.level();
     Answer.Page part =
         keyspace.mode() == Mode.STRONG
-            ? caller
-                .line()
-                .within(() -> requests.strong().scan(caller, shard, query, options.level()))
-            : requests.available().in(keyspace, caller).scan(shard, query, options.level() != null);
+            ? caller.line().within(() -> requests.strong().scan(caller, shard, query, level))
+            : requests.available().in(keyspace, caller).scan(shard, query, level != null);
     memory.grows(ScatterScan.bytes(part.rows()));
     return part;
   }

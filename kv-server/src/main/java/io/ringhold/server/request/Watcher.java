@@ -174,11 +174,8 @@ public final class Watcher {
     do {
       news.drainPermits();
       requests.gate().enter(caller.who(), use);
-      if (requests
-          .keyspaces()
-          .find(keyspace.name())
-          .filter(now -> now.id() == keyspace.id())
-          .isEmpty()) {
+      var named = requests.keyspaces().find(keyspace.name());
+      if (named.isEmpty() || named.get().id() != keyspace.id()) {
         throw Errors.unknownKeyspace(keyspace.name());
       }
       List<Change> changes = poll();
@@ -237,13 +234,9 @@ public final class Watcher {
       return memory.answer(0, () -> selected(cached, after));
     }
     History.Query query = source.after(OptionalLong.of(after), false);
+    Attempt<History.Page> read = () -> selected(List.of(histories.read(query, false)), after);
     // The leader works even if no change matches.
-    return count(
-        0,
-        () ->
-            memory.answer(
-                Limits.PAGE_BYTES_MAX,
-                () -> selected(List.of(histories.read(query, false)), after)));
+    return count(0, () -> memory.answer(Limits.PAGE_BYTES_MAX, read));
   }
 
   /// The changes that this watcher wants, with the user's keys.

@@ -18,6 +18,7 @@ import io.ringhold.server.wire.HistoryPages;
 import io.ringhold.server.wire.Responses;
 import io.ringhold.server.wire.ShardPages;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// Passes requests on through the other nodes' gRPC services, and reads their responses and errors
@@ -27,43 +28,34 @@ public record GrpcForwarding(PeerClients peers) implements Forwarding {
   @Override
   public Outcome write(String node, Keyspace keyspace, Command.Write write, Deadline deadline)
       throws NoAnswer {
-    try {
-      KvGrpc.KvBlockingStub kv = peers.kv(node, deadline);
-      if (write.operations().size() > 1) {
-        return Responses.outcome(kv.batch(ForwardedRequests.batch(keyspace, write)));
-      }
-      return switch (write.operations().getFirst()) {
-        case Operation.Put put ->
-            Responses.outcome(kv.put(ForwardedRequests.put(keyspace, write, put)));
-        case Operation.Delete delete ->
-            Responses.outcome(kv.delete(ForwardedRequests.delete(keyspace, write, delete)));
-      };
-    } catch (StatusRuntimeException e) {
-      return said(e, ErrorReader.outcome(e));
+    return ask(() -> write(peers.kv(node, deadline), keyspace, write), ErrorReader::outcome);
+  }
+
+  private static Outcome write(KvGrpc.KvBlockingStub kv, Keyspace keyspace, Command.Write write) {
+    if (write.operations().size() > 1) {
+      return Responses.outcome(kv.batch(ForwardedRequests.batch(keyspace, write)));
     }
+    return switch (write.operations().getFirst()) {
+      case Operation.Put put ->
+          Responses.outcome(kv.put(ForwardedRequests.put(keyspace, write, put)));
+      case Operation.Delete delete ->
+          Responses.outcome(kv.delete(ForwardedRequests.delete(keyspace, write, delete)));
+    };
   }
 
   @Override
   public Answer get(
       String node, Keyspace keyspace, Bytes userKey, ReadLevel level, Deadline deadline)
       throws NoAnswer {
-    try {
-      return Responses.answer(
-          peers.kv(node, deadline).get(ForwardedRequests.get(keyspace, userKey, level)));
-    } catch (StatusRuntimeException e) {
-      return said(e, ErrorReader.refusal(e).map(Answer.Refused::new));
-    }
+    var request = ForwardedRequests.get(keyspace, userKey, level);
+    return read(() -> Responses.answer(peers.kv(node, deadline).get(request)));
   }
 
   @Override
   public Answer scan(String node, int shard, Query.Scan page, ReadLevel level, Deadline deadline)
       throws NoAnswer {
-    try {
-      return ShardPages.page(
-          peers.peer(node, deadline).scanShard(ShardPages.request(shard, page, level)));
-    } catch (StatusRuntimeException e) {
-      return said(e, ErrorReader.refusal(e).map(Answer.Refused::new));
-    }
+    var request = ShardPages.request(shard, page, level);
+    return read(() -> ShardPages.page(peers.peer(node, deadline).scanShard(request)));
   }
 
   @Override
@@ -88,18 +80,24 @@ public record GrpcForwarding(PeerClients peers) implements Forwarding {
         whole(() -> peers.admin(peers.node(node).storeId(), deadline).readHistory(request)));
   }
 
+  private static Answer read(Supplier<Answer> call) throws NoAnswer {
+    return ask(call, e -> ErrorReader.refusal(e).map(Answer.Refused::new));
+  }
+
   private static <T> T whole(Supplier<T> call) throws NoAnswer {
+    return ask(call, _ -> Optional.empty());
+  }
+
+  /// @param meaning of an error; one that has none is thrown as a failure
+  private static <T> T ask(Supplier<T> call, Function<StatusRuntimeException, Optional<T>> meaning)
+      throws NoAnswer {
     try {
       return call.get();
     } catch (StatusRuntimeException e) {
-      return said(e, Optional.empty());
+      if (ErrorReader.info(e).isEmpty()) {
+        throw new NoAnswer(e.getStatus().getCode().name(), ErrorReader.isNeverSent(e));
+      }
+      return meaning.apply(e).orElseThrow(() -> ErrorReader.failure(e));
     }
-  }
-
-  private static <T> T said(StatusRuntimeException e, Optional<T> value) throws NoAnswer {
-    if (ErrorReader.info(e).isEmpty()) {
-      throw new NoAnswer(e.getStatus().getCode().name(), ErrorReader.isNeverSent(e));
-    }
-    return value.orElseThrow(() -> ErrorReader.failure(e));
   }
 }

@@ -1,5 +1,7 @@
 package io.ringhold.server.routing;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
 import io.ringhold.ring.Arc;
@@ -137,7 +139,7 @@ public final class ScatterScan {
       merged.add(row);
       mergedBytes += row.bytes();
       if (part.mustAsk() && merged.size() < rows && mergedBytes < bytes) {
-        ask(part, perAsk, receipts);
+        take(part, read(part, perAsk), receipts);
       }
       if (!part.rows.isEmpty()) {
         heads.add(part);
@@ -173,17 +175,10 @@ public final class ScatterScan {
     }
   }
 
-  private void ask(Part part, int perAsk, List<Receipt> receipts) throws InterruptedException {
-    take(part, read(part, perAsk), receipts);
-  }
-
   private Answer.Page read(Part part, int perAsk) throws InterruptedException {
-    KeyRange rest = part.rest;
-    if (rest == null) {
-      throw new IllegalStateException("shard " + part.shard + " has no rest");
-    }
-    return reader.read(
-        part.shard, new Query.Scan(rest, direction, perAsk, BYTES_PER_ASK, part.arc));
+    var query =
+        new Query.Scan(requireNonNull(part.rest), direction, perAsk, BYTES_PER_ASK, part.arc);
+    return reader.read(part.shard, query);
   }
 
   private void take(Part part, Answer.Page page, List<Receipt> receipts) {

@@ -16,7 +16,6 @@ import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.time.Time;
 import java.time.Duration;
-import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -68,22 +67,19 @@ public record ShardCalls(String self, Routes routes, Forwarding others, DiskGuar
   /// Whether all keys of a write are still in one shard. After a split they may be in two, unless
   /// they have the same tag.
   public boolean isOfOneShard(Command.Write write) {
-    return write.operations().stream()
-            .mapToInt(operation -> shardOf(Keyspace.userKey(operation.key())))
-            .distinct()
-            .count()
-        == 1;
+    var userKeys = write.operations().stream().map(operation -> Keyspace.userKey(operation.key()));
+    return userKeys.mapToInt(this::shardOf).distinct().count() == 1;
   }
 
   public Answer get(Keyspace keyspace, Bytes userKey, ReadLevel level, Trip trip)
       throws InterruptedException {
-    return read(
-        () -> shardOf(userKey),
-        new Query.Get(keyspace.storageKey(userKey)),
-        level,
+    var query = new Query.Get(keyspace.storageKey(userKey));
+    RemoteRead remote =
+        (node, asked) -> others.get(node, keyspace, userKey, asked, trip.deadline());
+    return untilLed(
         trip,
-        (node, _, asked) -> others.get(node, keyspace, userKey, asked, trip.deadline()),
-        ShardCalls::isPassing);
+        () -> read(shardOf(userKey), query, level, trip, remote),
+        answer -> answer instanceof Answer.Refused(var refusal) && isPassing(refusal));
   }
 
   /// A page that is refused because the shard was split is not tried again: the scan has to go on
@@ -92,47 +88,34 @@ public record ShardCalls(String self, Routes routes, Forwarding others, DiskGuar
   /// @param page its range is one of storage keys
   public Answer scan(int shard, Query.Scan page, ReadLevel level, Trip trip)
       throws InterruptedException {
-    return read(
-        () -> shard,
-        page,
-        level,
+    RemoteRead remote = (node, asked) -> others.scan(node, shard, page, asked, trip.deadline());
+    return untilLed(
         trip,
-        (node, _, asked) -> others.scan(node, shard, page, asked, trip.deadline()),
-        refusal -> isPassing(refusal) && refusal.reason() != Refusal.Reason.SHARD_SPLIT);
+        () -> read(shard, page, level, trip, remote),
+        answer ->
+            answer instanceof Answer.Refused(var refusal)
+                && isPassing(refusal)
+                && refusal.reason() != Refusal.Reason.SHARD_SPLIT);
   }
 
   private interface RemoteRead {
-    Answer from(String node, int shard, ReadLevel level) throws Forwarding.NoAnswer;
+    Answer from(String node, ReadLevel level) throws Forwarding.NoAnswer;
   }
 
-  private Answer read(
-      IntSupplier shardNow,
-      Query query,
-      ReadLevel level,
-      Trip trip,
-      RemoteRead remote,
-      Predicate<Refusal> isPassing)
+  private Answer read(int shard, Query query, ReadLevel level, Trip trip, RemoteRead remote)
       throws InterruptedException {
-    return untilLed(
-        trip,
-        () -> {
-          int shard = shardNow.getAsInt();
-          // A receipt says something about its own shard only: any other one must be fresh.
-          ReadLevel asked =
-              level instanceof ReadLevel.Session(var receipt) && receipt.shard() != shard
-                  ? new ReadLevel.Linearizable()
-                  : level;
-          Route route = routes.forRead(shard, trip.endsHere());
-          Answer answer = read(route, shard, query, asked, trip, remote);
-          if (trip.endsHere() || !mayLeaderKnow(answer)) {
-            return answer;
-          }
-          Route toLeader = routes.forWrite(shard, false);
-          return toLeader.equals(route)
-              ? answer
-              : read(toLeader, shard, query, asked, trip, remote);
-        },
-        answer -> answer instanceof Answer.Refused(var refusal) && isPassing.test(refusal));
+    // A receipt says something about its own shard only: any other one must be fresh.
+    ReadLevel asked =
+        level instanceof ReadLevel.Session(var receipt) && receipt.shard() != shard
+            ? new ReadLevel.Linearizable()
+            : level;
+    Route route = routes.forRead(shard, trip.endsHere());
+    Answer answer = read(route, shard, query, asked, trip, remote);
+    if (trip.endsHere() || !mayLeaderKnow(answer)) {
+      return answer;
+    }
+    Route toLeader = routes.forWrite(shard, false);
+    return toLeader.equals(route) ? answer : read(toLeader, shard, query, asked, trip, remote);
   }
 
   /// A follower cannot answer when it is behind, when the time matters, or when it is damaged.
@@ -156,10 +139,8 @@ public record ShardCalls(String self, Routes routes, Forwarding others, DiskGuar
   private <T> T untilLed(Trip trip, Attempt<T> attempt, Predicate<T> isPassing)
       throws InterruptedException {
     long began = time.nanos();
-    long timeout =
-        trip.endsHere()
-            ? 0
-            : Math.min(ELECTION_MAX.toNanos(), trip.deadline().atNanos() - began - PAUSE.toNanos());
+    long callers = trip.deadline().atNanos() - began - PAUSE.toNanos();
+    long timeout = trip.endsHere() ? 0 : Math.min(ELECTION_MAX.toNanos(), callers);
     for (long pause = PAUSE.toNanos(); ; pause = Math.min(2 * pause, PAUSE_MAX.toNanos())) {
       T answer = attempt.make();
       long left = timeout - (time.nanos() - began);
@@ -207,7 +188,7 @@ public record ShardCalls(String self, Routes routes, Forwarding others, DiskGuar
   private Answer readThere(String node, int shard, ReadLevel level, Trip trip, RemoteRead remote) {
     requireFirst(trip, node);
     try {
-      Answer answer = remote.from(node, shard, level);
+      Answer answer = remote.from(node, level);
       if (answer instanceof Answer.Refused(var refusal)) {
         learn(shard, node, refusal);
       }

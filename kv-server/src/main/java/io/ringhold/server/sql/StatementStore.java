@@ -57,10 +57,8 @@ record StatementStore(Requests requests, Caller caller, String keyspace, AtomicL
   @Override
   public Pages scan(KeyRange range, boolean reverse) {
     Bytes end = requireNonNullElse(range.to(), Bytes.EMPTY);
-    Scan scan =
-        requests
-            .scan(caller, new Scan.Options(keyspace, range.from(), end, reverse, 0, null))
-            .orThrow();
+    var options = new Scan.Options(keyspace, range.from(), end, reverse, 0, null);
+    Scan scan = requests.scan(caller, options).orThrow();
     return () -> {
       List<Entry> rows = List.of();
       while (rows.isEmpty() && scan.hasNext()) {

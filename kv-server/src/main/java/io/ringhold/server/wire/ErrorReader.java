@@ -1,6 +1,7 @@
 package io.ringhold.server.wire;
 
 import com.google.common.base.Enums;
+import com.google.common.base.Strings;
 import com.google.common.base.Throwables;
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -75,12 +76,9 @@ public final class ErrorReader {
   }
 
   public static Optional<Refusal> refusal(StatusRuntimeException e) {
-    return info(e)
-        .flatMap(info -> {
-          String leader = info.getMetadataOrDefault("leader", "");
-          return reason(info)
-              .map(reason -> new Refusal(reason, description(e), leader.isEmpty() ? null : leader));
-        });
+    ErrorInfo info = info(e).orElse(ErrorInfo.getDefaultInstance());
+    String leader = Strings.emptyToNull(info.getMetadataOrDefault("leader", ""));
+    return reason(info).map(reason -> new Refusal(reason, description(e), leader));
   }
 
   private static Optional<Refusal.Reason> reason(ErrorInfo info) {

@@ -1,5 +1,6 @@
 package io.ringhold.server.wire;
 
+import com.google.protobuf.ByteString;
 import io.ringhold.api.v1.AcquireLeaseRequest;
 import io.ringhold.api.v1.BatchOperation;
 import io.ringhold.api.v1.BatchRequest;
@@ -15,6 +16,7 @@ import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.RequestIdentity;
+import java.util.function.Consumer;
 
 /// Writes and reads as a client sends them, for the node that leads their shard: what
 /// [RequestReader] makes of them there is what they were here.
@@ -25,13 +27,11 @@ public final class ForwardedRequests {
     PutRequest.Builder request =
         PutRequest.newBuilder()
             .setKeyspace(keyspace.name())
-            .setKey(Responses.wrap(Keyspace.userKey(put.key())))
+            .setKey(userKey(put.key()))
             .setValue(Responses.wrap(put.value()))
             .setCondition(condition(put.condition()))
             .setTtlMs(put.ttlMs());
-    if (write.identity() != null) {
-      request.setIdentity(identity(write.identity()));
-    }
+    identify(write, request::setIdentity);
     return request.build();
   }
 
@@ -40,11 +40,9 @@ public final class ForwardedRequests {
     DeleteRequest.Builder request =
         DeleteRequest.newBuilder()
             .setKeyspace(keyspace.name())
-            .setKey(Responses.wrap(Keyspace.userKey(delete.key())))
+            .setKey(userKey(delete.key()))
             .setCondition(condition(delete.condition()));
-    if (write.identity() != null) {
-      request.setIdentity(identity(write.identity()));
-    }
+    identify(write, request::setIdentity);
     return request.build();
   }
 
@@ -52,9 +50,7 @@ public final class ForwardedRequests {
   public static BatchRequest batch(Keyspace keyspace, Command.Write write) {
     BatchRequest.Builder request = BatchRequest.newBuilder().setKeyspace(keyspace.name());
     write.operations().forEach(operation -> request.addOperations(operation(operation)));
-    if (write.identity() != null) {
-      request.setIdentity(identity(write.identity()));
-    }
+    identify(write, request::setIdentity);
     return request.build();
   }
 
@@ -63,45 +59,46 @@ public final class ForwardedRequests {
     switch (operation) {
       case Operation.Put(var key, var value, var condition, var ttlMs) ->
           wire.getPutBuilder()
-              .setKey(Responses.wrap(Keyspace.userKey(key)))
+              .setKey(userKey(key))
               .setValue(Responses.wrap(value))
               .setCondition(condition(condition))
               .setTtlMs(ttlMs);
       case Operation.Delete(var key, var condition) ->
-          wire.getDeleteBuilder()
-              .setKey(Responses.wrap(Keyspace.userKey(key)))
-              .setCondition(condition(condition));
+          wire.getDeleteBuilder().setKey(userKey(key)).setCondition(condition(condition));
     }
     return wire.build();
   }
 
   private static io.ringhold.api.v1.Condition condition(Condition condition) {
+    var wire = io.ringhold.api.v1.Condition.newBuilder();
     return switch (condition) {
       case Condition.Acquire _ ->
           throw new IllegalStateException("AcquireLease is forwarded as a whole");
-      case Condition.IfHeld(var lease, var token, var attach, var also) ->
-          condition(also).toBuilder()
-              .setFence(
-                  Fence.newBuilder()
-                      .setLease(Responses.wrap(Keyspace.userKey(lease)))
-                      .setToken(token)
-                      .setAttach(attach))
-              .build();
-      case Condition.None() -> io.ringhold.api.v1.Condition.getDefaultInstance();
-      case Condition.IfAbsent() ->
-          io.ringhold.api.v1.Condition.newBuilder().setIfAbsent(true).build();
-      case Condition.IfVersion(var version) ->
-          io.ringhold.api.v1.Condition.newBuilder().setIfVersion(version).build();
+      case Condition.IfHeld(var lease, var token, var attach, var also) -> {
+        var fence = Fence.newBuilder().setLease(userKey(lease)).setToken(token).setAttach(attach);
+        yield condition(also).toBuilder().setFence(fence).build();
+      }
+      case Condition.None() -> wire.build();
+      case Condition.IfAbsent() -> wire.setIfAbsent(true).build();
+      case Condition.IfVersion(var version) -> wire.setIfVersion(version).build();
     };
   }
 
-  private static io.ringhold.api.v1.RequestIdentity identity(RequestIdentity identity) {
-    return io.ringhold.api.v1.RequestIdentity.newBuilder()
-        .setClientId(Responses.wrap(identity.clientId()))
-        .setRequestId(identity.requestId())
-        .setAcknowledgedBelow(identity.acknowledgedBelow())
-        .setIssuedAtMs(identity.issuedAtMs())
-        .build();
+  private static ByteString userKey(Bytes storageKey) {
+    return Responses.wrap(Keyspace.userKey(storageKey));
+  }
+
+  private static void identify(
+      Command.Write write, Consumer<io.ringhold.api.v1.RequestIdentity> request) {
+    if (write.identity() instanceof RequestIdentity identity) {
+      request.accept(
+          io.ringhold.api.v1.RequestIdentity.newBuilder()
+              .setClientId(Responses.wrap(identity.clientId()))
+              .setRequestId(identity.requestId())
+              .setAcknowledgedBelow(identity.acknowledgedBelow())
+              .setIssuedAtMs(identity.issuedAtMs())
+              .build());
+    }
   }
 
   public static AcquireLeaseRequest acquire(Keyspace keyspace, Command.Write write, long waitMs) {
@@ -109,20 +106,18 @@ public final class ForwardedRequests {
     var request =
         AcquireLeaseRequest.newBuilder()
             .setKeyspace(keyspace.name())
-            .setKey(Responses.wrap(Keyspace.userKey(put.key())))
+            .setKey(userKey(put.key()))
             .setValue(Responses.wrap(put.value()))
             .setTtlMs(((Condition.Acquire) put.condition()).ttlMs())
             .setWaitMs(waitMs);
-    if (write.identity() != null) {
-      request.setIdentity(identity(write.identity()));
-    }
+    identify(write, request::setIdentity);
     return request.build();
   }
 
   public static RenewLeaseRequest renew(Keyspace keyspace, Command.Renew renew) {
     return RenewLeaseRequest.newBuilder()
         .setKeyspace(keyspace.name())
-        .setKey(Responses.wrap(Keyspace.userKey(renew.lease())))
+        .setKey(userKey(renew.lease()))
         .setToken(renew.token())
         .build();
   }

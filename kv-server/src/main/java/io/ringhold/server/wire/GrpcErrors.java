@@ -36,9 +36,8 @@ public final class GrpcErrors {
             .setMessage(facts.message())
             .addDetails(Any.pack(info.build()));
     if (facts.retryAfter() instanceof Duration wait) {
-      status.addDetails(
-          Any.pack(
-              RetryInfo.newBuilder().setRetryDelay(Durations.fromMillis(wait.toMillis())).build()));
+      var delay = Durations.fromMillis(wait.toMillis());
+      status.addDetails(Any.pack(RetryInfo.newBuilder().setRetryDelay(delay).build()));
     }
     return StatusProto.toStatusRuntimeException(status.build());
   }

@@ -7,7 +7,6 @@ import io.ringhold.bytes.Bytes;
 import io.ringhold.ring.Arc;
 import io.ringhold.server.shard.Change;
 import io.ringhold.server.shard.History;
-import io.ringhold.storage.Versioned;
 import java.util.OptionalLong;
 
 /// The history of a shard on the wire, both ways.
@@ -15,13 +14,11 @@ public final class HistoryPages {
   private HistoryPages() {}
 
   public static ReadHistoryRequest request(History.Query query) {
+    Arc arc = query.source().arc();
+    var shard = ShardArc.newBuilder().setShard(query.source().shard());
     var request =
         ReadHistoryRequest.newBuilder()
-            .setArc(
-                ShardArc.newBuilder()
-                    .setShard(query.source().shard())
-                    .setStart(query.source().arc().start())
-                    .setEnd(query.source().arc().end()))
+            .setArc(shard.setStart(arc.start()).setEnd(arc.end()))
             .setOldValues(query.source().oldValues())
             .setWait(query.waits())
             .setRecordMs(query.recordMs())
@@ -89,7 +86,7 @@ public final class HistoryPages {
         sent.hasValue() ? RequestReader.bytes(sent.getValue()) : null,
         sent.getVersion(),
         sent.getWrittenAtMs(),
-        sent.getExpiresAtMs() == 0 ? Versioned.NEVER : sent.getExpiresAtMs(),
+        Responses.expiresAtMs(sent.getExpiresAtMs()),
         sent.getLeased(),
         !sent.getOldValueUnknown(),
         sent.hasOldValue() ? RequestReader.bytes(sent.getOldValue()) : null);

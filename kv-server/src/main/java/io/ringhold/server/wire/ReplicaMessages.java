@@ -81,11 +81,9 @@ public final class ReplicaMessages {
           case RESERVE -> new Request.Reserve();
           case ISSUE -> {
             var issue = wire.getIssue();
-            yield new Request.Issue(
-                issue.getTicket(),
-                bytes(issue.getUpdate().getKey()),
-                change(issue.getUpdate(), vector(issue.getContext())),
-                issue.getNowAtMs());
+            Bytes key = bytes(issue.getUpdate().getKey());
+            Change change = change(issue.getUpdate(), vector(issue.getContext()));
+            yield new Request.Issue(issue.getTicket(), key, change, issue.getNowAtMs());
           }
           case MERGE ->
               new Request.Merge(
@@ -173,26 +171,23 @@ public final class ReplicaMessages {
       case MERGED -> new Reply.Merged();
       case DIGEST ->
           new Reply.Digest(wire.getDigest().getHash(), vector(wire.getDigest().getVector()));
-      case STATUS ->
-          new Reply.Status(
-              wire.getStatus().getCounter(),
-              vector(wire.getStatus().getVector()),
-              wire.getStatus().getHash());
+      case STATUS -> {
+        var status = wire.getStatus();
+        yield new Reply.Status(status.getCounter(), vector(status.getVector()), status.getHash());
+      }
       case HASHES -> new Reply.Hashes(wire.getHashes().getChildrenList());
       case PAGE -> {
+        var page = wire.getPage();
         Map<Bytes, Siblings> keys = new LinkedHashMap<>();
-        wire.getPage()
-            .getKeysList()
+        page.getKeysList()
             .forEach(row -> keys.put(bytes(row.getKey()), siblings(row.getSiblings())));
-        yield new Reply.Page(
-            keys, wire.getPage().hasNext() ? bytes(wire.getPage().getNext()) : null);
+        yield new Reply.Page(keys, page.hasNext() ? bytes(page.getNext()) : null);
       }
-      case OVER_LIMIT ->
-          new Reply.Refused(
-              new Refusal(
-                  Refusal.Kind.LIMIT_EXCEEDED,
-                  wire.getOverLimit().getReason(),
-                  wire.getOverLimit().getRemedy()));
+      case OVER_LIMIT -> {
+        var over = wire.getOverLimit();
+        yield new Reply.Refused(
+            new Refusal(Refusal.Kind.LIMIT_EXCEEDED, over.getReason(), over.getRemedy()));
+      }
       case WRONG_EPOCH -> new Reply.WrongEpoch(wire.getWrongEpoch());
       case KIND_NOT_SET -> new Reply.Unknown();
     };

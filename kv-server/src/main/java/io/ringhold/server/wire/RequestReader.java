@@ -34,6 +34,7 @@ public final class RequestReader {
 
   public static Operation operation(BatchOperation one) {
     BatchOperation.Put put = one.getPut();
+    BatchOperation.Delete delete = one.getDelete();
     return switch (one.getOperationCase()) {
       case PUT ->
           new Operation.Put(
@@ -41,9 +42,7 @@ public final class RequestReader {
               bytes(put.getValue()),
               condition(put.getCondition()),
               put.getTtlMs());
-      case DELETE ->
-          new Operation.Delete(
-              bytes(one.getDelete().getKey()), condition(one.getDelete().getCondition()));
+      case DELETE -> new Operation.Delete(bytes(delete.getKey()), condition(delete.getCondition()));
       case OPERATION_NOT_SET ->
           throw Errors.invalid(
               "EMPTY_OPERATION", "an operation of the batch is neither put nor delete");

@@ -40,16 +40,16 @@ public final class Responses {
 
   public static Answer.Value answer(GetResponse response) {
     Entry entry = response.getEntry();
+    long expiresAtMs = expiresAtMs(entry.getExpiresAtMs());
     return new Answer.Value(
         receipt(response.getReceipt()),
         response.hasEntry()
-            ? new Versioned(
-                Bytes.wrap(entry.getValue().toByteArray()), entry.getVersion(), expiresAtMs(entry))
+            ? new Versioned(RequestReader.bytes(entry.getValue()), entry.getVersion(), expiresAtMs)
             : null);
   }
 
-  static long expiresAtMs(Entry entry) {
-    return entry.getExpiresAtMs() == 0 ? Versioned.NEVER : entry.getExpiresAtMs();
+  static long expiresAtMs(long wire) {
+    return wire == 0 ? Versioned.NEVER : wire;
   }
 
   /// 0 = never.

@@ -3,6 +3,7 @@ package io.ringhold.server.wire;
 import io.ringhold.api.peer.v1.ScanShardRequest;
 import io.ringhold.api.peer.v1.ScanShardResponse;
 import io.ringhold.api.v1.Entry;
+import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
 import io.ringhold.ring.Arc;
 import io.ringhold.server.shard.Answer;
@@ -32,14 +33,11 @@ public final class ShardPages {
   }
 
   public static Query.Scan query(ScanShardRequest request) {
-    return new Query.Scan(
-        new KeyRange(
-            RequestReader.bytes(request.getStart()),
-            request.getEnd().isEmpty() ? null : RequestReader.bytes(request.getEnd())),
-        request.getReverse() ? Direction.REVERSE : Direction.FORWARD,
-        request.getRows(),
-        request.getBytes(),
-        new Arc(request.getArcStart(), request.getArcEnd()));
+    Bytes end = request.getEnd().isEmpty() ? null : RequestReader.bytes(request.getEnd());
+    var range = new KeyRange(RequestReader.bytes(request.getStart()), end);
+    Direction direction = request.getReverse() ? Direction.REVERSE : Direction.FORWARD;
+    var arc = new Arc(request.getArcStart(), request.getArcEnd());
+    return new Query.Scan(range, direction, request.getRows(), request.getBytes(), arc);
   }
 
   public static ScanShardResponse response(Answer.Page page) {
@@ -71,7 +69,7 @@ public final class ShardPages {
         RequestReader.bytes(entry.getKey()),
         RequestReader.bytes(entry.getValue()),
         entry.getVersion(),
-        Responses.expiresAtMs(entry),
+        Responses.expiresAtMs(entry.getExpiresAtMs()),
         entry.getLeased());
   }
 }

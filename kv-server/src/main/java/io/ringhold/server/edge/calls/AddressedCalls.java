@@ -6,6 +6,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.quarkus.grpc.GlobalInterceptor;
 import io.ringhold.server.failure.Errors;
+import io.ringhold.server.failure.Failure;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.routing.PeerClients;
@@ -34,18 +35,14 @@ public class AddressedCalls implements ServerInterceptor {
       return next.startCall(call, headers);
     }
     GrpcErrors.close(
-        call,
-        node == null
-            ? Errors.notReady(nodes.waitingFor())
-            : Errors.refused(
-                Refusal.of(
-                    Refusal.Reason.NOT_READY,
-                    "the call is for disk %s, and here is node %s of cluster %s with disk %s; nothing was done"
-                        .formatted(
-                            storeId,
-                            node.name(),
-                            node.view().state().cluster(),
-                            node.self().storeId()))));
+        call, node == null ? Errors.notReady(nodes.waitingFor()) : wrongNode(storeId, node));
     return new ServerCall.Listener<>() {};
+  }
+
+  private static Failure wrongNode(String storeId, ServingNode node) {
+    String why =
+        "the call is for disk %s, and here is node %s of cluster %s with disk %s; nothing was done"
+            .formatted(storeId, node.name(), node.view().state().cluster(), node.self().storeId());
+    return Errors.refused(Refusal.of(Refusal.Reason.NOT_READY, why));
   }
 }

@@ -37,13 +37,12 @@ public class Epochs implements ServerInterceptor {
     if (senders == null || node == null || !senders.matches("\\d{1,18}")) {
       return next.startCall(call, headers);
     }
+    long theirs = Long.parseLong(senders);
     long own = node.view().state().epoch();
-    if (Long.parseLong(senders) > own) {
+    if (theirs > own) {
       node.reconciler().lookNow();
     }
-    return Long.parseLong(senders) < own
-        ? next.startCall(new WithEpoch<>(call, Long.toString(own)), headers)
-        : next.startCall(call, headers);
+    return next.startCall(theirs < own ? new WithEpoch<>(call, Long.toString(own)) : call, headers);
   }
 
   private static final class WithEpoch<Q, A> extends SimpleForwardingServerCall<Q, A> {

@@ -20,7 +20,6 @@ import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.wire.ErrorReader;
 import jakarta.inject.Singleton;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +55,10 @@ public class HttpCalls {
     return new Call(method, context, memory, times, audit, System.nanoTime());
   }
 
+  public interface Body {
+    void run() throws Exception;
+  }
+
   public record Call(
       MethodDescriptor<?, ?> method,
       Context context,
@@ -66,21 +69,23 @@ public class HttpCalls {
     /// Returns at once; the body runs on a virtual thread.
     ///
     /// @param path for the audit log
-    public void run(String path, Callable<@Nullable Void> body, Consumer<Failure> onError) {
+    public void run(String path, Body body, Consumer<Failure> onError) {
+      Consumer<Throwable> fail =
+          thrown -> {
+            // The leader of the meta group answers an administrator through gRPC.
+            Failure error =
+                thrown instanceof StatusRuntimeException e
+                    ? ErrorReader.failure(e)
+                    : Errors.of(thrown);
+            ended(path, error);
+            onError.accept(error);
+          };
       context.run(() ->
           Calls.run(
               context,
-              thrown -> {
-                // The leader of the meta group answers an administrator through gRPC.
-                Failure error =
-                    thrown instanceof StatusRuntimeException e
-                        ? ErrorReader.failure(e)
-                        : Errors.of(thrown);
-                ended(path, error);
-                onError.accept(error);
-              },
+              fail,
               () -> {
-                body.call();
+                body.run();
                 ended(path, null);
                 return Calls.ENDED;
               }));

@@ -82,9 +82,8 @@ public final class MetaLeader {
   /// The one that is known to lead first, then all others that vote.
   private static List<String> candidates(ServingNode node) {
     ClusterState state = node.view().state();
-    String leader = node.meta().leader();
     List<String> stores = new ArrayList<>();
-    if (leader != null) {
+    if (node.meta().leader() instanceof String leader) {
       state.node(leader).map(Member::storeId).ifPresent(stores::add);
     }
     state.metaVoters().stream().filter(store -> !stores.contains(store)).forEach(stores::add);

@@ -26,9 +26,15 @@ public final class Methods {
     this.service = ServerServiceDefinition.builder(descriptor);
   }
 
-  /// Begins on the event loop.
+  /// Begins on the event loop; the same for a raw stream.
   public <Q, A> Methods raw(MethodDescriptor<Q, A> method, ServerCalls.UnaryMethod<Q, A> call) {
     service.addMethod(method, ServerCalls.asyncUnaryCall(call));
+    return this;
+  }
+
+  public <Q, A> Methods rawStream(
+      MethodDescriptor<Q, A> method, ServerCalls.ServerStreamingMethod<Q, A> call) {
+    service.addMethod(method, ServerCalls.asyncServerStreamingCall(call));
     return this;
   }
 
@@ -45,11 +51,10 @@ public final class Methods {
 
   public <Q, A extends MessageLite> Methods stream(
       MethodDescriptor<Q, A> method, Stream<Q, A> call) {
-    service.addMethod(
+    return rawStream(
         method,
-        ServerCalls.asyncServerStreamingCall((request, answer) ->
-            Calls.streaming(answer, stream -> call.run(nodes.serving(), request, stream))));
-    return this;
+        (request, answer) ->
+            Calls.streaming(answer, stream -> call.run(nodes.serving(), request, stream)));
   }
 
   public ServerServiceDefinition all() {

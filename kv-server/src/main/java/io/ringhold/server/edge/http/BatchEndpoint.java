@@ -12,21 +12,18 @@ import java.util.Map;
 
 /// Several puts and deletes, each written like a line for `kv batch`.
 record BatchEndpoint(NodeHolder nodes) implements Endpoint.Handler {
+  private static final String[] PUT_MEMBERS = {
+    "key", "key_base64", "value", "value_base64", "if_absent", "if_version", "ttl_ms"
+  };
+
   @Override
   public Reply answer(Request request) {
     request.refuse("Put if_version or if_absent into the operations", "If-Match", "If-None-Match");
-    Requests requests = nodes.serving().requests();
-    Write.Done done =
-        requests
-            .write(request.caller(), batch(request, requests.nowMs().getAsLong()))
-            .join()
-            .orThrow();
-    return Reply.json(
-        Map.of(
-            "versions",
-            done.versions(),
-            "receipts",
-            done.receipts().stream().map(Reply::text).toList()));
+    Requests requests = nodes.requests();
+    Write batch = batch(request, requests.nowMs().getAsLong());
+    Write.Done done = requests.write(request.caller(), batch).join().orThrow();
+    List<String> receipts = done.receipts().stream().map(Reply::text).toList();
+    return Reply.json(Map.of("versions", done.versions(), "receipts", receipts));
   }
 
   static Write batch(Request request, long nowMs) {
@@ -49,17 +46,7 @@ record BatchEndpoint(NodeHolder nodes) implements Endpoint.Handler {
   private static Operation operation(JsonText json) {
     Map<String, JsonText> members = json.members();
     if (members.size() == 1 && members.get("put") instanceof JsonText inner) {
-      var put =
-          Fields.of(
-              inner,
-              "a put",
-              "key",
-              "key_base64",
-              "value",
-              "value_base64",
-              "if_absent",
-              "if_version",
-              "ttl_ms");
+      var put = Fields.of(inner, "a put", PUT_MEMBERS);
       return new Operation.Put(
           put.bytes("key"), value(put), condition(put), put.positive("ttl_ms"));
     }

@@ -20,7 +20,6 @@ import io.ringhold.server.edge.admin.Survey;
 import io.ringhold.server.edge.calls.MetaLeader;
 import io.ringhold.server.edge.calls.Methods;
 import io.ringhold.server.node.NodeHolder;
-import io.ringhold.server.node.ServingNode;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,8 +28,7 @@ import java.util.Map;
 /// The state of the cluster, keyspaces and drains. The answers are the messages of admin.proto.
 record ClusterEndpoints(NodeHolder nodes) {
   Reply stats() throws InterruptedException {
-    ServingNode node = nodes.serving();
-    Survey survey = Survey.of(node);
+    Survey survey = Survey.of(nodes.serving());
     var answers =
         survey.byStore().values().stream()
             .sorted(Comparator.comparing(StatusResponse::getNode))

@@ -92,20 +92,16 @@ final class Exchange {
     Bytes whole = Bytes.wrap(body.getBytes());
     body = Buffer.buffer();
     requireNonNull(call)
-        .run(
-            requireNonNull(http.path()),
-            () -> {
-              try {
-                send(
-                    endpoint
-                        .handler()
-                        .answer(new Request(http, endpoint.parameters(), whole, Calls.caller())));
-                return null;
-              } catch (JsonText.InvalidException e) {
-                throw Errors.invalid("INVALID_JSON", e.getMessage() + "; nothing was changed");
-              }
-            },
-            this::fail);
+        .run(requireNonNull(http.path()), () -> answer(endpoint, whole), this::fail);
+  }
+
+  private void answer(Endpoint endpoint, Bytes whole) throws Exception {
+    try {
+      var request = new Request(http, endpoint.parameters(), whole, Calls.caller());
+      send(endpoint.handler().answer(request));
+    } catch (JsonText.InvalidException e) {
+      throw Errors.invalid("INVALID_JSON", e.getMessage() + "; nothing was changed");
+    }
   }
 
   private void send(Reply reply) throws InterruptedException {
@@ -118,11 +114,8 @@ final class Exchange {
     for (Bytes part = reply.body(); part != null; part = rest.next()) {
       try {
         requireNonNull(call).memory().clientsTurn();
-        response
-            .write(counted(part))
-            .toCompletionStage()
-            .toCompletableFuture()
-            .get(stallMax.toMillis(), TimeUnit.MILLISECONDS);
+        var written = response.write(counted(part)).toCompletionStage().toCompletableFuture();
+        written.get(stallMax.toMillis(), TimeUnit.MILLISECONDS);
         requireNonNull(call).memory().ourTurn();
       } catch (ExecutionException | TimeoutException _) {
         throw Errors.clientHasGone();

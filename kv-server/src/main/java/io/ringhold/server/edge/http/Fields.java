@@ -40,9 +40,7 @@ record Fields(Map<String, JsonText> members) {
   }
 
   boolean flag(String name) {
-    return get(name, JsonText.Kind.BOOLEAN)
-        .filter(flag -> flag.toString().equals("true"))
-        .isPresent();
+    return get(name, JsonText.Kind.BOOLEAN).map(JsonText::toString).orElse("").equals("true");
   }
 
   /// 0 if it is missing.

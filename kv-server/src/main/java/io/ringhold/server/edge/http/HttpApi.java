@@ -121,13 +121,10 @@ class HttpApi {
     try {
       Browsers.requireOwnPage(http, names);
       Endpoint endpoint = find(http);
-      exchange.begin(
-          endpoint,
-          calls.begin(
-              ((ConnectionBase) http.connection()).channel(),
-              http.getHeader("Authorization"),
-              endpoint.counterpart(),
-              () -> Exchange.abort(http)));
+      var channel = ((ConnectionBase) http.connection()).channel();
+      String login = http.getHeader("Authorization");
+      Runnable abort = () -> Exchange.abort(http);
+      exchange.begin(endpoint, calls.begin(channel, login, endpoint.counterpart(), abort));
     } catch (Failure e) {
       exchange.fail(e);
     }

@@ -28,30 +28,23 @@ record KeyEndpoints(NodeHolder nodes, SiblingEndpoints siblings) {
     }
     Entry.Found found = read(request);
     Entry entry = requireNonNull(found.entry());
+    String tag = tag(entry.version());
     Reply reply =
-        request.header("If-None-Match").contains(tag(entry.version()))
+        request.header("If-None-Match").contains(tag)
             ? new Reply(304, Map.of(), Bytes.EMPTY, null)
             : content(entry, request.text("pointer"));
-    reply =
-        reply
-            .with("ETag", tag(entry.version()))
-            .with("Ringhold-Receipt", Reply.text(found.receipt()));
+    reply = reply.with("ETag", tag).with("Ringhold-Receipt", Reply.text(found.receipt()));
     return entry.expiresAtMs() == 0
         ? reply
         : reply.with("Ringhold-Expires-At-Ms", entry.expiresAtMs());
   }
 
-  private Requests requests() {
-    return nodes.serving().requests();
-  }
-
   /// Fails when the key does not exist.
   private Entry.Found read(Request request) {
     request.caller().line().memory().shrinksTo(0);
-    Entry.Found found =
-        requests()
-            .get(request.caller(), request.keyspace(), request.key(), request.level())
-            .orThrow();
+    Result<Entry.Found> result =
+        nodes.requests().get(request.caller(), request.keyspace(), request.key(), request.level());
+    Entry.Found found = result.orThrow();
     if (found.entry() == null) {
       throw notFound(request.key());
     }
@@ -71,14 +64,12 @@ record KeyEndpoints(NodeHolder nodes, SiblingEndpoints siblings) {
     if (pointer.isEmpty()) {
       return whole(entry.value());
     }
-    return Reply.of(
-        200,
-        Reply.JSON,
+    JsonText part =
         json(entry)
             .at(pointer)
             .orElseThrow(
-                () -> Errors.invalid(Problems.NOT_FOUND, "the value has nothing at " + pointer))
-            .bytes());
+                () -> Errors.invalid(Problems.NOT_FOUND, "the value has nothing at " + pointer));
+    return Reply.of(200, Reply.JSON, part.bytes());
   }
 
   private static JsonText json(Entry entry) {
@@ -122,17 +113,15 @@ record KeyEndpoints(NodeHolder nodes, SiblingEndpoints siblings) {
       CallMemory.current().reserve(old.value().length() - reserved);
       reserved = old.value().length();
       Bytes patched = MergePatch.apply(json(old), patch).bytes();
+      long ttlMs = nodes.requests().ttlMsUntil(old.expiresAtMs());
       Result<Write.Done> result =
-          write(
-              request,
-              new Operation.Put(
-                  old.key(), patched, unchanged, requests().ttlMsUntil(old.expiresAtMs())));
+          write(request, new Operation.Put(old.key(), patched, unchanged, ttlMs));
       boolean hasLostARace =
           result instanceof Result.Failed<Write.Done>(var why) && why.judgement() != null;
       if (!hasLostARace || asked instanceof Condition.IfVersion || deadline.isOver()) {
         return written(result.orThrow());
       }
-      requests().backOff();
+      nodes.requests().backOff();
     }
   }
 
@@ -151,9 +140,10 @@ record KeyEndpoints(NodeHolder nodes, SiblingEndpoints siblings) {
   }
 
   private Result<Write.Done> write(Request request, Operation operation) {
+    Requests requests = nodes.requests();
     var write =
-        new Write(request.keyspace(), operation, request.identity(requests().nowMs().getAsLong()));
-    return requests().write(request.caller(), write).join();
+        new Write(request.keyspace(), operation, request.identity(requests.nowMs().getAsLong()));
+    return requests.write(request.caller(), write).join();
   }
 
   private static Reply written(Write.Done done) {

@@ -26,13 +26,8 @@ final class Problems {
     Map<String, Object> problem = new LinkedHashMap<>();
     problem.put("status", status);
     problem.put("reason", facts.reason());
-    problem.put(
-        "detail",
-        facts
-            .message()
-            .replace(
-                Errors.FIND_OUT,
-                ". Retry with the same Idempotency-Key if it had one, or read the key"));
+    String findOut = ". Retry with the same Idempotency-Key if it had one, or read the key";
+    problem.put("detail", facts.message().replace(Errors.FIND_OUT, findOut));
     problem.put("metadata", facts.metadata());
     Reply reply = Reply.of(status, "application/problem+json", Reply.line(problem));
     if (status == 415) {

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.node.NodeHolder;
+import io.ringhold.server.request.Requests;
 import io.ringhold.server.request.Scan;
 import java.io.ByteArrayOutputStream;
 import java.util.Base64;
@@ -22,12 +23,9 @@ record RangeEndpoint(NodeHolder nodes) implements Endpoint.Handler {
   public Reply answer(Request request) {
     boolean streams = request.header("Accept").contains(NDJSON);
     boolean keysOnly = request.flag("keys_only");
-    Scan scan =
-        nodes
-            .serving()
-            .requests()
-            .scan(request.caller(), options(request, limit(request, streams ? 0 : PAGE_ROWS)))
-            .orThrow();
+    Requests requests = nodes.requests();
+    Scan.Options options = options(request, limit(request, streams ? 0 : PAGE_ROWS));
+    Scan scan = requests.scan(request.caller(), options).orThrow();
     Scan.Page first = scan.next().orThrow();
     if (streams) {
       return new Reply(
@@ -37,14 +35,11 @@ record RangeEndpoint(NodeHolder nodes) implements Endpoint.Handler {
           () -> scan.hasNext() ? lines(scan.next().orThrow(), keysOnly) : null);
     }
     var entries = first.entries().stream().map(entry -> Entries.of(entry, keysOnly)).toList();
-    return first.resume() instanceof Bytes resume
-        ? Reply.json(
-            Map.of(
-                "entries",
-                entries,
-                "cursor",
-                Base64.getUrlEncoder().withoutPadding().encodeToString(resume.array())))
-        : Reply.json(Map.of("entries", entries));
+    if (!(first.resume() instanceof Bytes resume)) {
+      return Reply.json(Map.of("entries", entries));
+    }
+    String cursor = Base64.getUrlEncoder().withoutPadding().encodeToString(resume.array());
+    return Reply.json(Map.of("entries", entries, "cursor", cursor));
   }
 
   /// The keys that `prefix`, `from`, `to` and `cursor` all allow.
@@ -54,11 +49,9 @@ record RangeEndpoint(NodeHolder nodes) implements Endpoint.Handler {
     Bytes prefix = request.bytes("prefix");
     Bytes from =
         Collections.max(List.of(prefix, request.bytes("from"), reverse ? Bytes.EMPTY : cursor));
+    Bytes afterPrefix = requireNonNullElse(prefix.successorOfPrefix(), Bytes.EMPTY);
     Bytes to =
-        Stream.of(
-                requireNonNullElse(prefix.successorOfPrefix(), Bytes.EMPTY),
-                request.bytes("to"),
-                reverse ? cursor : Bytes.EMPTY)
+        Stream.of(afterPrefix, request.bytes("to"), reverse ? cursor : Bytes.EMPTY)
             .filter(end -> end.length() > 0)
             .min(Comparator.naturalOrder())
             .orElse(Bytes.EMPTY);

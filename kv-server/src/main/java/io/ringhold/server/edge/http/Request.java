@@ -200,16 +200,8 @@ final class Request {
     if (key.isEmpty()) {
       return null;
     }
-    String head =
-        String.join(
-            "\n",
-            key,
-            caller.who().name(),
-            http.method().name(),
-            http.uri(),
-            header("If-Match"),
-            header("If-None-Match"),
-            "");
+    String asked = String.join("\n", key, caller.who().name(), http.method().name(), http.uri());
+    String head = String.join("\n", asked, header("If-Match"), header("If-None-Match"), "");
     byte[] hash =
         Hashing.sha256().newHasher().putString(head, UTF_8).putBytes(body.array()).hash().asBytes();
     // With the time of the first attempt, a shard can refuse a retry that it has forgotten.

@@ -37,13 +37,12 @@ record SiblingEndpoints(NodeHolder nodes) {
   }
 
   private Keyspace keyspace(Request request) throws InterruptedException {
-    return nodes.serving().requests().keyspaces().named(request.caller(), request.keyspace());
+    return nodes.requests().keyspaces().named(request.caller(), request.keyspace());
   }
 
   Reply get(Request request) throws InterruptedException {
     Values found =
         nodes
-            .serving()
             .requests()
             .getValues(request.caller(), request.keyspace(), request.key(), quorum(request, "r"))
             .orThrow();
@@ -94,7 +93,7 @@ record SiblingEndpoints(NodeHolder nodes) {
             request.header(CONTEXT),
             request.flag("replace"),
             quorum(request, "w"));
-    return all(200, nodes.serving().requests().update(request.caller(), update).orThrow());
+    return all(200, nodes.requests().update(request.caller(), update).orThrow());
   }
 
   private static int quorum(Request request, String name) {

@@ -17,11 +17,9 @@ record SqlEndpoint(NodeHolder nodes) implements Endpoint.Handler {
         "If-Match",
         "If-None-Match");
     var body = Fields.of(JsonText.parse(request.body()), "the body", "statement", "cursor");
+    var statements = nodes.serving().statements();
     Sql.Result result =
-        nodes
-            .serving()
-            .statements()
-            .run(request.caller(), body.text("statement"), body.text("cursor"));
+        statements.run(request.caller(), body.text("statement"), body.text("cursor"));
     Map<String, Object> json =
         new HashMap<>(
             Map.of(

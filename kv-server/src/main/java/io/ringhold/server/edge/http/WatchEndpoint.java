@@ -19,8 +19,7 @@ record WatchEndpoint(NodeHolder nodes) implements Endpoint.Handler {
   @Override
   public Reply answer(Request request) {
     try {
-      Watcher watcher =
-          nodes.serving().requests().watch(request.caller(), options(request)).orThrow();
+      Watcher watcher = nodes.requests().watch(request.caller(), options(request)).orThrow();
       // It reads once before it answers, so that HISTORY_GONE can be the status.
       return new Reply(
           200,
@@ -39,7 +38,8 @@ record WatchEndpoint(NodeHolder nodes) implements Endpoint.Handler {
 
   private static Watcher.Options options(Request request) {
     Scan.Options range = RangeEndpoint.options(request, 0);
-    if (request.isGiven("after") && !request.text("after").matches("\\d{1,18}")) {
+    String after = request.text("after");
+    if (request.isGiven("after") && !after.matches("\\d{1,18}")) {
       throw Problems.invalid("after must be a version, such as 42");
     }
     return new Watcher.Options(
@@ -48,9 +48,7 @@ record WatchEndpoint(NodeHolder nodes) implements Endpoint.Handler {
         range.end(),
         request.flag("old_values"),
         request.has("Last-Event-ID") ? request.header("Last-Event-ID") : request.text("position"),
-        request.isGiven("after")
-            ? OptionalLong.of(Long.parseLong(request.text("after")))
-            : OptionalLong.empty());
+        after.isEmpty() ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(after)));
   }
 
   private static Bytes event(Watcher watcher) {

@@ -36,11 +36,8 @@ final class EqualArcs {
     Sharding equal = Sharding.equal(arcs);
     for (int arc = 0; arc < arcs; arc++) {
       var shard = map.getShards(sharding.shardAt(equal.arcOf(arc).behind(1, 2)));
-      var entry =
-          answer
-              .addShardsBuilder()
-              .setShard(shard.getShard())
-              .addAllReplicas(shard.getReplicasList());
+      var entry = answer.addShardsBuilder().setShard(shard.getShard());
+      entry.addAllReplicas(shard.getReplicasList());
       // A client that knows no leader lets the nodes forward its requests, which is always right.
       if (fitting.isPresent()) {
         entry.setLeader(shard.getLeader()).setTerm(shard.getTerm());

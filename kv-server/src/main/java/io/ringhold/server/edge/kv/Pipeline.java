@@ -7,6 +7,7 @@ import io.grpc.stub.StreamObserver;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.api.v1.PipelineRequest;
 import io.ringhold.api.v1.PipelineResponse;
+import io.ringhold.api.v1.PipelineResponse.One;
 import io.ringhold.server.edge.calls.OperationTimes;
 import io.ringhold.server.edge.load.CallMemory;
 import io.ringhold.server.failure.Errors;
@@ -27,7 +28,7 @@ final class Pipeline {
   /// and one value.
   private static final int MESSAGE_BYTES = 1 << 20;
 
-  private final KvGrpc.KvImplBase service;
+  private final KvGrpc.AsyncService service;
   private final OperationTimes times;
   private final ServerCallStreamObserver<PipelineResponse> client;
   private final CallMemory memory = CallMemory.current();
@@ -37,13 +38,13 @@ final class Pipeline {
   /// Of answers that the client may not have taken yet.
   private final Queue<CallMemory> sent = new ConcurrentLinkedQueue<>();
 
-  private record Done(PipelineResponse.One answer, CallMemory memory) {}
+  private record Done(One answer, CallMemory memory) {}
 
   private int unanswered;
   private boolean isSending;
 
   Pipeline(
-      KvGrpc.KvImplBase service, OperationTimes times, StreamObserver<PipelineResponse> client) {
+      KvGrpc.AsyncService service, OperationTimes times, StreamObserver<PipelineResponse> client) {
     this.service = service;
     this.times = times;
     this.client = (ServerCallStreamObserver<PipelineResponse>) client;
@@ -84,43 +85,32 @@ final class Pipeline {
 
   private void begin(PipelineRequest.One one, int number) {
     switch (one.getRequestCase()) {
-      case PUT ->
-          service.put(
-              one.getPut(), new Part<>("put", number, PipelineResponse.One.Builder::setPut));
-      case GET ->
-          service.get(
-              one.getGet(), new Part<>("get", number, PipelineResponse.One.Builder::setGet));
+      case PUT -> service.put(one.getPut(), new Part<>("put", number, One.Builder::setPut));
+      case GET -> service.get(one.getGet(), new Part<>("get", number, One.Builder::setGet));
       case DELETE ->
-          service.delete(
-              one.getDelete(),
-              new Part<>("delete", number, PipelineResponse.One.Builder::setDelete));
+          service.delete(one.getDelete(), new Part<>("delete", number, One.Builder::setDelete));
       case GET_SIBLINGS ->
           service.getSiblings(
-              one.getGetSiblings(),
-              new Part<>("getsiblings", number, PipelineResponse.One.Builder::setSiblings));
+              one.getGetSiblings(), new Part<>("getsiblings", number, One.Builder::setSiblings));
       case UPDATE ->
-          service.update(
-              one.getUpdate(),
-              new Part<>("update", number, PipelineResponse.One.Builder::setSiblings));
-      case REQUEST_NOT_SET ->
-          refuse(
-              number,
-              Errors.invalid(
-                  "UNKNOWN_REQUEST",
-                  "request %d is empty, or of a kind that this node does not know"
-                      .formatted(number)));
+          service.update(one.getUpdate(), new Part<>("update", number, One.Builder::setSiblings));
+      case REQUEST_NOT_SET -> {
+        String why =
+            "request %d is empty, or of a kind that this node does not know".formatted(number);
+        refuse(number, Errors.invalid("UNKNOWN_REQUEST", why));
+      }
     }
   }
 
   private final class Part<T extends MessageLite> implements StreamObserver<T> {
     private final CallMemory memory = CallMemory.current();
     private final String verb;
-    private final PipelineResponse.One.Builder answer;
-    private final BiConsumer<PipelineResponse.One.Builder, T> setter;
+    private final One.Builder answer;
+    private final BiConsumer<One.Builder, T> setter;
 
-    Part(String verb, int number, BiConsumer<PipelineResponse.One.Builder, T> setter) {
+    Part(String verb, int number, BiConsumer<One.Builder, T> setter) {
       this.verb = verb;
-      this.answer = PipelineResponse.One.newBuilder().setRequest(number);
+      this.answer = One.newBuilder().setRequest(number);
       this.setter = setter;
     }
 

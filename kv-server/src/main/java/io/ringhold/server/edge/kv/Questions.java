@@ -52,13 +52,9 @@ public final class Questions {
   }
 
   public static Write write(AcquireLeaseRequest lease) {
-    return new Write(
-        lease.getKeyspace(),
-        new Operation.Put(
-            bytes(lease.getKey()),
-            bytes(lease.getValue()),
-            new Condition.Acquire(lease.getTtlMs())),
-        identity(lease.hasIdentity(), lease.getIdentity()));
+    var acquire = new Condition.Acquire(lease.getTtlMs());
+    var put = new Operation.Put(bytes(lease.getKey()), bytes(lease.getValue()), acquire);
+    return new Write(lease.getKeyspace(), put, identity(lease.hasIdentity(), lease.getIdentity()));
   }
 
   static Update update(UpdateRequest update) {

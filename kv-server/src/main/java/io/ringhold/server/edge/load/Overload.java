@@ -66,20 +66,19 @@ public class Overload implements ServerBuilderCustomizer<VertxServerBuilder> {
   /// Quarkus calls this on the event loop that is going to read the calls.
   @Override
   public void customize(GrpcServerConfiguration config, VertxServerBuilder builder) {
-    builder
-        .nettyBuilder()
-        .addStreamTracerFactory(
-            new ServerStreamTracer.Factory() {
+    var limiter =
+        new ServerStreamTracer.Factory() {
+          @Override
+          public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
+            return new ServerStreamTracer() {
               @Override
-              public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
-                return new ServerStreamTracer() {
-                  @Override
-                  public Context filterContext(Context context) {
-                    return limited(method, context);
-                  }
-                };
+              public Context filterContext(Context context) {
+                return limited(method, context);
               }
-            });
+            };
+          }
+        };
+    builder.nettyBuilder().addStreamTracerFactory(limiter);
     var loop = Objects.requireNonNull(Vertx.currentContext(), "not on an event loop");
     var probe =
         new WaitProbe(
