@@ -7,7 +7,7 @@ import java.util.function.LongSupplier;
 ///
 /// A cluster whose answers take longer than an attempt works only on requests that were given up.
 /// It would never recover if each retry, and each new call, were as short. So after a timeout
-/// attempts wait longer, until an answer comes quickly again.
+/// attempts wait longer, until an answer comes quickly again, or nothing has timed out for a while.
 final class Patience {
   private static final int TIMES_AS_LONG = 3;
 
@@ -42,7 +42,8 @@ final class Patience {
   /// The node may be dead instead of slow, so a longer attempt leaves time for a usual one.
   ///
   /// @param left of the call's deadline
-  /// @param hasTimedOut this call has; quick answers to others may be from another shard
+  /// @param hasTimedOut whether this call has timed out. It then keeps waiting longer, because
+  ///   quick answers to other calls may be from another shard
   Duration next(Duration left, boolean hasTimedOut) {
     Duration spare = left.minus(usual);
     return (hasTimedOut || wasSlowLately()) && spare.compareTo(usual) > 0

@@ -247,8 +247,8 @@ public final class Errors {
     };
   }
 
-  /// Of the parts of a request. What may be applied, now or by an earlier attempt, decides over
-  /// what surely is not.
+  /// Picks the failure to report for several parts. One that may have been applied, now or earlier,
+  /// outranks one that was not.
   public static Failure worst(List<Failure> failures) {
     return Collections.min(failures, Comparator.comparingInt(Errors::certainty));
   }

@@ -1,4 +1,4 @@
-/// Why a request has failed, in the words of no protocol. [Errors] makes every [Failure].
+/// Why a request has failed, in the words of no protocol. [Errors] makes those of this node.
 @NullMarked
 package io.ringhold.server.failure;
 

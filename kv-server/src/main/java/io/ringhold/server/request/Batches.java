@@ -124,8 +124,8 @@ record Batches(ShardCalls shards, BiFunction<Command.Write, Caller, Result<Write
     return List.copyOf(byShard.values());
   }
 
-  /// A shard counts the operations that it has judged together, the caller those of the whole
-  /// batch. Parts that repeat one judgement were one part at an attempt before a split.
+  /// A shard numbers operations within its part; the caller numbers them within the whole batch.
+  /// Parts that repeat one judgement were one part at an attempt before a split.
   private static Failure inWhole(Failure failure, List<Lost> all) {
     if (!(failure.judgement() instanceof Outcome.ConditionFailed failed)) {
       return failure;

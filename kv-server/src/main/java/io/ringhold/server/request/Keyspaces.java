@@ -46,7 +46,7 @@ public record Keyspaces(String node, Supplier<ClusterState> state, Refresh refre
     return state.get().keyspace(name.isEmpty() ? Keyspace.DEFAULT : name);
   }
 
-  /// Some nodes could not read the log entries of leases and histories otherwise.
+  /// Fails until all nodes can read the log entries of leases and histories.
   void requireLeasesAndHistories() {
     if (!state.get().allows(Feature.HISTORY_AND_LEASES)) {
       throw Errors.notReady(

@@ -24,7 +24,7 @@ public interface Memory {
   /// Counts an answer that must be sent in any case, because the call may have written.
   void sends(long bytes);
 
-  /// Whoever sends several requests in a call gets no further with them than with calls.
+  /// Fails without room, so that a pipeline gets no more memory than separate calls would.
   void requireRoom();
 
   /// Counts this call as a watch until it ends. It fails when the node or the user has too many.

@@ -9,8 +9,8 @@ import io.ringhold.server.shard.Operation;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a request does with keys. They are storage keys, as in what is carried out, so that nothing
-/// else can be checked than what is done.
+/// What a request does with keys. They are storage keys, so the gate checks exactly the keys that
+/// the request uses.
 ///
 /// @param verb for the audit log
 /// @param range null when only the key is used

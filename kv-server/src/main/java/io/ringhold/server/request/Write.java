@@ -42,7 +42,7 @@ public record Write(
     this(keyspace, List.of(operation), identity, Scope.SINGLE);
   }
 
-  /// The most that it asks for, so that a refusal names it.
+  /// The most demanding feature of this write. A keyspace that refuses the write names it.
   Verb verb() {
     if (scope != Scope.SINGLE) {
       return Verb.ATOMIC_BATCH;

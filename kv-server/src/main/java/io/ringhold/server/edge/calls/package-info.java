@@ -1,5 +1,5 @@
-/// How a gRPC call runs on this node, whatever it asks: on a virtual thread, within its deadline
-/// and its share of the memory, and for whom it is meant.
+/// How a gRPC call or HTTP request runs on this node: on a virtual thread, within its deadline and
+/// its share of the memory, and for whom it is meant.
 ///
 /// Calls arrive on an event loop and are handed to a virtual thread each ([Calls]); from there on
 /// all code blocks plainly.
