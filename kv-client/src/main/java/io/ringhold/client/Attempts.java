@@ -95,13 +95,15 @@ final class Attempts {
   /// One attempt at a follower, for a read. Null when it has no answer: the leader will say why.
   <Q, R> @Nullable R askFollower(String address, MethodDescriptor<Q, R> method, Q request) {
     var target = new Target(address, true);
+    beganAtNanos = System.nanoTime();
     try {
       R answer = channels.call(target, method, request, deadline.remaining(FOLLOWER_TIMEOUT));
       mapCache.heardFrom(target);
       return answer;
     } catch (FailedException e) {
       switch (e.failure().verdict()) {
-        case UNREACHABLE, STRANGER, LOST -> mapCache.silent(address);
+        case UNREACHABLE, STRANGER -> mapCache.silent(address);
+        case LOST -> mapCache.unanswered(address, beganAtNanos, patience.usual());
         case REFUSED, NOT_NOW, UNABLE, IN_DOUBT -> {}
       }
       return null;
@@ -129,24 +131,13 @@ final class Attempts {
           hasTimedOut = true;
           patience.timedOut();
         }
-        if (isOnlySlow(target.address())) {
-          mapCache.refresh();
-        } else {
-          mapCache.silent(target.address());
-        }
+        mapCache.unanswered(target.address(), beganAtNanos, patience.usual());
       }
       case IN_DOUBT -> {
         doubt = changes ? failure : null;
         mapCache.refresh();
       }
     }
-  }
-
-  /// It has answered others during this attempt, and lately. The way round it, through a follower,
-  /// would cost it more.
-  private boolean isOnlySlow(String address) {
-    return mapCache.hasAnsweredSince(address, beganAtNanos)
-        && mapCache.hasAnsweredSince(address, System.nanoTime() - patience.usual().toNanos() / 2);
   }
 
   private void pause(Target target, Failure failure, MethodDescriptor<?, ?> method)

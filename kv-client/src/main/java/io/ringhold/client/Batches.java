@@ -20,6 +20,14 @@ import org.jspecify.annotations.Nullable;
 
 /// Splits batches by shard, since only one shard's part can be applied as a whole.
 final class Batches {
+  /// Starting a thread costs more than a small batch.
+  private static final ExecutorService THREADS =
+      Executors.newCachedThreadPool(part -> {
+        var thread = new Thread(part, "ringhold-batch");
+        thread.setDaemon(true);
+        return thread;
+      });
+
   private final Calls calls;
   private final Wire.Guard guard;
 
@@ -97,10 +105,10 @@ final class Batches {
   }
 
   private static List<Part> sideBySide(List<Callable<Part>> parts) {
-    ExecutorService threads = Executors.newFixedThreadPool(parts.size());
+
     try {
       var done = new ArrayList<Part>();
-      for (Future<Part> part : threads.invokeAll(parts)) {
+      for (Future<Part> part : THREADS.invokeAll(parts)) {
         done.add(part.get());
       }
       return done;
@@ -114,8 +122,6 @@ final class Batches {
           "the caller was interrupted; some parts of the batch may have been applied",
           Map.of(),
           e);
-    } finally {
-      threads.shutdown();
     }
   }
 

@@ -7,7 +7,8 @@ final class FailedException extends Exception {
   private final transient Failure failure;
 
   FailedException(Failure failure) {
-    super(failure.message(), failure.cause());
+    // Without a stack trace: it never leaves the client, and overload brings thousands.
+    super(failure.message(), failure.cause(), false, false);
     this.failure = failure;
   }
 

@@ -272,10 +272,16 @@ final class MapCache {
     refresh();
   }
 
-  /// Whether a node has answered a call since then, or refused one for being busy.
-  boolean hasAnsweredSince(String address, long nanos) {
+  /// An attempt got no answer. A node that has answered others during it, and lately, is only slow:
+  /// the way round it, through a follower, would cost it more.
+  ///
+  /// @param usual timeout of an attempt
+  void unanswered(String address, long beganAtNanos, Duration usual) {
     Long at = heardAt.get(address);
-    return at != null && at - nanos > 0;
+    if (at == null || at - beganAtNanos <= 0 || System.nanoTime() - at >= usual.toNanos() / 2) {
+      rest(address);
+    }
+    refresh();
   }
 
   /// A node cannot answer for a shard now.

@@ -95,21 +95,30 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
     var deadline = Deadline.in(options.deadline());
     var backoff = new Backoff();
     try {
-      while (!attempt(rest, deadline, backoff)) {}
+      // Of its own: a page waits for the slowest shard, which says little about other calls.
+      var patience = new Patience(options.attemptTimeout(), System::nanoTime);
+      while (!attempt(rest, deadline, backoff, patience)) {}
     } catch (InterruptedException e) {
       close();
       throw Calls.interrupted(e);
     }
   }
 
-  private boolean attempt(ScanRequest rest, Deadline deadline, Backoff backoff)
+  private boolean attempt(ScanRequest rest, Deadline deadline, Backoff backoff, Patience patience)
       throws InterruptedException {
+    long beganAtNanos = System.nanoTime();
     try {
-      take(rest, stream(rest, deadline).next(deadline.remaining(options.attemptTimeout())));
+      take(rest, stream(rest, deadline).next(patience.next(deadline.remaining(), false)));
       return true;
     } catch (FailedException e) {
       drop();
-      recover(e.failure(), mapCache, address, deadline, backoff);
+      if (e.failure().reason().equals("TIMEOUT") && address != null) {
+        patience.timedOut();
+        mapCache.unanswered(address, beganAtNanos, patience.usual());
+        pause(e.failure(), deadline, backoff);
+      } else {
+        recover(e.failure(), mapCache, address, deadline, backoff);
+      }
       return false;
     }
   }
@@ -175,6 +184,11 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
         }
       }
     }
+    pause(failure, deadline, backoff);
+  }
+
+  private static void pause(Failure failure, Deadline deadline, Backoff backoff)
+      throws InterruptedException {
     if (!deadline.sleep(backoff.next(failure.retryAfter()))) {
       throw failure.as(Kind.UNAVAILABLE, failure.message());
     }

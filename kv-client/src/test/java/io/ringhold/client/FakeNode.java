@@ -37,14 +37,17 @@ import io.ringhold.api.v1.RenewLeaseRequest;
 import io.ringhold.api.v1.ScanPage;
 import io.ringhold.api.v1.ScanRequest;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -78,6 +81,8 @@ final class FakeNode extends KvGrpc.KvImplBase {
   private final Queue<Fault> faults = new ConcurrentLinkedQueue<>();
   private final Server server;
   private volatile @Nullable Fault always;
+
+  volatile Duration scanTakes = Duration.ZERO;
 
   FakeNode(FakeCluster cluster, String name) throws IOException {
     this.cluster = cluster;
@@ -349,8 +354,11 @@ final class FakeNode extends KvGrpc.KvImplBase {
       fault.strike(() -> {}, observer);
       return;
     }
-    pages.forEach(observer::onNext);
-    observer.onCompleted();
+    CompletableFuture.delayedExecutor(scanTakes.toMillis(), TimeUnit.MILLISECONDS)
+        .execute(() -> {
+          pages.forEach(observer::onNext);
+          observer.onCompleted();
+        });
   }
 
   private List<ScanPage> pages(ScanRequest request) {

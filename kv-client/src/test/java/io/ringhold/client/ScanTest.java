@@ -105,6 +105,14 @@ class ScanTest {
     }
   }
 
+  @Test
+  void waitsLongerForAPageAfterATimeout() {
+    cluster.nodes.forEach(node -> node.scanTakes = SHORT.multipliedBy(3).dividedBy(2));
+    try (var client = cluster.client(LONG, SHORT)) {
+      assertThat(keys(client, ScanRange.all())).isEqualTo(keys(0, 10));
+    }
+  }
+
   private void breakEveryNode() {
     cluster.nodes.forEach(
         node -> node.next(FakeNode.error(Status.UNAVAILABLE.asRuntimeException())));
