@@ -104,9 +104,12 @@ public record ClusterState(
   }
 
   public Optional<Keyspace> keyspace(String name) {
-    return keyspaces.stream()
-        .filter(keyspace -> keyspace.name().equals(name) && !keyspace.dropped())
-        .findFirst();
+    for (Keyspace keyspace : keyspaces) { // every request asks
+      if (keyspace.name().equals(name) && !keyspace.dropped()) {
+        return Optional.of(keyspace);
+      }
+    }
+    return Optional.empty();
   }
 
   /// Those that replicas may be put on.

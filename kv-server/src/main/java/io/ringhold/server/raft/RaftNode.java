@@ -468,6 +468,10 @@ public final class RaftNode implements AutoCloseable {
     leaderships.handOverAll(replicas());
   }
 
+  public String storeId() {
+    return options.storeId();
+  }
+
   public Timing timing() {
     return options.timing();
   }

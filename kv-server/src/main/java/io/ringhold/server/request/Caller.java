@@ -15,7 +15,7 @@ import java.util.function.Function;
 /// @param endsHere see [Trip]
 public record Caller(Identity who, boolean endsHere, Line line) {
   Trip trip() {
-    return new Trip(line.deadline(), endsHere);
+    return new Trip(line.deadline(), endsHere, line::hasGone);
   }
 
   /// For a request of several shards, whose sender cannot be sent on to one leader.

@@ -137,10 +137,7 @@ public record Requests(
       Command.Write command = Limits.command(keyspace, write);
       enter(caller, keyspace, List.of(command));
       Attempt<Outcome.Written> acquire =
-          () ->
-              strong
-                  .leaders()
-                  .acquire(keyspace, command, waitMs, caller.trip(), caller.line()::hasGone);
+          () -> strong.leaders().acquire(keyspace, command, waitMs, caller.trip());
       return count(caller, command, acquire).orThrow();
     });
   }

@@ -15,7 +15,6 @@ import io.ringhold.server.time.Time;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.BooleanSupplier;
 
 /// Leases and histories, which only the leader of a shard serves.
 public final class LeaderCalls {
@@ -36,8 +35,7 @@ public final class LeaderCalls {
 
   /// It also writes when the wait was in vain: this may be a retry, and the holder the caller
   /// itself.
-  public Outcome.Written acquire(
-      Keyspace keyspace, Command.Write write, long waitMs, Trip trip, BooleanSupplier hasGone)
+  public Outcome.Written acquire(Keyspace keyspace, Command.Write write, long waitMs, Trip trip)
       throws InterruptedException {
     Bytes key = write.operations().getFirst().key();
     long waitNanos = TimeUnit.MILLISECONDS.toNanos(Math.clamp(waitMs, 0, WAIT_MS_MAX));
@@ -56,7 +54,7 @@ public final class LeaderCalls {
           }
           try {
             replica.awaitAbsence(key, wait);
-            if (hasGone.getAsBoolean()) {
+            if (trip.isAbandoned().getAsBoolean()) {
               throw Errors.clientHasGone();
             }
             return Errors.written(replica.write(write, trip.deadline()));

@@ -7,6 +7,7 @@ import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.common.util.concurrent.MoreExecutors;
 import io.grpc.Channel;
+import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -207,6 +208,8 @@ public final class PeerClients implements Peers, AutoCloseable {
       String peerId,
       long timeoutMs,
       Question<A> question) {
+    // Many wait for the answer, so it must not end with the request on whose thread it is asked.
+    Context request = Context.ROOT.attach();
     try {
       AddressBook.Entry to = entry(peerId);
       PeerConnection connection =
@@ -221,6 +224,8 @@ public final class PeerClients implements Peers, AutoCloseable {
                   .withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS)));
     } catch (StatusRuntimeException e) {
       return CompletableFuture.failedFuture(e);
+    } finally {
+      Context.ROOT.detach(request);
     }
   }
 

@@ -38,7 +38,7 @@ public final class Router implements Routes {
       return elsewhere(shard, forwarded);
     }
     String leader = here.leader();
-    if (leader == null && !nodes(shard).contains(self)) {
+    if (leader == null && !isPlacedHere(shard)) {
       return elsewhere(shard, forwarded);
     }
     return forwarded || leader == null || leader.equals(self)
@@ -51,7 +51,7 @@ public final class Router implements Routes {
   @Override
   public Route forRead(int shard, boolean forwarded) {
     Replica here = raft.replica(shard);
-    return here == null || here.problem() != null || !nodes(shard).contains(self)
+    return here == null || here.problem() != null || !isPlacedHere(shard)
         ? forWrite(shard, forwarded)
         : new Route.Local(here);
   }
@@ -74,6 +74,10 @@ public final class Router implements Routes {
   private String problem(int shard) {
     String problem = raft.quarantined().get(shard);
     return problem == null ? "" : " (" + problem + ")";
+  }
+
+  private boolean isPlacedHere(int shard) {
+    return view.state().isPlaced(shard, raft.storeId());
   }
 
   private List<String> nodes(int shard) {

@@ -9,6 +9,7 @@ import io.ringhold.ring.Sharding;
 import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.Receipt;
+import io.ringhold.server.shard.StorageKeys;
 import io.ringhold.storage.Direction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// A range over all shards in key order: hashing scatters it, so each shard is asked for its part
@@ -82,11 +84,18 @@ public final class ScatterScan {
   /// Goes on with other shards, from behind the last page.
   public void divide(Sharding sharding) {
     parts.clear();
-    for (int shard = 0; shard < sharding.shards(); shard++) {
+    for (int shard : shardsOfRange(sharding).toArray()) {
       // As long as no shard was split, none has keys to leave out.
       Arc arc = sharding.wasSplit() ? sharding.arcOf(shard) : Arc.ALL;
       parts.add(new Part(shard, arc, rest()));
     }
+  }
+
+  /// The keys of one `{tag}` are in one shard, so their scan does not depend on the others.
+  private IntStream shardsOfRange(Sharding sharding) {
+    return StorageKeys.shareTag(range)
+        ? IntStream.of(sharding.shardOf(StorageKeys.userKey(range.from()).array()))
+        : IntStream.range(0, sharding.shards());
   }
 
   private KeyRange rest() {

@@ -143,8 +143,8 @@ public record ShardCalls(String self, Routes routes, Forwarding others, DiskGuar
     long timeout = trip.endsHere() ? 0 : Math.min(ELECTION_MAX.toNanos(), callers);
     for (long pause = PAUSE.toNanos(); ; pause = Math.min(2 * pause, PAUSE_MAX.toNanos())) {
       T answer = attempt.make();
-      long left = timeout - (time.nanos() - began);
-      if (!isPassing.test(answer) || left <= 0) {
+      long left = isPassing.test(answer) ? timeout - (time.nanos() - began) : 0;
+      if (left <= 0 || trip.isAbandoned().getAsBoolean()) {
         return answer;
       }
       time.pass(Duration.ofNanos(Math.min(pause, left)));

@@ -29,6 +29,14 @@ public final class StorageKeys {
     return KeyHash.of(userKey(storageKey).array());
   }
 
+  /// Whether all keys of a range have the same `{tag}`, and so the same place on the ring.
+  public static boolean shareTag(KeyRange range) {
+    return range.from().length() > Integer.BYTES
+        && range.to() instanceof Bytes to
+        && to.startsWith(range.from().slice(0, Integer.BYTES))
+        && KeyHash.shareTag(userKey(range.from()).array(), userKey(to).array());
+  }
+
   /// Whether a key lies in a part of the ring.
   public static boolean isIn(Arc arc, Bytes storageKey) {
     return arc.equals(Arc.ALL) || arc.contains(hash(storageKey));

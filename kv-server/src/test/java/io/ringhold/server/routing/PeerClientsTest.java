@@ -3,6 +3,7 @@ package io.ringhold.server.routing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.Context;
 import io.grpc.Server;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyServerBuilder;
@@ -68,6 +69,25 @@ class PeerClientsTest {
     } finally {
       raft.shutdownNow().awaitTermination();
       grpc.shutdownNow().awaitTermination();
+    }
+  }
+
+  @Test
+  void aQuestionOutlivesTheRequestOnWhoseThreadItIsAsked() throws Exception {
+    var loopback = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    Server server = NettyServerBuilder.forAddress(loopback).addService(new Voter()).build().start();
+    Context.CancellableContext request = Context.ROOT.withCancellation();
+    request.close();
+    try (PeerClients clients =
+        new PeerClients(new OneNode("127.0.0.1:" + server.getPort()), Optional.empty())) {
+      await()
+          .atMost(TIMEOUT)
+          .ignoreExceptions()
+          .untilAsserted(() ->
+              assertThat(request.call(() -> clients.terms("a@disk", new int[] {0})).get())
+                  .containsExactly(7));
+    } finally {
+      server.shutdownNow().awaitTermination();
     }
   }
 

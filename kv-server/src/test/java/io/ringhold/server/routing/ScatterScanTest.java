@@ -8,6 +8,7 @@ import io.ringhold.bytes.KeyRange;
 import io.ringhold.ring.Sharding;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
+import io.ringhold.server.request.Keyspaces;
 import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
@@ -27,6 +28,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Scans of keys that lie anywhere, against one sorted map. `-Dringhold.seed=N` repeats one.
@@ -195,5 +197,26 @@ class ScatterScanTest {
         .isThrownBy(() -> scan.next(10, 1_000))
         .satisfies(refused ->
             assertThat(refused.facts().outcome()).isEqualTo(new Outcome.Refused(refusal)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "a/{x}/, a/{x}0, true",
+    "{x}, {x~, true",
+    "a/{x}/, a/{y}, false",
+    "a/{x}/, '', false",
+    "a/{x, a/{y, false",
+    "a/{}/, a/{}0, false",
+    "'', {x}, false"
+  })
+  void onlyTheShardOfATagIsAskedForItsKeys(String start, String end, boolean isOfOneTag)
+      throws InterruptedException {
+    FakeShards shards = new FakeShards(3);
+    Sharding sharding = Sharding.equal(3);
+    KeyRange range = Keyspaces.DEFAULT.range(Bytes.utf8(start), Bytes.utf8(end));
+    new ScatterScan(sharding, range, Direction.FORWARD, shards).next(10, 1_000);
+    assertThat(shards.asked)
+        .containsExactlyInAnyOrderElementsOf(
+            isOfOneTag ? List.of(sharding.shardOf(Bytes.utf8("{x}").array())) : List.of(0, 1, 2));
   }
 }

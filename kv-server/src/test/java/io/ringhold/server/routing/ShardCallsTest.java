@@ -232,6 +232,15 @@ class ShardCallsTest {
   }
 
   @Test
+  void nothingIsTriedAgainForACallerThatHasGone() throws Exception {
+    routes.next = new Route.Local(here);
+    here.answer = new Answer.Refused(refusal(Refusal.Reason.NO_LEADER));
+    var trip = new Trip(new Deadline(LONG.toNanos()), false, () -> here.asked == 2);
+    assertThat(get(trip)).isEqualTo(here.answer);
+    assertThat(here.asked).isEqualTo(2);
+  }
+
+  @Test
   void theCallerHearsBeforeItsTimeIsOver() throws Exception {
     routes.next = new Route.Local(here);
     here.outcome = () -> refused(Refusal.Reason.NO_LEADER);
