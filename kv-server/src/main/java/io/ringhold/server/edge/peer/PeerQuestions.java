@@ -42,6 +42,12 @@ public record PeerQuestions(NodeHolder nodes) implements NodeEdge {
     return ALL;
   }
 
+  /// Not a candidacy: it reads the log, whose lock may be held while the disk hangs.
+  @Override
+  public boolean isInstant(String method) {
+    return method.equals(TERMS) || method.equals(READ_INDEX);
+  }
+
   @Override
   public CompletableFuture<byte[]> answer(
       String method, UnaryOperator<String> headers, byte[] request) {

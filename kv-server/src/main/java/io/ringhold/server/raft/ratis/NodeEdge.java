@@ -13,6 +13,12 @@ public interface NodeEdge {
   /// that port, so these calls never wait behind theirs.
   Set<String> questions();
 
+  /// Whether a method is a question whose answer takes no lock, so that a network thread may give
+  /// it.
+  default boolean isInstant(String method) {
+    return false;
+  }
+
   /// Must not block.
   ///
   /// @param headers gives the value of a header, or nothing

@@ -90,7 +90,7 @@ public final class RaftCallFilter implements ServerInterceptor {
                 .map(InternalProtocolNegotiators::serverTls)
                 // No method reference: the type of the parameter is not public.
                 .ifPresent(tls -> builder.protocolNegotiator(new OptionalTls(tls)));
-            QuestionService.of(edge).forEach(builder::addService);
+            QuestionService.addTo(builder, edge);
             return builder.intercept(RaftCallFilter.this);
           }
         });

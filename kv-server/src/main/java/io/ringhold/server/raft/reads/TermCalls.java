@@ -9,13 +9,13 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// Asks one peer for its terms, with a few calls at a time. Questions that have to wait share the
+/// Asks one peer for its terms, with two calls at a time. Questions that have to wait share the
 /// next call.
 ///
 /// Without this limit a slow peer gets calls faster than it answers them. Then every call times out
 /// in its queue, and no read is confirmed.
 final class TermCalls {
-  static final int CALLS_MAX = 4;
+  static final int CALLS_MAX = 2;
   private static final long TIMEOUT_MS = 1_000;
 
   private final Peers peers;
