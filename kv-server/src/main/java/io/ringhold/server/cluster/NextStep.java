@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What to do next for a move, from the document and what was observed just now.
@@ -219,7 +220,7 @@ public sealed interface NextStep {
       // A silent voter weakens the majority, and a damaged one cannot be copied again.
       case Group.Led led
           when led.lags(move.to()) && move.from() != null && led.voters().contains(move.from()) ->
-          order(state, move, led, led.voters().stream().filter(s -> !s.equals(move.to())).toList());
+          order(state, move, led, without(led, move.to()));
       case Group.Led led -> {
         List<String> goal = goal(state, Plans.after(state.storesOf(move.shard()), move), led);
         yield Set.copyOf(led.voters()).equals(Set.copyOf(goal))
@@ -232,10 +233,10 @@ public sealed interface NextStep {
   private static NextStep swap(ClusterState state, Move move, Group.Led led, List<String> goal) {
     List<String> missing = missing(goal, led);
     if (!missing.isEmpty()) {
-      return order(state, move, led, withOneOf(goal, led, missing.getFirst()));
+      return order(state, move, led, withOne(state, goal, led, missing.getFirst()));
     }
     return goal.contains(led.leader())
-        ? order(state, move, led, goal)
+        ? order(state, move, led, withoutOne(goal, led))
         : pass(move.shard(), led, goal);
   }
 
@@ -305,25 +306,35 @@ public sealed interface NextStep {
     List<String> missing = missing(goal, led);
     if (missing.isEmpty()) {
       return goal.contains(led.leader())
-          ? order(shard, state.epoch(), led, goal)
+          ? order(shard, state.epoch(), led, withoutOne(goal, led))
           : pass(shard, led, goal);
     }
     return missing.stream()
         .filter(store -> replicaOf.apply(store) instanceof Replica.Open)
         .findFirst()
-        .map(store -> order(shard, state.epoch(), led, withOneOf(goal, led, store)))
+        .map(store -> order(shard, state.epoch(), led, withOne(state, goal, led, store)))
         .orElseGet(() -> new Wait("a replica that should vote is not there"));
   }
 
-  /// One comes at a time, for one that should not vote, unless that one is current.
-  private static List<String> withOneOf(List<String> goal, Group.Led led, String comes) {
-    List<String> after = new ArrayList<>(led.voters());
-    after.stream()
-        .filter(store -> !goal.contains(store) && led.lags(store))
+  /// One voter comes or goes at a time: see ADR 7. Only a disk that is lost for good goes before
+  /// the new one comes.
+  private static List<String> withOne(
+      ClusterState state, List<String> goal, Group.Led led, String comes) {
+    return led.voters().stream()
+        .filter(store -> !goal.contains(store) && led.lags(store) && isGone(state, store))
         .findFirst()
-        .ifPresent(after::remove);
-    after.add(comes);
-    return after;
+        .map(lost -> without(led, lost))
+        .orElseGet(() -> Stream.concat(led.voters().stream(), Stream.of(comes)).toList());
+  }
+
+  /// Of those that should not vote, one that lags goes first.
+  private static List<String> withoutOne(List<String> goal, Group.Led led) {
+    Stream<String> surplus = led.voters().stream().filter(store -> !goal.contains(store));
+    return without(led, surplus.min(Comparator.comparing(led::isCurrent)).orElseThrow());
+  }
+
+  private static List<String> without(Group.Led led, @Nullable String goes) {
+    return led.voters().stream().filter(store -> !store.equals(goes)).toList();
   }
 
   private static ClusterState swapped(ClusterState state, Move move) {

@@ -2,6 +2,7 @@ package io.ringhold.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Sets;
 import io.ringhold.server.cluster.NextStep.Group;
 import io.ringhold.server.cluster.NextStep.Replica;
 import java.util.ArrayList;
@@ -133,6 +134,11 @@ final class FakeCluster {
   }
 
   private void take(ClusterState read, NextStep step) {
+    if (step instanceof NextStep.Swap swap) {
+      assertThat(Sets.symmetricDifference(Set.copyOf(swap.before()), Set.copyOf(swap.after())))
+          .as("voters that come or go in %s", swap)
+          .hasSize(1);
+    }
     switch (step) {
       case NextStep.Wait _ -> {}
       case NextStep.Write(var next) -> write(read, next);

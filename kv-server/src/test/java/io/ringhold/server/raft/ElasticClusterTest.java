@@ -421,7 +421,7 @@ class ElasticClusterTest {
                         .changeVoters(
                             SHARD, fence, before, after, Deadline.in(Duration.ofSeconds(5)))),
             answer ->
-                answer.equals("null")
+                answer.equals("one voter changes at a time")
                     || answer.contains("fenced by epoch")
                     || answer.contains("the voters are not those that the order names"));
   }

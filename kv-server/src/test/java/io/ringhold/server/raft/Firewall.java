@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -12,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.regex.Pattern;
 
 /// A network between nodes in one JVM: every directed pair has a TCP forwarder of its own, which
 /// can be cut.
@@ -24,6 +26,7 @@ public final class Firewall implements AutoCloseable {
   private final Map<Link, Forwarder> forwarders = new ConcurrentHashMap<>();
   private final Set<Link> cut = ConcurrentHashMap.newKeySet();
   private volatile boolean silent;
+  private final Map<String, Pattern> censored = new ConcurrentHashMap<>();
 
   /// Where `from` reaches the port that `to` listens on.
   String address(String from, String to, int port) {
@@ -63,7 +66,7 @@ public final class Firewall implements AutoCloseable {
   /// Nothing comes through any more, and nobody is told. Connections that are open now or made
   /// meanwhile are of no use after the network has healed either, as those are that TCP repeats
   /// nothing on for a long time.
-  void silence() {
+  public void silence() {
     silent = true;
     forwarders.values().forEach(Forwarder::freeze);
   }
@@ -73,6 +76,16 @@ public final class Firewall implements AutoCloseable {
     forwarders.values().forEach(Forwarder::loseAnswers);
   }
 
+  /// The same for the answers of one node to another.
+  void loseAnswers(String asking, String asked) {
+    Objects.requireNonNull(forwarders.get(new Link(asking, asked))).loseAnswers();
+  }
+
+  /// A connection to the node breaks instead of passing on such bytes.
+  void censor(String to, Pattern bytes) {
+    censored.put(to, bytes);
+  }
+
   /// All connections break. New ones are fine.
   public void breakConnections() {
     forwarders.values().forEach(Forwarder::drop);
@@ -80,6 +93,7 @@ public final class Firewall implements AutoCloseable {
 
   void heal() {
     silent = false;
+    censored.clear();
     cut.clear();
   }
 
@@ -161,6 +175,10 @@ public final class Firewall implements AutoCloseable {
         for (int n = from.getInputStream().read(piece);
             n >= 0 && !frozen.contains(from);
             n = from.getInputStream().read(piece)) {
+          if (censored.get(link.to()) instanceof Pattern bytes
+              && bytes.matcher(new String(piece, 0, n, StandardCharsets.ISO_8859_1)).find()) {
+            return;
+          }
           to.getOutputStream().write(piece, 0, n);
         }
         if (frozen.contains(from)) {

@@ -157,7 +157,9 @@ class JoinTest {
       String leaving = TestCluster.othersThan(leader).getFirst();
       String staying = TestCluster.othersThan(leader).getLast();
       Replica before = cluster.replica(leaving);
-      cluster.vote(leader, List.of(leader, staying));
+      // Only a replica whose confirmation is needed is sure to hear of its removal.
+      cluster.vote(leader, List.of(leader, leaving));
+      cluster.vote(leader, List.of(leader));
       await("a new replica in place of the one that was closed")
           .atMost(TestCluster.TIMEOUT)
           .until(() -> {
@@ -169,7 +171,8 @@ class JoinTest {
       before.incarnation().hasNoVote();
       assertThat(filesBelow(cluster.home(leaving).resolve("raft-parked"))).isEmpty();
       List<String> all = List.of(leader, staying, leaving);
-      cluster.vote(cluster.awaitLeader(List.of(leader, staying)), all);
+      cluster.vote(leader, List.of(leader, leaving));
+      cluster.vote(leader, all);
       assertEqual(cluster, all);
     }
   }

@@ -255,7 +255,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /// Each node reaches the others through its own links; itself directly.
-  private ShardGroup.Member member(String viewer, String peer) {
+  ShardGroup.Member member(String viewer, String peer) {
     String address =
         viewer.equals(peer)
             ? "127.0.0.1:" + port(peer)

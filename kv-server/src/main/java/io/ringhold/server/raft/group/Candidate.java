@@ -9,7 +9,7 @@ import java.util.Optional;
 ///
 /// @param lastTerm of the last entry in its log, like the index
 /// @param isFit it would serve clients at once
-/// @param hasLostLeader its leader's connection has just closed
+/// @param hasLostLeader its leader's connection has just closed, or it hears no leader
 public record Candidate(
     String peerId, long lastTerm, long lastIndex, boolean isFit, boolean hasLostLeader) {
   private static final Comparator<Candidate> BY_LOG =

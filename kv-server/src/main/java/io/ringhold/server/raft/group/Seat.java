@@ -3,10 +3,12 @@ package io.ringhold.server.raft.group;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.time.Timing;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -117,6 +119,17 @@ public final class Seat implements Leader {
       return division().getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList();
     } catch (IOException | RuntimeException _) {
       return List.of(); // closed, now or while we looked
+    }
+  }
+
+  /// Whether it is a follower that knows no leader, or has not heard it for so long.
+  public boolean hearsNoLeader(Duration silence) {
+    try {
+      RoleInfoProto role = division().getInfo().getRoleInfoProto();
+      long silentMs = role.getFollowerInfo().getLeaderInfo().getLastRpcElapsedTimeMs();
+      return role.hasFollowerInfo() && (leaderId() == null || silentMs >= silence.toMillis());
+    } catch (IOException | RuntimeException _) {
+      return false; // closed, now or while we looked
     }
   }
 

@@ -11,7 +11,7 @@ import org.apache.ratis.server.RaftConfiguration;
 public final class VotersOf {
   private VotersOf() {}
 
-  /// Peer ids, one set for each half of a joint configuration.
+  /// Peer ids, one set for each half of a joint configuration; the new voters come first.
   public static List<Set<String>> halves(RaftConfiguration conf) {
     Collection<RaftPeer> before = conf.getPreviousPeers();
     return before.isEmpty()
@@ -19,7 +19,7 @@ public final class VotersOf {
         : List.of(ids(conf.getCurrentPeers()), ids(before));
   }
 
-  static boolean isJoint(RaftConfiguration conf) {
+  public static boolean isJoint(RaftConfiguration conf) {
     return !conf.getPreviousPeers().isEmpty();
   }
 

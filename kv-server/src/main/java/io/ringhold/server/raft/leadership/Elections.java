@@ -18,8 +18,8 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 
-/// When this node's replicas stand for election: at once when their leader's process has ended, and
-/// later than others while they could not serve. See ADR 26.
+/// When this node's replicas stand for election: at once when their leader is gone, and later than
+/// others while they could not serve. See ADR 26.
 public final class Elections {
   private static final Logger LOG = System.getLogger(Elections.class.getName());
 
@@ -49,13 +49,20 @@ public final class Elections {
   public Candidate candidate(Replica replica) throws IOException {
     TermIndex last = lastEntry(replica);
     long index = last == null ? -1 : last.getIndex();
-    Long lostAt = lostAtNanos.get(replica.shard());
+
     return new Candidate(
         replica.seat().peerId(),
         last == null ? 0 : last.getTerm(),
         index,
         fitness.isFit(replica, index),
-        lostAt != null && System.nanoTime() - lostAt < timing.electionMin().toNanos());
+        hasLostLeader(replica));
+  }
+
+  /// Never true of a replica that stands for election itself: a rival would split the votes.
+  private boolean hasLostLeader(Replica replica) {
+    return (lostAtNanos.get(replica.shard()) instanceof Long lostAt
+            && System.nanoTime() - lostAt < timing.electionMin().toNanos())
+        || replica.seat().hearsNoLeader(timing.electionMin());
   }
 
   private List<Candidate> candidates(Replica replica, List<String> voters) throws IOException {
@@ -75,7 +82,8 @@ public final class Elections {
   }
 
   /// Whether a replica whose election timeout has passed leaves the election to a fitter one. Not
-  /// for long: that one may be unable to reach a majority. Blocks for a moment.
+  /// for long: that one may be unable to reach a majority. It also yields when too few answer in
+  /// time, as happens in a process that has just started. Blocks for a moment.
   public boolean yields(Replica replica) throws IOException {
     if (candidate(replica).isFit()) {
       return false;
@@ -84,14 +92,19 @@ public final class Elections {
     List<String> voters = replica.seat().voters();
     return System.nanoTime() - since < timing.yielding().toNanos()
         && Candidate.best(candidates(replica, voters), voters.size())
-            .filter(best -> best.isFit() && !best.peerId().equals(replica.seat().peerId()))
-            .isPresent();
+            .map(best -> best.isFit() && !best.peerId().equals(replica.seat().peerId()))
+            .orElse(true);
   }
 
+  /// Ratis sleeps a whole timeout between two looks at its leader, so it may need two of them to
+  /// notice a silence.
   void look(Iterable<Replica> replicas) {
     for (Replica replica : replicas) {
-      if (replica.seat().leaderId() != null) {
+      if (replica.seat().leaderId() instanceof String leader) {
         yieldsSinceNanos.remove(replica.shard());
+        if (replica.seat().hearsNoLeader(timing.electionMin())) {
+          succession.start(replica, () -> succeed(replica, leader));
+        }
       }
     }
   }
@@ -134,7 +147,8 @@ public final class Elections {
   /// In the name of the leader, so that Ratis refuses once another term has begun.
   private static void stand(Replica replica, String leader) throws IOException {
     TermIndex last = lastEntry(replica);
-    if (last != null && Transport.standForElection(replica.seat().division(), leader, last)) {
+    RaftServer.Division division = replica.seat().division();
+    if (last != null && Transport.orderElection(division, division.getId(), leader, last)) {
       LOG.log(
           Level.INFO,
           "shard={0} its leader {1} is gone: standing for election",

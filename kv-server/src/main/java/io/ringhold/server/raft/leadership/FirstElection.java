@@ -63,7 +63,10 @@ public record FirstElection(RaftServer server, Peers peers) {
   private void start(RaftGroupId group) throws IOException {
     RaftServer.Division division = server.getDivision(group);
     var _ =
-        Transport.standForElection(
-            division, self(), division.getStateMachine().getLastAppliedTermIndex());
+        Transport.orderElection(
+            division,
+            division.getId(),
+            self(),
+            division.getStateMachine().getLastAppliedTermIndex());
   }
 }

@@ -66,6 +66,10 @@ public final class Fitness {
     if (looksWithoutServing >= LOOKS_UNTIL_STUCK) {
       return Optional.of("does not get to its clients' requests");
     }
+    long unapplied = heldByOthers(replica) - replica.appliedIndex();
+    if (unapplied > Seat.NEAR) {
+      return Optional.of("has yet to apply %d entries".formatted(unapplied));
+    }
     return Optional.of(stall(replica).lasts())
         .filter(lasts -> lasts.compareTo(STALL_MAX) >= 0)
         .map(lasts -> "has applied nothing for %d ms".formatted(lasts.toMillis()));

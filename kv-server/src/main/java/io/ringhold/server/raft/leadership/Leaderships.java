@@ -5,6 +5,7 @@ import io.ringhold.server.raft.group.Peers;
 import io.ringhold.server.raft.group.ReplicaReport.PeerProgress;
 import io.ringhold.server.raft.group.Seat;
 import io.ringhold.server.raft.group.ShardGroup;
+import io.ringhold.server.raft.ratis.Transport;
 import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.time.Timing;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 
 /// Gives leaderships away: to a follower, or to nobody.
@@ -97,7 +99,14 @@ public record Leaderships(RaftServer server, Peers peers, Timing timing) {
 
   private boolean give(Replica replica, String peerId) {
     try {
-      transfer(replica, RaftPeerId.valueOf(peerId));
+      RaftServer.Division division = replica.seat().division();
+      RaftPeerId successor = RaftPeerId.valueOf(peerId);
+      if (!division.getInfo().isLeaderReady()) {
+        // Ratis would refuse. Such a leader takes no writes, so there are none to hold back.
+        return division.getRaftLog().getLastEntryTermIndex() instanceof TermIndex last
+            && Transport.orderElection(division, successor, replica.seat().peerId(), last);
+      }
+      transfer(replica, successor);
       return true;
     } catch (IOException | RuntimeException e) {
       LOG.log(

@@ -1,12 +1,23 @@
 package io.ringhold.server.raft.ratis;
 
+import io.ringhold.server.raft.group.VotersOf;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.jspecify.annotations.Nullable;
 
 /// Sends a leader's log to a follower, and again what the follower has never confirmed.
 ///
@@ -18,6 +29,9 @@ public final class Appender extends GrpcLogAppender {
   /// An answer that has just come is counted a moment later.
   private static final long LOST_AFTER_NANOS = Duration.ofMillis(500).toNanos();
 
+  /// Ratis wakes no appender when another follower has answered.
+  private static final long HELD_BACK_POLL_MS = 5;
+
   /// Implemented by the state machine, the only thing of ours that Ratis keeps with a group.
   public interface Registry {
     /// Who sends the log to a follower, since this replica leads.
@@ -26,8 +40,12 @@ public final class Appender extends GrpcLogAppender {
     Collection<Appender> appenders();
   }
 
+  /// The first entry of a new leader ends a change of the voters, though that may not be committed.
+  private final RaftConfiguration whenElected = getServer().getRaftConf();
+
   private long waitingSince = System.nanoTime();
   private boolean hasOfferedSnapshot;
+  private @Nullable Long heldBackSince;
 
   Appender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
     super(server, leader, follower);
@@ -53,8 +71,7 @@ public final class Appender extends GrpcLogAppender {
     if (!isJoining()) {
       return super.onFollowerTerm(term);
     }
-    return ((Registry) getServer().getStateMachine())
-        .appenders().stream().anyMatch(other -> !other.isJoining() && other.onFollowerTerm(term));
+    return all().anyMatch(other -> !other.isJoining() && other.onFollowerTerm(term));
   }
 
   /// A follower whose state ends right before this leader's log needs no snapshot. That is so for a
@@ -71,6 +88,55 @@ public final class Appender extends GrpcLogAppender {
             && follower.getNextIndex() == getRaftLog().getStartIndex();
     hasOfferedSnapshot = !needsOnlyTheLog && super.shouldInstallSnapshot(hasSnapshot);
     return hasOfferedSnapshot;
+  }
+
+  /// Null when there is nothing to send now; see [JointOrder].
+  @Override
+  public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
+      throws RaftLogIOException {
+    AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat);
+    if (request == null || request.getEntriesCount() == 0) {
+      return request;
+    }
+    RaftConfiguration conf =
+        getServer().getInfo().isLeaderReady() ? getServer().getRaftConf() : whenElected;
+    long next = request.getEntries(0).getIndex();
+    long last = VotersOf.isJoint(conf) ? lastToSend(conf, next) : Long.MAX_VALUE;
+    if (last < next) {
+      return null;
+    }
+    heldBackSince = null;
+    return last - next >= request.getEntriesCount() - 1
+        ? request
+        : request.toBuilder()
+            .clearEntries()
+            .addAllEntries(request.getEntriesList().subList(0, (int) (last - next + 1)))
+            .setLeaderCommit(Math.min(last, request.getLeaderCommit()))
+            .build();
+  }
+
+  private long lastToSend(RaftConfiguration joint, long next) {
+    long now = System.nanoTime();
+    heldBackSince = Objects.requireNonNullElse(heldBackSince, now);
+    Duration waited = Duration.ofNanos(now - heldBackSince);
+    List<Set<String>> halves = VotersOf.halves(joint);
+    Map<String, Long> confirmed =
+        all()
+            .map(Appender::getFollower)
+            .collect(
+                Collectors.toMap(
+                    follower -> follower.getId().toString(), FollowerInfo::getMatchIndex));
+    return new JointOrder(halves.getLast(), halves.getFirst(), joint.getLogEntryIndex(), confirmed)
+        .lastFor(getFollowerId().toString(), next, waited);
+  }
+
+  @Override
+  public long getWaitTimeMs() {
+    return heldBackSince == null ? super.getWaitTimeMs() : HELD_BACK_POLL_MS;
+  }
+
+  private Stream<Appender> all() {
+    return ((Registry) getServer().getStateMachine()).appenders().stream();
   }
 
   private boolean isJoining() {

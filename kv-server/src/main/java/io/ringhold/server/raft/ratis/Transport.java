@@ -27,8 +27,10 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.server.protocol.RaftServerProtocol;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 
@@ -48,25 +50,29 @@ public final class Transport implements RpcType {
     return parameters;
   }
 
-  /// Begins an election at once, without a pre-vote. Ratis offers this to a leader that hands over;
-  /// here a replica tells itself.
+  /// Makes a voter begin an election at once, without a pre-vote. Ratis offers this only to a
+  /// leader that has applied its whole log.
   ///
-  /// @param leader its leader, or anybody when it knows none
-  /// @param last must be of the current term, and in the replica's log
+  /// @param replica that gives the order, to itself or to its follower
+  /// @param leader the candidate's leader, or anybody when it knows none
+  /// @param last must be of the current term, and in the name of its last leader, or else the
+  ///   candidate's log
   /// @return whether the election has begun
-  public static boolean standForElection(RaftServer.Division replica, String leader, TermIndex last)
+  public static boolean orderElection(
+      RaftServer.Division replica, RaftPeerId candidate, String leader, TermIndex last)
       throws IOException {
     var order =
         StartLeaderElectionRequestProto.newBuilder()
             .setServerRequest(
                 RaftRpcRequestProto.newBuilder()
                     .setRequestorId(RaftPeerId.valueOf(leader).toByteString())
-                    .setReplyId(replica.getId().toByteString())
+                    .setReplyId(candidate.toByteString())
                     .setRaftGroupId(
                         ProtoUtils.toRaftGroupIdProtoBuilder(replica.getMemberId().getGroupId())))
             .setLeaderLastEntry(last.toProto());
-    RaftServer inTurn = outgoing(replica).server();
-    return inTurn.startLeaderElection(order.build()).getServerReply().getSuccess();
+    Outgoing ways = outgoing(replica);
+    RaftServerProtocol to = candidate.equals(replica.getId()) ? ways.server() : ways.rpc();
+    return to.startLeaderElection(order.build()).getServerReply().getSuccess();
   }
 
   /// Ratis' appenders need its own class.
@@ -162,18 +168,44 @@ public final class Transport implements RpcType {
       return switch (arguments == null ? null : arguments[0]) {
         case AppendEntriesRequestProto entries when method.getName().endsWith("Async") ->
             appendsOf(entries.getServerRequest()).append(entries);
-        case RequestVoteRequestProto vote when !vote.getPreVote() ->
-            appendsOf(vote.getServerRequest()).between(() -> server.requestVote(vote));
+        case RequestVoteRequestProto vote -> {
+          wake(vote.getServerRequest());
+          yield vote.getPreVote()
+              ? server.requestVote(vote)
+              : appendsOf(vote.getServerRequest()).between(() -> server.requestVote(vote));
+        }
         case StartLeaderElectionRequestProto order ->
             appendsOf(order.getServerRequest()).between(() -> server.startLeaderElection(order));
         case null, default -> passOn(server, method, arguments);
       };
     }
 
+    /// A replica that was opened while it joins or leaves does not vote in Ratis 3.3.0 until it has
+    /// heard a leader, and without its vote there may never be one. So it gets a heartbeat in the
+    /// name of its last leader or of the candidate, which changes neither its term nor its log, and
+    /// commits nothing.
+    private void wake(RaftRpcRequestProto candidate) throws IOException {
+      RaftServer.Division replica = divisionOf(candidate);
+      if (replica.getInfo().getLifeCycleState() == LifeCycle.State.STARTING
+          && replica.getRaftConf().getPeer(replica.getId()) != null) {
+        var heartbeat =
+            AppendEntriesRequestProto.newBuilder()
+                .setServerRequest(candidate)
+                .setLeaderTerm(replica.getInfo().getCurrentTerm());
+        if (replica.getInfo().getLeaderId() instanceof RaftPeerId leader) {
+          heartbeat.getServerRequestBuilder().setRequestorId(leader.toByteString());
+        }
+        var _ = appendsOf(candidate).append(heartbeat.build());
+      }
+    }
+
+    private RaftServer.Division divisionOf(RaftRpcRequestProto request) throws IOException {
+      return server.getDivision(RaftGroupId.valueOf(request.getRaftGroupId().getId()));
+    }
+
     private Appends appendsOf(RaftRpcRequestProto request) throws IOException {
       return appends.computeIfAbsent(
-          server.getDivision(RaftGroupId.valueOf(request.getRaftGroupId().getId())),
-          _ -> new Appends(server::appendEntriesAsync, patience));
+          divisionOf(request), _ -> new Appends(server::appendEntriesAsync, patience));
     }
   }
 }

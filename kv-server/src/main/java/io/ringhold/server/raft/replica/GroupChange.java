@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftPeer;
@@ -130,6 +131,8 @@ public record GroupChange(RaftServer server, Replica replica, boolean fences) {
       if (!votersAre(before)) {
         return "the voters are not those that the order names: " + before;
       }
+      List<RaftPeer> goal = after.stream().map(RaftGroups::peer).toList();
+      List<RaftPeer> next = oneStep(current, goal);
       SetConfigurationRequest request =
           new SetConfigurationRequest(
               CLIENT,
@@ -139,17 +142,34 @@ public record GroupChange(RaftServer server, Replica replica, boolean fences) {
               SetConfigurationRequest.Arguments.newBuilder()
                   .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
                   .setServersInCurrentConf(List.copyOf(current))
-                  .setServersInNewConf(after.stream().map(RaftGroups::peer).toList())
+                  .setServersInNewConf(next)
                   .build());
       RaftClientReply reply =
           server
               .setConfigurationAsync(request)
               .get(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
-      return reply.isSuccess() ? null : String.valueOf(reply.getException());
+      if (!reply.isSuccess()) {
+        return String.valueOf(reply.getException());
+      }
+      return next.equals(goal) ? null : "one voter changes at a time";
     } catch (TimeoutException _) {
       return "the new replica is still catching up";
     } catch (ExecutionException | IOException | RuntimeException e) {
       return RootCause.message(e);
     }
+  }
+
+  /// A new leader of Ratis 3.3.0 forgets the old voters of a change that is not committed. That is
+  /// safe only while each old majority meets each new one, so only one voter may come or go. Nodes
+  /// of older builds order more at once, and repeat the order for the rest.
+  private static List<RaftPeer> oneStep(Collection<RaftPeer> voters, List<RaftPeer> goal) {
+    List<RaftPeer> coming = goal.stream().filter(peer -> !voters.contains(peer)).toList();
+    List<RaftPeer> going = voters.stream().filter(peer -> !goal.contains(peer)).toList();
+    if (coming.size() + going.size() <= 1) {
+      return goal;
+    }
+    return coming.isEmpty()
+        ? voters.stream().filter(peer -> !peer.equals(going.getFirst())).toList()
+        : Stream.concat(voters.stream(), Stream.of(coming.getFirst())).toList();
   }
 }

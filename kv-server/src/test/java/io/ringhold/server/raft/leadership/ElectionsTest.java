@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.ringhold.server.raft.CatchUpTest;
 import io.ringhold.server.raft.SideBySide;
 import io.ringhold.server.raft.TestCluster;
+import io.ringhold.server.raft.group.Seat;
 import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.shard.Outcome;
 import java.nio.file.Path;
@@ -30,6 +31,57 @@ class ElectionsTest {
       assertThat(next).isEqualTo(others.getLast());
       assertThat(cluster.put(next, "key", "value", TestCluster.TIMEOUT))
           .isInstanceOf(Outcome.Written.class);
+    }
+  }
+
+  /// Ratis refuses the handover of such a leader.
+  @Test
+  void aLeaderThatHasYetToApplyItsLogHandsOver() throws Exception {
+    try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
+      String leader = settled(cluster);
+      String cold = TestCluster.othersThan(leader).getFirst();
+      long term = cluster.replica(leader).term();
+      synchronized (cluster.replica(cold).machine()) {
+        for (int i = 0; i <= Seat.NEAR; i++) {
+          assertThat(cluster.put(leader, "key", "value", TestCluster.TIMEOUT))
+              .isInstanceOf(Outcome.Written.class);
+        }
+        cluster
+            .raft(leader)
+            .passLeadership(TestCluster.SHARD, cluster.replica(cold).seat().peerId());
+
+        String next = cluster.awaitLeader(TestCluster.othersThan(cold));
+        assertThat(cluster.replica(next).term()).isGreaterThan(term + 1);
+      }
+    }
+  }
+
+  @Test
+  void aReplicaThatCouldNotServeYieldsWhenTooFewAnswer() throws Exception {
+    try (TestCluster cluster =
+        new TestCluster(root, TestCluster.Weakness.none(), List.of("node-0"))) {
+      var elections =
+          new Elections(cluster.peersOf("node-0"), new Fitness(() -> false), TestCluster.TIMING);
+      assertThat(elections.yields(cluster.replica("node-0"))).isTrue();
+    }
+  }
+
+  @Test
+  void aSilentLeaderIsLostThoughNoConnectionCloses() throws Exception {
+    try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
+      Replica follower = cluster.replica(TestCluster.othersThan(settled(cluster)).getFirst());
+      var elections =
+          new Elections(
+              cluster.peersOf(follower.seat().node()), new Fitness(() -> true), TestCluster.TIMING);
+      await()
+          .atMost(TestCluster.TIMEOUT)
+          .until(() -> !elections.candidate(follower).hasLostLeader());
+      cluster.stuck.addAll(TestCluster.NAMES);
+      cluster.firewall().silence();
+      await()
+          .pollInterval(Duration.ofMillis(10))
+          .atMost(TestCluster.TIMEOUT)
+          .until(() -> elections.candidate(follower).hasLostLeader());
     }
   }
 

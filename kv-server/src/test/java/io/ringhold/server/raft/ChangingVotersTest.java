@@ -1,0 +1,154 @@
+package io.ringhold.server.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.ringhold.server.raft.group.Seat;
+import io.ringhold.server.raft.group.VotersOf;
+import io.ringhold.server.raft.replica.Replica;
+import io.ringhold.server.shard.Outcome;
+import io.ringhold.server.time.Deadline;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The leader is lost in the middle of a change of the voters.
+@SideBySide
+class ChangingVotersTest {
+  private static final String NEW = JoinTest.NEW;
+
+  /// Its id, address and role, followed by another peer.
+  private static final Pattern NEW_IN_A_CHANGE =
+      Pattern.compile("(?s)" + NEW + "\\x12.[0-9.:]+\\x02[\\x0a\\x12]");
+
+  @TempDir Path root;
+
+  private record Voters(String leader, String staying, String leaving) {}
+
+  @Test
+  void aReplicaThatLeavesStillVotesAfterARestart() throws Exception {
+    try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
+      Voters voters = four(cluster);
+      cluster.firewall().isolate(NEW);
+      cluster.firewall().loseAnswers(voters.leader(), voters.leaving());
+      beginRemoval(cluster, voters, voters.leaving());
+
+      cluster.stop(voters.leader());
+      cluster.stop(voters.leaving());
+      cluster.start(voters.leaving());
+
+      assertTheOthersGoOn(cluster, voters);
+    }
+  }
+
+  @Test
+  void aReplicaThatLeavesNeverHasTheChangeAlone() throws Exception {
+    try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
+      Voters voters = four(cluster);
+      cluster.firewall().isolate(NEW);
+      cluster.firewall().isolate(voters.staying());
+      beginRemoval(cluster, voters, voters.leader());
+      await().atMost(TestCluster.TIMEOUT).until(() -> !cluster.replica(voters.leader()).leads());
+
+      cluster.stop(voters.leader());
+
+      assertTheOthersGoOn(cluster, voters);
+    }
+  }
+
+  /// Only the leader and the new replica have the exchange, and the leader is elected again with
+  /// the vote of one that lacks it. Ratis alone lets those two commit, and the other two overwrite
+  /// that.
+  @Test
+  void anExchangeThatIsNotCommittedMakesNoSecondMajority() throws Exception {
+    try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
+      Voters voters = threeAndACopy(cluster);
+      cluster.firewall().isolate(voters.leaving());
+      cluster.firewall().censor(voters.staying(), NEW_IN_A_CHANGE);
+      beginRemoval(cluster, voters, NEW);
+      cluster.stop(voters.leader());
+      cluster.start(voters.leader());
+      await()
+          .atMost(TestCluster.TIMEOUT)
+          .until(() -> voters.leader().equals(cluster.replica(voters.leader()).leader()));
+
+      Replica leader = cluster.replica(voters.leader());
+      await("no commit without a majority of the old voters")
+          .during(TestCluster.TIMING.majoritySilence())
+          .atMost(TestCluster.TIMEOUT)
+          .failFast(leader::leads)
+          .until(() -> !leader.leads());
+    }
+  }
+
+  @Test
+  void ofAnOrderToExchangeVotersOnlyTheFirstStepIsTaken() throws Exception {
+    try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
+      Voters voters = threeAndACopy(cluster);
+      Seat seat = cluster.replica(voters.leader()).seat();
+      var goal =
+          Stream.of(voters.leader(), voters.staying(), NEW)
+              .map(node -> cluster.member("", node))
+              .toList();
+      RaftNode leader = cluster.raft(voters.leader());
+      Deadline deadline = Deadline.in(TestCluster.TIMEOUT);
+
+      assertThat(leader.changeVoters(TestCluster.SHARD, 1, seat.voters(), goal, deadline))
+          .isEqualTo("one voter changes at a time");
+      assertThat(seat.voters()).hasSize(4);
+      assertThat(leader.changeVoters(TestCluster.SHARD, 1, seat.voters(), goal, deadline)).isNull();
+      assertThat(seat.voters()).hasSize(3);
+    }
+  }
+
+  private static Voters threeAndACopy(TestCluster cluster) throws Exception {
+    String leader = cluster.awaitLeader();
+    CatchUpTest.fill(cluster, leader, "before", 1);
+    cluster.awaitFirstEntries();
+    cluster.startEmpty(NEW).copyShard(cluster.group(), () -> leader);
+    List<String> others = TestCluster.othersThan(leader);
+    return new Voters(leader, others.getFirst(), others.getLast());
+  }
+
+  /// Without the leader, each of the other three is needed for an election.
+  private static Voters four(TestCluster cluster) throws Exception {
+    Voters voters = threeAndACopy(cluster);
+    List<String> all = List.of(voters.leader(), voters.staying(), voters.leaving(), NEW);
+    cluster.vote(voters.leader(), all);
+    all.forEach(node -> CatchUpTest.awaitCaughtUp(cluster, node));
+    return voters;
+  }
+
+  /// Returns when a node has the change in its log.
+  private static void beginRemoval(TestCluster cluster, Voters voters, String node) {
+    Thread.ofPlatform()
+        .daemon()
+        .start(() -> {
+          try {
+            cluster.vote(voters.leader(), List.of(voters.leader(), voters.staying(), NEW));
+          } catch (IOException _) {
+            // The leader dies before the change is committed.
+          }
+        });
+    await()
+        .pollInterval(Duration.ofMillis(5))
+        .atMost(TestCluster.TIMEOUT)
+        .until(() -> VotersOf.isJoint(cluster.replica(node).seat().division().getRaftConf()));
+  }
+
+  private static void assertTheOthersGoOn(TestCluster cluster, Voters voters) {
+    cluster.firewall().heal();
+    List<String> others = List.of(voters.staying(), voters.leaving(), NEW);
+    await()
+        .atMost(TestCluster.TIMEOUT)
+        .untilAsserted(() ->
+            assertThat(
+                    cluster.put(cluster.awaitLeader(others), "after", "value", TestCluster.TIMEOUT))
+                .isInstanceOf(Outcome.Written.class));
+  }
+}
