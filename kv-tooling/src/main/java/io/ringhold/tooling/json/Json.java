@@ -3,6 +3,7 @@ package io.ringhold.tooling.json;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// A JSON value, read strictly and written in exactly one way.
@@ -92,6 +93,11 @@ public sealed interface Json {
   /// An object to be filled, whose members are written in the order in which they were added.
   static Struct object() {
     return new Struct(new LinkedHashMap<>());
+  }
+
+  /// An object to be filled, whose text is canonical.
+  static Struct sorted() {
+    return new Struct(new TreeMap<>(JsonText::byCodePoint));
   }
 
   static Json parse(String text) throws SyntaxException {

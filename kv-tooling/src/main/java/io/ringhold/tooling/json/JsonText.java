@@ -7,7 +7,6 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.StreamWriteConstraints;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import io.ringhold.tooling.json.Json.Array;
@@ -21,14 +20,12 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
-import java.util.TreeMap;
 
 /// [Json] from text and to text, with Jackson. Refuses to read what RFC 8259 leaves open: doubled
 /// names and halves of surrogate pairs.
 final class JsonText {
-  private static final JsonFactory STRICT =
+  static final JsonFactory STRICT =
       new JsonFactoryBuilder()
-          .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
           // A literal is only copied, never computed with, so a long one costs no more than a
           // string.
           .streamReadConstraints(StreamReadConstraints.builder().maxNumberLength(1 << 20).build())
@@ -94,17 +91,30 @@ final class JsonText {
     }
   }
 
-  private static String reason(JsonProcessingException e) {
+  /// Without Jackson's advice on its own classes, which a user cannot follow.
+  static String reason(JsonProcessingException e) {
     String what =
         e.getOriginalMessage()
             .lines()
             .findFirst()
             .orElse("not readable")
-            .replaceFirst(" \\(start marker at .*", "");
+            .replaceFirst(
+                " \\((start marker at|for \\w+ starting at|not recognized as one|consider enabling) .*",
+                "")
+            .replaceFirst(
+                "^Non-standard token ('.*?').*",
+                "$1 is not a number in JSON; write null or a string")
+            .replaceFirst("^Unexpected end-of-input.*", "it ends in the middle of a value")
+            .replaceFirst(
+                "^Unexpected character .*0xfeff.*", "a byte order mark is in the middle of it")
+            .replaceFirst(
+                "^Unexpected character \\(('[]}]').*(start field name|expected a (valid )?value).*",
+                "before $1 is a comma too many, or a value is missing")
+            .replaceFirst(": enable `.*|, from `.*`", "");
     return e.getLocation() == null ? what : what + ", at column " + e.getLocation().getColumnNr();
   }
 
-  private static Json value(JsonParser parser) throws IOException, SyntaxException {
+  static Json value(JsonParser parser) throws IOException, SyntaxException {
     JsonToken token = parser.currentToken();
     return switch (token) {
       case START_OBJECT -> objectOf(parser);
@@ -120,13 +130,20 @@ final class JsonText {
   }
 
   private static Struct objectOf(JsonParser parser) throws IOException, SyntaxException {
-    var members = new TreeMap<String, Json>(JsonText::byCodePoint);
+    Struct object = Json.sorted();
     while (parser.nextToken() != JsonToken.END_OBJECT) {
       String name = wellFormed(parser.currentName());
       parser.nextToken();
-      members.put(name, value(parser));
+      add(object, name, value(parser));
     }
-    return new Struct(members);
+    return object;
+  }
+
+  /// Jackson could check this too, but would then remember every name of a map that is streamed.
+  static void add(Struct object, String name, Json value) throws SyntaxException {
+    if (object.members().put(name, value) != null) {
+      throw new SyntaxException("an object has the name " + new Text(name) + " twice");
+    }
   }
 
   private static Array arrayOf(JsonParser parser) throws IOException, SyntaxException {
@@ -138,7 +155,7 @@ final class JsonText {
   }
 
   /// Half a surrogate pair has no UTF-8 form, so it could not be stored as it is.
-  private static String wellFormed(String text) throws SyntaxException {
+  static String wellFormed(String text) throws SyntaxException {
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
       if (Character.isHighSurrogate(c)
@@ -156,7 +173,7 @@ final class JsonText {
 
   /// The order of the UTF-8 forms, which is not that of [String#compareTo]: there, U+E000 follows
   /// U+10000.
-  private static int byCodePoint(String left, String right) {
+  static int byCodePoint(String left, String right) {
     int shared = Math.min(left.length(), right.length());
     for (int i = 0; i < shared; i++) {
       char l = left.charAt(i);
