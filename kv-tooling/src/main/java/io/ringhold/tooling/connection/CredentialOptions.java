@@ -1,11 +1,16 @@
 package io.ringhold.tooling.connection;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.ringhold.client.KvClientOptions;
 import io.ringhold.client.Login;
 import io.ringhold.client.TlsFiles;
 import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.Encoding;
 import io.ringhold.tooling.console.Failure;
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +18,8 @@ import picocli.CommandLine.Option;
 
 /// Whom kv trusts, and who it says that it is.
 public final class CredentialOptions {
+  private static final int SECRET_BYTES_MAX = 1 << 16;
+
   private final Console console;
 
   @Option(
@@ -99,7 +106,7 @@ public final class CredentialOptions {
     String name = user == null && tokenFile == null ? variable("RINGHOLD_USER") : user;
     if (name == null) {
       Path token = file(tokenFile, "RINGHOLD_TOKEN_FILE");
-      return token == null ? null : new Login.TokenFile(token);
+      return token == null ? null : new Login.TokenFile(plain(token));
     }
     Path file = file(passwordFile, "RINGHOLD_PASSWORD_FILE");
     String password = file == null ? variable("RINGHOLD_PASSWORD") : content(file);
@@ -112,9 +119,42 @@ public final class CredentialOptions {
 
   private static String content(Path file) {
     try {
-      return Files.readString(file).strip();
+      return Encoding.text(bytes(file, "password")).strip();
+    } catch (CharacterCodingException _) {
+      throw Failure.usage(
+          "the password in "
+              + file
+              + " is not UTF-8 or UTF-16, so it was not sent; save the file as UTF-8");
+    }
+  }
+
+  /// The client reads a token by itself, again and again, and takes it as it is. A pipe can be read
+  /// only once.
+  private static Path plain(Path token) {
+    if (Files.isRegularFile(token)
+        && !Encoding.of(bytes(token, "token")).equals(new Encoding(UTF_8, 0))) {
+      throw Failure.usage(
+          "the token in "
+              + token
+              + " has a byte order mark or is UTF-16, so it was not sent; save the file as UTF-8 without the mark");
+    }
+    return token;
+  }
+
+  private static byte[] bytes(Path file, String secret) {
+    try (var in = Files.newInputStream(file)) {
+      byte[] bytes = in.readNBytes(SECRET_BYTES_MAX + 1);
+      if (bytes.length > SECRET_BYTES_MAX) {
+        throw Failure.usage(
+            "%s has more than 64 KiB; give a file with only the %s".formatted(file, secret));
+      }
+      return bytes;
     } catch (IOException e) {
-      throw Failure.usage("the password cannot be read: " + e);
+      String why =
+          e instanceof FileSystemException known
+              ? Failure.reason(known)
+              : file + ": " + e.getMessage();
+      throw Failure.usage("the %s cannot be read: %s".formatted(secret, why));
     }
   }
 

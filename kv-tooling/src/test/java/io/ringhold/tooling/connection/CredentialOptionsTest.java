@@ -1,0 +1,57 @@
+package io.ringhold.tooling.connection;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ringhold.client.KvClientOptions;
+import io.ringhold.client.Login;
+import io.ringhold.tooling.console.Console;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class CredentialOptionsTest {
+  @TempDir Path directory;
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE"})
+  void aByteOrderMarkIsNeverSent(String charset) throws IOException {
+    Path file =
+        Files.writeString(
+            directory.resolve("secret"), "\ufeffsésame\r\n", Charset.forName(charset));
+    assertThat(login("ada", file)).isEqualTo(new Login.Password("ada", "sésame"));
+    assertThatThrownBy(() -> login("", file)).hasMessageContaining("has a byte order mark");
+  }
+
+  @Test
+  void aFileThatCannotBeReadIsNamedWithTheCause() throws IOException {
+    Path file = directory.resolve("secret");
+    assertThatThrownBy(() -> login("ada", file)).hasMessageEndingWith("secret does not exist");
+    Files.write(file, new byte[] {'s', (byte) 0xe9, 's'});
+    assertThatThrownBy(() -> login("ada", file)).hasMessageContaining("is not UTF-8");
+  }
+
+  /// @param user empty to log in with a token
+  private @Nullable Login login(String user, Path file) {
+    var environment =
+        Map.of(
+            "RINGHOLD_CACERT",
+            "ca.crt",
+            "RINGHOLD_USER",
+            user,
+            "RINGHOLD_PASSWORD_FILE",
+            file.toString(),
+            "RINGHOLD_TOKEN_FILE",
+            file.toString());
+    var console =
+        new Console(System.in, System.out, System.err, false, false, "kv", directory, environment);
+    return new CredentialOptions(console).in(KvClientOptions.to("127.0.0.1:1")).login();
+  }
+}
