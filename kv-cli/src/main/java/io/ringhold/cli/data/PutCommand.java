@@ -9,6 +9,7 @@ import io.ringhold.client.KvClient;
 import io.ringhold.client.Siblings;
 import io.ringhold.client.Written;
 import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.Encoding;
 import io.ringhold.tooling.console.ExitCode;
 import io.ringhold.tooling.console.Failure;
 import io.ringhold.tooling.console.Utf8;
@@ -114,7 +115,15 @@ public final class PutCommand implements Callable<Integer> {
       return Utf8.bytes(value);
     }
     try (var in = InputFile.open(file == null ? "-" : file, console.in())) {
-      return in.readAtMost(InputFile.VALUE_BYTES_MAX);
+      byte[] content = in.readAtMost(InputFile.VALUE_BYTES_MAX);
+      // A value is any bytes, so the mark is not ours to remove.
+      Encoding encoding = Encoding.of(content);
+      if (encoding.markBytes() > 0 && !connection.json()) {
+        console.say(
+            "kv: %s begins with the byte order mark of %s, which stays in the value, so SQL cannot read it as JSON; if it should, save the file as UTF-8 without the mark"
+                .formatted(in.name(), encoding.charset()));
+      }
+      return content;
     }
   }
 }
