@@ -25,6 +25,7 @@ class ArchitectureTest {
               "org.jspecify..",
               "picocli..",
               "org.jline..",
+              "de.siegmar.fastcsv..",
               "io.ringhold.cli..",
               "io.ringhold.client",
               "io.ringhold.backup",
@@ -40,6 +41,15 @@ class ArchitectureTest {
           .should()
           .dependOnClassesThat()
           .resideInAPackage("io.ringhold.storage..");
+
+  @ArchTest
+  static final ArchRule onePackageKnowsTheCsvLibrary =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage("io.ringhold.cli.csv")
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage("de.siegmar..");
 
   @ArchTest
   static final ArchRule arrowsPointDown =

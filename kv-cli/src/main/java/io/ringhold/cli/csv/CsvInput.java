@@ -1,0 +1,81 @@
+package io.ringhold.cli.csv;
+
+import de.siegmar.fastcsv.reader.CsvParseException;
+import de.siegmar.fastcsv.reader.CsvReader;
+import de.siegmar.fastcsv.reader.CsvRecord;
+import de.siegmar.fastcsv.reader.CsvRecordHandler;
+import de.siegmar.fastcsv.reader.FieldMismatchStrategy;
+import de.siegmar.fastcsv.reader.FieldModifier;
+import io.ringhold.cli.records.MalformedException;
+import io.ringhold.tooling.console.Failure;
+import java.io.Reader;
+import java.util.Iterator;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// The rows of a table. Spaces around a cell are dropped, unless they are inside its quotes.
+public final class CsvInput {
+  private static final int COLUMNS_MAX = 16_384;
+  private static final FieldModifier STRIP =
+      new FieldModifier() {
+        @Override
+        public String modify(long line, int column, boolean isQuoted, String cell) {
+          return isQuoted ? cell : cell.strip();
+        }
+      };
+
+  private final Iterator<CsvRecord> rows;
+  private long line = 1;
+
+  public CsvInput(Reader text, char separator) {
+    var cells = CsvRecordHandler.builder().maxFields(COLUMNS_MAX).fieldModifier(STRIP).build();
+    rows =
+        CsvReader.builder()
+            .fieldSeparator(separator)
+            .trimWhitespacesAroundQuotes(true)
+            .allowUnclosedQuote(false)
+            .skipEmptyLines(false)
+            // A title has fewer cells than the header, so the caller counts them.
+            .extraFieldStrategy(FieldMismatchStrategy.IGNORE)
+            .missingFieldStrategy(FieldMismatchStrategy.IGNORE)
+            .build(cells, text)
+            .iterator();
+  }
+
+  /// Where the last row begins, or the one that could not be read.
+  public long line() {
+    return line;
+  }
+
+  /// Null behind the last.
+  public @Nullable List<String> next() throws MalformedException {
+    try {
+      if (!rows.hasNext()) {
+        return null;
+      }
+      CsvRecord row = rows.next();
+      line = row.getStartingLineNumber();
+      return row.getFields();
+    } catch (CsvParseException e) {
+      if (e.getCause() instanceof Failure unreadable) {
+        throw unreadable;
+      }
+      // FastCSV has the line and the cause only in its messages.
+      String message = e.getMessage() + " " + e.getCause();
+      Matcher number = Pattern.compile("line (\\d+)").matcher(message);
+      line = number.find() ? Long.parseLong(number.group(1)) : line;
+      throw new MalformedException(reason(message));
+    }
+  }
+
+  private static String reason(String message) {
+    if (message.contains("Unclosed")) {
+      return "a quote is never closed; the file may be cut off";
+    }
+    return message.contains("closing quote")
+        ? "text follows a closing quote; put the whole cell in quotes, and double each quote inside it"
+        : "a row has more than 16,384 cells or 16 MiB; look for a quote that is never closed";
+  }
+}

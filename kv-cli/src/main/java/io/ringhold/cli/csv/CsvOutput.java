@@ -1,0 +1,49 @@
+package io.ringhold.cli.csv;
+
+import de.siegmar.fastcsv.writer.CsvWriter;
+import de.siegmar.fastcsv.writer.LineDelimiter;
+import de.siegmar.fastcsv.writer.QuoteStrategy;
+import io.ringhold.tooling.console.Utf8;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.StringWriter;
+import java.util.List;
+
+/// Writes a table in UTF-8. It keeps nothing back, so there is nothing to close.
+public final class CsvOutput {
+  /// Readers drop spaces around a bare cell, and some spreadsheets split it at any common
+  /// separator.
+  private static final QuoteStrategy QUOTES =
+      new QuoteStrategy() {
+        @Override
+        public boolean quoteValue(int line, int column, String cell) {
+          return cell.strip().length() < cell.length()
+              || cell.contains(";")
+              || cell.contains("\t")
+              || cell.contains(",");
+        }
+      };
+
+  private final OutputStream out;
+  private final StringWriter row = new StringWriter();
+  private final CsvWriter writer;
+
+  public CsvOutput(OutputStream out, char separator, List<String> header) throws IOException {
+    this.out = out;
+    writer =
+        CsvWriter.builder()
+            .fieldSeparator(separator)
+            .quoteStrategy(QUOTES)
+            .lineDelimiter(LineDelimiter.LF)
+            .bufferSize(0)
+            .build(row);
+    write(header.stream().map(name -> Cell.ofBytes(Utf8.bytes(name))).toList());
+  }
+
+  /// @param cells made by [Cell]
+  public void write(List<String> cells) throws IOException {
+    writer.writeRecord(cells);
+    out.write(Utf8.bytes(row.toString()));
+    row.getBuffer().setLength(0);
+  }
+}

@@ -1,0 +1,29 @@
+package io.ringhold.cli.csv;
+
+import io.ringhold.tooling.console.Failure;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// Part of every command that can write a table.
+public final class FormatOption {
+  @Option(
+      names = "--format",
+      paramLabel = "csv|tsv",
+      description = "Write a table with a header, for spreadsheets and for load.")
+  private @Nullable String format;
+
+  /// Null if the user wants no table.
+  public @Nullable Character separator() {
+    if (format == null) {
+      return null;
+    }
+    return switch (format.toLowerCase(Locale.ROOT)) {
+      case "csv" -> ',';
+      case "tsv" -> '\t';
+      default ->
+          throw Failure.usage(
+              "--format takes csv or tsv, not '" + format + "'; leave it out for the usual output");
+    };
+  }
+}
