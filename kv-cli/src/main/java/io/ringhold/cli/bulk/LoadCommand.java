@@ -4,11 +4,10 @@ import io.ringhold.cli.bulk.Loader.Trouble;
 import io.ringhold.cli.display.Interruption;
 import io.ringhold.cli.display.Meter;
 import io.ringhold.cli.display.Progress;
+import io.ringhold.cli.forms.FormOptions;
 import io.ringhold.cli.options.Connection;
 import io.ringhold.cli.options.KeyspaceOption;
 import io.ringhold.cli.records.InputFile;
-import io.ringhold.cli.records.JsonLine;
-import io.ringhold.cli.records.MalformedException;
 import io.ringhold.cli.records.RecordForm;
 import io.ringhold.client.ClusterMap;
 import io.ringhold.client.KvException;
@@ -18,7 +17,6 @@ import io.ringhold.tooling.console.Failure;
 import io.ringhold.tooling.console.Units;
 import io.ringhold.tooling.json.Json;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +29,11 @@ import picocli.CommandLine.Parameters;
     name = "load",
     header = "Stores the records of a file.",
     description = {
-      "Each line is a JSON object. The file can be in gzip.",
+      "Reads JSON (lines, an array or a map), CSV, TSV, the exports of etcd and Consul, and what kv",
+      "writes with --json, also in gzip. A row with columns of your own becomes a JSON object:",
+      "  kv load users.csv --key 'user/{id}' --dry-run",
+      "",
+      "A record names its key and its value:",
       "  {\"key\":\"pkg/vim\",\"value\":{\"Section\":\"editors\"}}",
       "A string is stored as its UTF-8 bytes. Any other value is stored as canonical JSON text:",
       "members sorted by name, no whitespace, as few escapes as possible, numbers as written.",
@@ -44,9 +46,10 @@ import picocli.CommandLine.Parameters;
       "values."
     })
 public final class LoadCommand implements Callable<Integer> {
+  private static final int SHOWN_MAX = 10;
+
   private final Console console;
   private final InstantSource clock;
-  private long expired;
 
   @Parameters(paramLabel = "FILE", description = "The file, or - for stdin.")
   private String file = "";
@@ -59,6 +62,12 @@ public final class LoadCommand implements Callable<Integer> {
           "How long to retry when the cluster does not answer (default: ${DEFAULT-VALUE}).")
   private Duration retryFor = Duration.ofSeconds(60);
 
+  @Option(
+      names = "--dry-run",
+      description = "Check the whole file and print its first 10 records. Needs no cluster.")
+  private boolean dryRun;
+
+  @Mixin private final FormOptions form = new FormOptions();
   @Mixin private final KeyspaceOption keyspace = new KeyspaceOption();
   @Mixin private final Connection connection;
 
@@ -71,33 +80,68 @@ public final class LoadCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     try (var in = InputFile.openUnpacked(file, console.in())) {
-      ClusterMap map;
-      // With the usual timeout: where there is no cluster at all, the user learns it soon.
-      try (var client = connection.open()) {
-        map = client.clusterMap();
+      var reading = new Reading(in, form, clock);
+      if (dryRun) {
+        rehearse(reading);
+      } else {
+        store(in, reading);
       }
-      var stored = new Meter(System::nanoTime);
-      try (var client = connection.open(retryFor);
-          var progress =
-              connection.json()
-                  ? null
-                  : Progress.start(console, "load", stored, () -> fractionStored(in, stored));
-          var _ = Interruption.then(() -> interrupted(progress, stored))) {
-        load(in, new Loader(client, keyspace.name(), map, stored, clock), stored);
-      }
-      summarize(stored);
     }
     return ExitCode.OK;
   }
 
-  /// How much of the file is stored. Like [InputFile#fractionRead], but without the records that
-  /// still wait in a lane.
-  private static double fractionStored(InputFile in, Meter stored) {
-    return in.fractionRead() * stored.done() / Math.max(1, in.line());
+  private void rehearse(Reading reading) throws InterruptedException {
+    Failure malformed =
+        reading.into((_, record) -> {
+          if (reading.records() < SHOWN_MAX) {
+            console.line(RecordForm.of(record.key(), record.value(), record.expiresAt()));
+          }
+          return true;
+        });
+    console.flush();
+    sayNotices(reading);
+    if (malformed != null) {
+      throw Failure.usage(malformed.getMessage() + "; nothing was stored");
+    }
+    console.say(
+        connection.json()
+            ? reading
+                .withSkipped(Json.object().with("dry_run", true).with("records", reading.records()))
+                .toString()
+            : "would load %s records%s"
+                .formatted(Units.count(reading.records()), reading.skipped()));
   }
 
-  private void load(InputFile in, Loader loader, Meter stored) throws InterruptedException {
-    Failure malformed = read(in, loader);
+  private void store(InputFile in, Reading reading) throws InterruptedException {
+    ClusterMap map;
+    // With the usual timeout: where there is no cluster at all, the user learns it soon.
+    try (var client = connection.open()) {
+      map = client.clusterMap();
+    }
+    var stored = new Meter(System::nanoTime);
+    try (var client = connection.open(retryFor);
+        var progress =
+            connection.json()
+                ? null
+                : Progress.start(
+                    console, "load", stored, () -> fractionStored(in, reading, stored));
+        var _ = Interruption.then(() -> interrupted(progress, stored))) {
+      load(in, reading, new Loader(client, keyspace.name(), map, stored, clock), stored);
+    } finally {
+      sayNotices(reading);
+    }
+    summarize(reading, stored);
+  }
+
+  /// How much of the file is stored. Like [InputFile#fractionRead], but without the records that
+  /// still wait in a lane.
+  private static double fractionStored(InputFile in, Reading reading, Meter stored) {
+    return in.fractionRead() * stored.done() / Math.max(1, reading.records());
+  }
+
+  private void load(InputFile in, Reading reading, Loader loader, Meter stored)
+      throws InterruptedException {
+    Failure malformed = reading.into(loader::add);
     Trouble trouble = loader.finish();
     String count = Units.count(stored.done());
     if (trouble != null && trouble.line() > 0) {
@@ -111,6 +155,9 @@ public final class LoadCommand implements Callable<Integer> {
           "gave up after %s: %s; %s records are stored; load the file again when the cluster answers, which is safe"
               .formatted(Units.duration(retryFor), sentence(trouble.cause()), count));
     }
+    if (malformed != null && stored.done() == 0) {
+      throw Failure.usage(malformed.getMessage() + "; nothing was stored");
+    }
     if (malformed != null) {
       throw Failure.usage(
           "%s; the %s records before it are stored; correct the line and load the file again, which is safe"
@@ -118,25 +165,9 @@ public final class LoadCommand implements Callable<Integer> {
     }
   }
 
-  /// Returns what ended the reading early, if it was the file itself.
-  private @Nullable Failure read(InputFile in, Loader loader) throws InterruptedException {
-    try {
-      for (byte[] line = in.readLine(); line != null; line = in.readLine()) {
-        try {
-          Instant now = clock.instant();
-          RecordForm.Parsed record = RecordForm.parse(JsonLine.parse(line), now);
-          if (record.hasExpired(now)) {
-            expired++;
-          } else if (!loader.add(in.line(), record)) {
-            return null;
-          }
-        } catch (MalformedException e) {
-          return in.malformed(e.what());
-        }
-      }
-      return null;
-    } catch (Failure unreadable) {
-      return unreadable;
+  private void sayNotices(Reading reading) {
+    if (!connection.json()) {
+      reading.notices().forEach(notice -> console.say("kv: " + notice));
     }
   }
 
@@ -154,12 +185,11 @@ public final class LoadCommand implements Callable<Integer> {
             .formatted(Units.count(stored.done())));
   }
 
-  private void summarize(Meter stored) {
+  private void summarize(Reading reading, Meter stored) {
     if (connection.json()) {
       console.line(
-          Json.object()
-              .with("records", stored.done())
-              .with("expired", expired)
+          reading
+              .withSkipped(Json.object().with("records", stored.done()))
               .with("millis", stored.elapsed().toMillis())
               .with("records_per_second", stored.perSecond())
               .with("longest_pause_millis", stored.longestPause().toMillis()));
@@ -171,7 +201,7 @@ public final class LoadCommand implements Callable<Integer> {
                   Units.duration(stored.elapsed()),
                   Units.count(stored.perSecond()),
                   Units.duration(stored.longestPause()),
-                  expired == 0 ? "" : "; expired and skipped: " + Units.count(expired)));
+                  reading.skipped()));
     }
   }
 }

@@ -3,9 +3,8 @@ package io.ringhold.cli.data;
 import io.ringhold.cli.options.Arguments;
 import io.ringhold.cli.options.Connection;
 import io.ringhold.cli.options.KeyspaceOption;
+import io.ringhold.cli.records.EncodingOption;
 import io.ringhold.cli.records.InputFile;
-import io.ringhold.cli.records.JsonLine;
-import io.ringhold.cli.records.MalformedException;
 import io.ringhold.client.BatchResult;
 import io.ringhold.client.Operation;
 import io.ringhold.client.Scope;
@@ -13,7 +12,6 @@ import io.ringhold.tooling.console.Console;
 import io.ringhold.tooling.console.ExitCode;
 import io.ringhold.tooling.console.Failure;
 import io.ringhold.tooling.json.Json;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -30,6 +28,7 @@ import picocli.CommandLine.Parameters;
       "  {\"put\":{\"key\":\"{user1}name\",\"value\":\"Ada\"}}",
       "  {\"put\":{\"key\":\"{user1}mail\",\"value\":\"a@b.c\",\"if_absent\":true}}   (or \"if_version\":N)",
       "  {\"delete\":{\"key\":\"{user1}old\"}}",
+      "The objects can also be in an array, or in the body of a batch over HTTP.",
       "Without --per-shard all keys must have the same {tag}.",
       "Nothing is applied when a line is malformed or a condition does not hold."
     })
@@ -44,6 +43,7 @@ public final class BatchCommand implements Callable<Integer> {
       description = "Allow any keys. Each shard applies all of its part or nothing.")
   private boolean perShard;
 
+  @Mixin private final EncodingOption encoding = new EncodingOption();
   @Mixin private final FenceOption fence = new FenceOption();
   @Mixin private final KeyspaceOption keyspace = new KeyspaceOption();
   @Mixin private final Connection connection;
@@ -55,12 +55,15 @@ public final class BatchCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    List<Operation> operations = read();
+    BatchFile batch = read();
+    if (perShard && batch.scope() == Scope.ATOMIC) {
+      throw Failure.usage(
+          "the file has the scope ATOMIC, which --per-shard contradicts; nothing was applied; remove one of them");
+    }
+    Scope scope = perShard || batch.scope() == Scope.PER_SHARD ? Scope.PER_SHARD : Scope.ATOMIC;
+    List<Operation> operations = batch.operations();
     try (var client = connection.open()) {
-      BatchResult result =
-          fence
-              .on(client)
-              .batch(keyspace.name(), operations, perShard ? Scope.PER_SHARD : Scope.ATOMIC);
+      BatchResult result = fence.on(client).batch(keyspace.name(), operations, scope);
       if (connection.json()) {
         console.line(json(result));
       } else {
@@ -72,21 +75,10 @@ public final class BatchCommand implements Callable<Integer> {
     return ExitCode.OK;
   }
 
-  private List<Operation> read() {
-    var operations = new ArrayList<Operation>();
+  private BatchFile read() {
     try (var in = InputFile.openUnpacked(file, console.in())) {
-      for (byte[] line = in.readLine(); line != null; line = in.readLine()) {
-        try {
-          operations.add(OperationForm.parse(JsonLine.parse(line)));
-        } catch (MalformedException e) {
-          throw in.malformed(e.what() + "; nothing was applied");
-        }
-      }
-      if (operations.isEmpty()) {
-        throw Failure.usage(in.name() + " contains no operation");
-      }
+      return BatchFile.read(in, encoding);
     }
-    return operations;
   }
 
   private static Json json(BatchResult result) {

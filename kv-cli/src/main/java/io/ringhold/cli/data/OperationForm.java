@@ -1,6 +1,5 @@
 package io.ringhold.cli.data;
 
-import io.ringhold.cli.records.JsonLine;
 import io.ringhold.cli.records.MalformedException;
 import io.ringhold.cli.records.RecordForm;
 import io.ringhold.client.Condition;
@@ -15,16 +14,20 @@ final class OperationForm {
   private OperationForm() {}
 
   static Operation parse(Json.Struct line) throws MalformedException {
-    JsonLine.refuseOthers(line, "put", "delete");
+    if (line.get("key") != null) {
+      throw new MalformedException(
+          "it is a record, not an operation; write {\"put\":{...}} around it, or use kv load");
+    }
+    RecordForm.refuseOthers(line, "put", "delete");
     if (line.members().size() == 1) {
       if (line.get("put") instanceof Json.Struct put) {
-        JsonLine.refuseOthers(
+        RecordForm.refuseOthers(
             put, "key", "key_base64", "value", "value_base64", "if_absent", "if_version", "ttl_ms");
         return new Operation.Put(
             RecordForm.key(put), RecordForm.value(put), condition(put), ttl(put));
       }
       if (line.get("delete") instanceof Json.Struct delete) {
-        JsonLine.refuseOthers(delete, "key", "key_base64", "if_version");
+        RecordForm.refuseOthers(delete, "key", "key_base64", "if_version");
         return new Operation.Delete(RecordForm.key(delete), condition(delete));
       }
     }

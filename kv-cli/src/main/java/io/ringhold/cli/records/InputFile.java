@@ -1,21 +1,20 @@
 package io.ringhold.cli.records;
 
 import io.ringhold.tooling.console.Failure;
+import io.ringhold.tooling.console.Utf8;
 import java.io.BufferedInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
-import org.jspecify.annotations.Nullable;
 
 /// A file named on the command line, or stdin as `-`.
 public final class InputFile implements AutoCloseable {
@@ -23,16 +22,14 @@ public final class InputFile implements AutoCloseable {
   /// say exactly what is too long.
   public static final int VALUE_BYTES_MAX = 16 << 20;
 
-  private static final int LINE_BYTES_MAX = 16 << 20;
   private static final int BUFFER_BYTES = 1 << 16;
 
   private final String name;
   private final long sizeBytes;
   private final CountingStream packed;
-  private final LineStream in;
-  private final AtomicLong lines = new AtomicLong();
+  private final InputStream in;
 
-  private InputFile(String name, long sizeBytes, CountingStream packed, LineStream in) {
+  private InputFile(String name, long sizeBytes, CountingStream packed, InputStream in) {
     this.name = name;
     this.sizeBytes = sizeBytes;
     this.packed = packed;
@@ -44,14 +41,14 @@ public final class InputFile implements AutoCloseable {
     try {
       if (name.equals("-")) {
         var stream = new CountingStream(stdin);
-        return new InputFile("stdin", -1, stream, new LineStream(stream));
+        return new InputFile("stdin", -1, stream, new BufferedInputStream(stream, BUFFER_BYTES));
       }
       Path path = Path.of(name);
       if (Files.isDirectory(path)) {
         throw Failure.usage(name + " is a directory, not a file");
       }
       var stream = new CountingStream(Files.newInputStream(path));
-      var buffered = new LineStream(stream);
+      var buffered = new BufferedInputStream(stream, BUFFER_BYTES);
       return new InputFile(name, Files.size(path), stream, buffered);
     } catch (FileSystemException e) {
       throw Failure.usage(Failure.reason(e));
@@ -68,10 +65,9 @@ public final class InputFile implements AutoCloseable {
         return file;
       }
       var unpacked = new GZIPInputStream(file.in, BUFFER_BYTES);
-      var buffered = new LineStream(unpacked);
-      return new InputFile(file.name, file.sizeBytes, file.packed, buffered);
+      return new InputFile(file.name, file.sizeBytes, file.packed, unpacked);
     } catch (IOException e) {
-      throw file.unreadable(e);
+      throw file.unreadable(0, e);
     }
   }
 
@@ -86,70 +82,55 @@ public final class InputFile implements AutoCloseable {
     return name;
   }
 
-  /// The number of the line that was read last, from 1. For any thread, like [#fractionRead].
-  public long line() {
-    return lines.get();
-  }
-
   /// How much of the file has been read, from 0 to 1; negative when nobody knows how long it is.
+  /// For any thread.
   public double fractionRead() {
     return sizeBytes <= 0 ? -1 : (double) packed.count / sizeBytes;
   }
 
   public byte[] readAtMost(int bytesMax) {
+    byte[] content = read(bytesMax + 1);
+    if (content.length > bytesMax) {
+      throw Failure.refused(name + " is too long for a value (more than " + bytesMax + " bytes)");
+    }
+    return content;
+  }
+
+  byte[] read(int count) {
     try {
-      byte[] content = in.readNBytes(bytesMax + 1);
-      if (content.length > bytesMax) {
-        throw Failure.refused(name + " is too long for a value (more than " + bytesMax + " bytes)");
-      }
-      return content;
+      return in.readNBytes(count);
     } catch (IOException e) {
-      throw unreadable(e);
+      throw unreadable(0, e);
     }
   }
 
-  /// The next line that is not blank, without its end; null behind the last.
-  public byte @Nullable [] readLine() {
+  /// Appends to what remains in `bytes`. Returns false at the end of the file.
+  boolean refill(ByteBuffer bytes, long line) {
     try {
-      byte[] line = nextLine();
-      while (line != null && isBlank(line)) {
-        line = nextLine();
-      }
-      return line;
+      bytes.compact();
+      int count = in.read(bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining());
+      bytes.position(bytes.position() + Math.max(0, count)).flip();
+      return count >= 0;
     } catch (IOException e) {
-      throw unreadable(e);
+      throw unreadable(line, e);
     }
   }
 
-  private byte @Nullable [] nextLine() throws IOException {
-    lines.incrementAndGet();
-    byte[] line = in.readLine();
-    if (line != null && line.length > LINE_BYTES_MAX) {
-      throw malformed("the line is longer than " + (LINE_BYTES_MAX >> 20) + " MiB");
-    }
-    return line;
+  /// @param line 0 for the file as a whole
+  /// @param why can quote the file, whose control characters must not reach a terminal
+  public Failure malformed(long line, String why) {
+    return Failure.usage(
+        name + (line > 0 ? " line " + line : "") + ": " + Utf8.visible(Utf8.bytes(why)));
   }
 
-  private static boolean isBlank(byte[] line) {
-    for (byte b : line) {
-      if (b != ' ' && b != '\t' && b != '\r') {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  /// The line that was read last is not what it should be.
-  public Failure malformed(String why) {
-    return Failure.usage(name + " line " + lines + ": " + why);
-  }
-
-  private Failure unreadable(IOException e) {
-    return switch (e) {
-      case EOFException cut -> malformed("the gzip stream ends in the middle; the file is cut off");
-      case ZipException zip -> malformed("the gzip stream is damaged: " + zip.getMessage());
-      default -> malformed("cannot be read: " + e.getMessage());
-    };
+  private Failure unreadable(long line, IOException e) {
+    return malformed(
+        line,
+        switch (e) {
+          case EOFException _ -> "the gzip stream ends in the middle; the file is cut off";
+          case ZipException _ -> "the gzip stream is damaged: " + e.getMessage();
+          default -> "cannot be read: " + e.getMessage();
+        });
   }
 
   @Override
@@ -158,30 +139,6 @@ public final class InputFile implements AutoCloseable {
       in.close();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
-    }
-  }
-
-  /// Looks for the ends of lines in its buffer: reading byte by byte takes a sixth of the time of a
-  /// load.
-  private static final class LineStream extends BufferedInputStream {
-    LineStream(InputStream in) {
-      super(in, BUFFER_BYTES);
-    }
-
-    /// The next line without its line break; null at the end of the file. Of a line that is longer
-    /// than `LINE_BYTES_MAX`, only a beginning that is longer than that, too.
-    byte @Nullable [] readLine() throws IOException {
-      var line = new ByteArrayOutputStream(1024);
-      int first = read(); // this fills the buffer
-      while (first >= 0 && first != '\n' && line.size() <= LINE_BYTES_MAX) {
-        int from = pos - 1;
-        while (pos < count && buf[pos] != '\n') {
-          pos++;
-        }
-        line.write(buf, from, pos - from);
-        first = read();
-      }
-      return first < 0 && line.size() == 0 ? null : line.toByteArray();
     }
   }
 

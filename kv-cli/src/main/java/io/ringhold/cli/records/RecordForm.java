@@ -24,6 +24,18 @@ import org.jspecify.annotations.Nullable;
 /// *is* canonical JSON text (see [Json]) of an object, array, number, `true`, `false` or `null`;
 /// all other UTF-8 is a string.
 public final class RecordForm {
+  /// `expires_at` is the name that SQL has for `expires_at_ms`.
+  public static final List<String> MEMBERS =
+      List.of(
+          "key",
+          "key_base64",
+          "value",
+          "value_base64",
+          "expires_at_ms",
+          "expires_at",
+          "ttl",
+          "ttl_ms");
+
   /// Below it, a time is in another unit, and the record would be skipped as expired.
   private static final long EXPIRY_MS_MIN = 100_000_000_000L;
 
@@ -48,15 +60,25 @@ public final class RecordForm {
 
   /// @param now when a time to live begins
   public static Parsed parse(Json.Struct record, Instant now) throws MalformedException {
-    JsonLine.refuseOthers(
-        record, "key", "key_base64", "value", "value_base64", "expires_at_ms", "ttl", "ttl_ms");
+    refuseOthers(record, MEMBERS.toArray(String[]::new));
     return new Parsed(key(record), value(record), expiry(record, now));
   }
 
-  private static @Nullable Instant expiry(Json.Struct record, Instant now)
+  public static void refuseOthers(Json.Struct struct, String... known) throws MalformedException {
+    for (String name : struct.members().keySet()) {
+      if (!List.of(known).contains(name)) {
+        throw new MalformedException(
+            "unknown member \"" + name + "\" (known: " + String.join(", ", known) + ")");
+      }
+    }
+  }
+
+  public static @Nullable Instant expiry(Json.Struct record, Instant now)
       throws MalformedException {
     List<String> given =
-        Stream.of("expires_at_ms", "ttl", "ttl_ms").filter(record.members()::containsKey).toList();
+        Stream.of("expires_at_ms", "expires_at", "ttl", "ttl_ms")
+            .filter(record.members()::containsKey)
+            .toList();
     if (given.isEmpty()) {
       return null;
     }
@@ -71,10 +93,10 @@ public final class RecordForm {
               .formatted(name));
     }
     long number = Long.parseLong(literal);
-    if (name.equals("expires_at_ms") && number < EXPIRY_MS_MIN) {
+    if (name.startsWith("expires_at") && number < EXPIRY_MS_MIN) {
       throw new MalformedException(
-          "\"expires_at_ms\" is %d, which is before 1974; it counts milliseconds since 1970, not seconds"
-              .formatted(number));
+          "\"%s\" is %d, which is before 1974; it counts milliseconds since 1970, not seconds"
+              .formatted(name, number));
     }
     return switch (name) {
       case "ttl" -> now.plusSeconds(number);
@@ -103,18 +125,19 @@ public final class RecordForm {
           "it must have either \"" + name + "\" or \"" + name + "_base64\"");
     }
     if (plain == null) {
-      return decoded(base64, name);
+      return decoded(base64, name + "_base64");
     }
-    if (plain instanceof Json.Text(var text)) {
-      return Utf8.bytes(text);
+    if (name.equals("key") && !(plain instanceof Json.Text || plain instanceof Json.Numeral)) {
+      throw new MalformedException("\"key\" is not a string or a number");
     }
-    if (name.equals("key")) {
-      throw new MalformedException("\"key\" is not a string");
-    }
-    return Utf8.bytes(plain.toString());
+    return stored(plain);
   }
 
-  private static byte[] decoded(@Nullable Json base64, String name) throws MalformedException {
+  public static byte[] stored(Json value) {
+    return Utf8.bytes(value instanceof Json.Text(var text) ? text : value.toString());
+  }
+
+  public static byte[] decoded(@Nullable Json base64, String name) throws MalformedException {
     if (base64 instanceof Json.Text(var text)) {
       try {
         return Base64.getDecoder().decode(text);
@@ -122,7 +145,7 @@ public final class RecordForm {
         // said below
       }
     }
-    throw new MalformedException("\"" + name + "_base64\" is not base64 text");
+    throw new MalformedException("\"" + name + "\" is not base64 text");
   }
 
   /// The record with its key and value first; the caller may add members.

@@ -1,4 +1,5 @@
-/// Keys and values as lines of JSON, and the files that such lines are read from.
+/// Keys and values as JSON, and the files that they are read from: bytes ([InputFile]), then
+/// characters ([InputText]), then objects ([JsonFile]).
 @NullMarked
 package io.ringhold.cli.records;
 

@@ -1,5 +1,7 @@
 package io.ringhold.cli.records;
 
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,9 +12,9 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.zip.GZIPOutputStream;
@@ -23,14 +25,26 @@ class InputFileTest {
   @TempDir Path directory;
 
   @Test
-  void skipsBlankLinesButCountsThem() {
-    try (var in = stdin(Utf8.bytes("one\n\n \t\r\ntwo\r\nthree"))) {
-      assertThat(lines(in)).containsExactly("1 one", "4 two\r", "5 three");
+  void decodesCharactersThatLieAcrossTwoBuffers() throws Exception {
+    String text = "a€😀".repeat(40_000);
+    for (Charset charset : List.of(UTF_8, UTF_16LE)) {
+      try (var in = stdin(text.getBytes(charset))) {
+        var read = new InputText(in, null);
+        assertThat(text).startsWith(read.head());
+        assertThat(read.readAllAsString()).isEqualTo(text);
+      }
     }
   }
 
   @Test
-  void unpacksGzipWhateverTheNameAndHoweverManyMembers() throws IOException {
+  void namesTheLineOfHalfACharacter() {
+    try (var in = stdin(Arrays.copyOf(Utf8.bytes("one\n€"), 5))) {
+      assertThatThrownBy(() -> lines(in)).hasMessageStartingWith("stdin line 2: not UTF-8");
+    }
+  }
+
+  @Test
+  void unpacksGzipWhateverTheNameAndHoweverManyMembers() throws Exception {
     Path file = directory.resolve("records.txt");
     try (var out = Files.newOutputStream(file)) {
       out.write(gzip("one\n"));
@@ -38,7 +52,7 @@ class InputFileTest {
     }
 
     try (var in = InputFile.openUnpacked(file.toString(), InputStream.nullInputStream())) {
-      assertThat(lines(in)).containsExactly("1 one", "2 two");
+      assertThat(lines(in)).containsExactly("one", "two");
       assertThat(in.fractionRead()).isEqualTo(1);
     }
   }
@@ -71,12 +85,8 @@ class InputFileTest {
     return InputFile.openUnpacked("-", new ByteArrayInputStream(content));
   }
 
-  private static List<String> lines(InputFile in) {
-    var lines = new ArrayList<String>();
-    for (byte[] line = in.readLine(); line != null; line = in.readLine()) {
-      lines.add(in.line() + " " + Utf8.text(line));
-    }
-    return lines;
+  private static List<String> lines(InputFile in) throws IOException, MalformedException {
+    return new InputText(in, null).readAllLines();
   }
 
   private static byte[] gzip(String text) throws IOException {

@@ -97,17 +97,15 @@ class RecordFormTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "[]",
         "{}",
         "{\"key\":\"k\"}",
         "{\"value\":\"v\"}",
-        "{\"key\":1,\"value\":\"v\"}",
+        "{\"key\":true,\"value\":\"v\"}",
         "{\"key\":\"\",\"value\":\"v\"}",
         "{\"key\":\"k\",\"value\":\"v\",\"lifetime\":5}",
         "{\"key\":\"k\",\"key_base64\":\"aw==\",\"value\":\"v\"}",
         "{\"key\":\"k\",\"value_base64\":\"*\"}",
         "{\"key\":\"k\",\"value_base64\":7}",
-        "{\"key\":\"k\",\"value\":\"\\ud800\"}",
       })
   void refusesLinesThatAreNoRecord(String line) {
     assertThatThrownBy(() -> parse(line))
@@ -134,8 +132,8 @@ class RecordFormTest {
     }
   }
 
-  private static Operation.Put parse(String line) throws MalformedException {
-    return RecordForm.parse(JsonLine.parse(Utf8.bytes(line)), NOW).put(NOW);
+  private static Operation.Put parse(String line) throws MalformedException, Json.SyntaxException {
+    return RecordForm.parse((Json.Struct) Json.parse(line), NOW).put(NOW);
   }
 
   /// Keys and values of the kinds that are easily confused: JSON, nearly JSON, text of all planes,

@@ -1,0 +1,84 @@
+package io.ringhold.cli.bulk;
+
+import io.ringhold.cli.forms.FormOptions;
+import io.ringhold.cli.forms.Notices;
+import io.ringhold.cli.forms.Source;
+import io.ringhold.cli.records.InputFile;
+import io.ringhold.cli.records.MalformedException;
+import io.ringhold.cli.records.RecordForm.Parsed;
+import io.ringhold.tooling.console.Failure;
+import io.ringhold.tooling.console.Units;
+import io.ringhold.tooling.json.Json;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/// One pass over the file of a load.
+final class Reading {
+  interface Sink {
+    /// Returns whether it takes further records.
+    boolean add(long line, Parsed record) throws InterruptedException;
+  }
+
+  private final InputFile in;
+  private final FormOptions form;
+  private final InstantSource clock;
+  private final Notices notices = new Notices();
+  private final AtomicLong records = new AtomicLong();
+  private long expired;
+
+  Reading(InputFile in, FormOptions form, InstantSource clock) {
+    this.in = in;
+    this.form = form;
+    this.clock = clock;
+  }
+
+  /// Returns what ended the reading early, if it was the file itself.
+  @Nullable Failure into(Sink sink) throws InterruptedException {
+    Source source = null;
+    try {
+      source = form.open(in, clock, notices);
+      while (source.next() instanceof List<Parsed> next) {
+        for (Parsed record : next) {
+          if (record.hasExpired(clock.instant())) {
+            expired++;
+          } else if (sink.add(source.line(), record)) {
+            records.incrementAndGet();
+          } else {
+            return null;
+          }
+        }
+      }
+      return null;
+    } catch (MalformedException e) {
+      return in.malformed(source == null ? 0 : source.line(), e.what());
+    } catch (Failure unreadable) {
+      return unreadable;
+    }
+  }
+
+  /// How many the sink has taken. For any thread.
+  long records() {
+    return records.get();
+  }
+
+  List<String> notices() {
+    return notices.all();
+  }
+
+  Json.Struct withSkipped(Json.Struct summary) {
+    return summary
+        .with("expired", expired)
+        .with("leased_left_out", notices.leased())
+        .with("notices", Json.texts(notices()));
+  }
+
+  /// The end of a summary.
+  String skipped() {
+    return (expired == 0 ? "" : "; expired and skipped: " + Units.count(expired))
+        + (notices.leased() == 0
+            ? ""
+            : "; keys with a lease or a session left out: " + Units.count(notices.leased()));
+  }
+}

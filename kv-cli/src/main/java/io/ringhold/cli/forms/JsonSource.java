@@ -1,0 +1,142 @@
+package io.ringhold.cli.forms;
+
+import static java.util.Objects.requireNonNull;
+
+import io.ringhold.cli.records.InputText;
+import io.ringhold.cli.records.JsonFile;
+import io.ringhold.cli.records.MalformedException;
+import io.ringhold.cli.records.RecordForm;
+import io.ringhold.cli.records.RecordForm.Parsed;
+import io.ringhold.tooling.console.Failure;
+import io.ringhold.tooling.json.Json;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The records of a JSON file.
+final class JsonSource implements Source {
+  private enum Form {
+    OWN,
+    ETCD,
+    CONSUL,
+    ROWS
+  }
+
+  private final JsonFile file;
+  private final RowForm rows;
+  private final InstantSource clock;
+  private final Notices notices;
+  private @Nullable Form form;
+
+  JsonSource(
+      InputText text, JsonFile.Maps maps, RowForm rows, InstantSource clock, Notices notices) {
+    if (maps == JsonFile.Maps.ALWAYS && !rows.fitsRecords()) {
+      throw Failure.usage(
+          "a map has no columns: it takes no --value, and --key only as in 'app/{key}'");
+    }
+    file = new JsonFile(text, rows.fitsRecords() ? Set.of("kvs", "entries") : Set.of(), maps);
+    this.rows = rows;
+    this.clock = clock;
+    this.notices = notices;
+  }
+
+  @Override
+  public long line() {
+    return file.line();
+  }
+
+  @Override
+  public @Nullable List<Parsed> next() throws MalformedException {
+    return switch (file.next()) {
+      case null -> null;
+      case JsonFile.Element(var object) -> records(object);
+      case JsonFile.Pair(var name, var value) -> {
+        notices.add("read as a map, in which each name is a key");
+        yield renamed(
+            OwnForm.parse(Json.object().with("key", name).with("value", value), clock.instant()));
+      }
+      case JsonFile.Envelope(var object) -> {
+        if (object.get("cursor") != null || new Json.Flag(true).equals(object.get("more"))) {
+          notices.add(
+              "the file has a page of a longer answer; check that you have the other pages too");
+        }
+        yield List.of();
+      }
+    };
+  }
+
+  private List<Parsed> records(Json.Struct object) throws MalformedException {
+    Json.Struct lower = Names.inLowerCase(object);
+    if (form == null) {
+      form = formOf(lower);
+    }
+    return switch (form) {
+      case OWN -> renamed(OwnForm.parse(lower, clock.instant()));
+      case ETCD -> renamed(ForeignForm.etcd(lower, notices));
+      case CONSUL -> renamed(ForeignForm.consul(lower, notices));
+      case ROWS ->
+          List.of(
+              rows.parse(
+                  line(),
+                  object.members().keySet(),
+                  object,
+                  name -> RecordForm.stored(requireNonNull(object.get(name)))));
+    };
+  }
+
+  private Form formOf(Json.Struct first) throws MalformedException {
+    if (!rows.fitsRecords()) {
+      return Form.ROWS;
+    }
+    if (ForeignForm.isOfEtcd(first)) {
+      return Form.ETCD;
+    }
+    if (ForeignForm.isOfConsul(first)) {
+      return Form.CONSUL;
+    }
+    if (OwnForm.fits(first)) {
+      return Form.OWN;
+    }
+    if (rows.isAskedFor()) {
+      return Form.ROWS;
+    }
+    throw new MalformedException(
+        "it has %s, where a record has \"key\" and \"value\"; %s"
+            .formatted(Names.list(first.members().keySet()), advice(first)));
+  }
+
+  private static String advice(Json.Struct first) {
+    if (Stream.of("put", "delete", "operations").anyMatch(first.members()::containsKey)) {
+      return "give a file of operations to kv batch";
+    }
+    if (first.get("key") != null) {
+      String numbers =
+          Stream.of("version", "flags")
+              .filter(name ->
+                  first.get(name) instanceof Json member && !member.toString().matches("\\d+"))
+              .map(name -> "in an export, \"" + name + "\" would be a whole number; ")
+              .collect(Collectors.joining());
+      return numbers
+          + "--key key stores the other members as an object, and --value NAME stores one of them";
+    }
+    boolean hasRows =
+        first.members().values().stream()
+            .anyMatch(member ->
+                member instanceof Json.Array(var elements)
+                    && elements.stream().anyMatch(Json.Struct.class::isInstance));
+    return "name the member with the key in --key, or give --format map if each name is a key"
+        + (hasRows ? "; if one member has all the rows, take it out with jq .NAME" : "");
+  }
+
+  private List<Parsed> renamed(List<Parsed> records) throws MalformedException {
+    var renamed = new ArrayList<Parsed>();
+    for (Parsed record : records) {
+      renamed.add(rows.renamed(record));
+    }
+    return renamed;
+  }
+}

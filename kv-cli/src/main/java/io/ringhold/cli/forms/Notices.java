@@ -1,0 +1,33 @@
+package io.ringhold.cli.forms;
+
+import io.ringhold.tooling.console.Utf8;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// What a user should know about a file although it loads. Each topic is told once.
+public final class Notices {
+  private final Map<String, String> byTopic = new LinkedHashMap<>();
+  private long leased;
+
+  void add(String notice) {
+    add(notice, notice);
+  }
+
+  void add(String topic, String notice) {
+    byTopic.computeIfAbsent(topic, _ -> Utf8.visible(Utf8.bytes(notice)));
+  }
+
+  void countLeased() {
+    leased++;
+  }
+
+  public List<String> all() {
+    return List.copyOf(byTopic.values());
+  }
+
+  /// How many keys were left out because a lease or a lock of another store holds them.
+  public long leased() {
+    return leased;
+  }
+}

@@ -1,0 +1,126 @@
+package io.ringhold.cli.forms;
+
+import io.ringhold.cli.csv.Cell;
+import io.ringhold.cli.records.MalformedException;
+import io.ringhold.cli.records.RecordForm;
+import io.ringhold.cli.records.RecordForm.Parsed;
+import io.ringhold.tooling.console.Utf8;
+import io.ringhold.tooling.json.Json;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// A row or an object with the user's own names, and what `--key` and `--value` make of it.
+final class RowForm {
+  /// Enough to notice a column that is not unique, with little memory.
+  private static final int KEYS_COMPARED_BYTES_MAX = 1 << 18;
+
+  private static final Set<String> TIMES = Set.of("ttl", "ttl_ms", "expires_at", "expires_at_ms");
+
+  private final boolean isAskedFor;
+  private final KeyTemplate key;
+  private final @Nullable String value;
+  private final Notices notices;
+  private final Map<ByteBuffer, Long> linesOfKeys = new HashMap<>();
+  private long keysComparedBytes;
+
+  RowForm(@Nullable KeyTemplate key, @Nullable String value, Notices notices) {
+    isAskedFor = key != null || value != null;
+    this.key = key == null ? KeyTemplate.of("key") : key;
+    this.value = value;
+    this.notices = notices;
+  }
+
+  boolean isAskedFor() {
+    return isAskedFor;
+  }
+
+  List<String> keyColumns() {
+    return key.columns();
+  }
+
+  /// Whether the options also fit a file of keys and values.
+  boolean fitsRecords() {
+    return key.usesOnlyKey() && value == null;
+  }
+
+  Parsed renamed(Parsed record) throws MalformedException {
+    return isAskedFor
+        ? new Parsed(key.fill(_ -> record.key()), record.value(), record.expiresAt())
+        : record;
+  }
+
+  /// As in SQL, a column that is named `key` is no member of the value.
+  boolean isMember(String name) {
+    return value == null && !isExpiry(name) && !(key.usesOnlyKey() && name.equalsIgnoreCase("key"));
+  }
+
+  /// Only beside `key`, as export writes it. In other rows the name is the user's.
+  private boolean isExpiry(String name) {
+    return key.usesOnlyKey() && name.equalsIgnoreCase("expires_at_ms");
+  }
+
+  /// @param names also those of empty cells, which `row` lacks
+  /// @param bytes gives a column as it was written
+  Parsed parse(long line, Collection<String> names, Json.Struct row, KeyTemplate.Columns bytes)
+      throws MalformedException {
+    byte[] made =
+        key.fill(column -> {
+          String name = Names.require(names, column, "--key");
+          if (row.get(name) instanceof Json.Struct
+              || row.get(name) instanceof Json.Array
+              || row.get(name) instanceof Json.Null) {
+            throw new MalformedException(
+                Names.quoted(name) + " is not a text or a number, so there is no key");
+          }
+          if (row.get(name) instanceof Json.Numeral(var literal)
+              && (literal.endsWith(".0") || literal.contains("E+"))) {
+            notices.add(
+                "rounded",
+                "line %d has %s in its key, as written; a spreadsheet may have changed this number"
+                    .formatted(line, Names.quoted(literal)));
+          }
+          return bytes.get(name);
+        });
+    compare(made, line);
+    Json.Struct members = Json.sorted();
+    Json.Struct time = Json.object();
+    row.members()
+        .forEach((name, member) -> {
+          if (TIMES.contains(name) && !isExpiry(name)) {
+            notices.add(
+                name
+                    + " sets no time to live in rows of your own; only expires_at_ms beside key does");
+          }
+          if (isMember(name)) {
+            members.with(name, member);
+          } else if (isExpiry(name) && !(member instanceof Json.Null)) {
+            time.with(
+                "expires_at_ms",
+                member instanceof Json.Text(var cell) ? Cell.member(cell) : member);
+          }
+        });
+    return new Parsed(
+        made,
+        value == null
+            ? Utf8.bytes(members.toString())
+            : bytes.get(Names.require(names, value, "--value")),
+        RecordForm.expiry(time, Instant.EPOCH));
+  }
+
+  private void compare(byte[] made, long line) {
+    keysComparedBytes += made.length;
+    if (keysComparedBytes <= KEYS_COMPARED_BYTES_MAX
+        && linesOfKeys.putIfAbsent(ByteBuffer.wrap(made), line) instanceof Long first) {
+      notices.add(
+          "twice",
+          "lines %d and %d have the same key %s, and the later row replaces the earlier; --key '{a}/{b}' joins columns"
+              .formatted(first, line, Names.quoted(Utf8.visible(made))));
+    }
+  }
+}

@@ -1,0 +1,121 @@
+package io.ringhold.cli.forms;
+
+import io.ringhold.cli.csv.Cell;
+import io.ringhold.cli.csv.CsvInput;
+import io.ringhold.cli.records.InputText;
+import io.ringhold.cli.records.MalformedException;
+import io.ringhold.cli.records.RecordForm;
+import io.ringhold.cli.records.RecordForm.Parsed;
+import io.ringhold.tooling.json.Json;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// The records of a CSV or TSV file.
+final class TableSource implements Source {
+  private static final Pattern TOTAL = Pattern.compile("(?i)(grand )?(totals?|sum):?");
+
+  private final InputText text;
+  private final CsvInput table;
+  private final Header header;
+  private final RowForm rows;
+  private final ColumnTypes types;
+  private final InstantSource clock;
+  private final Notices notices;
+  private final boolean hasRecords;
+
+  TableSource(
+      InputText text,
+      Header header,
+      RowForm rows,
+      ColumnTypes types,
+      InstantSource clock,
+      Notices notices)
+      throws MalformedException {
+    this.text = text;
+    this.header = header;
+    this.rows = rows;
+    this.types = types;
+    this.clock = clock;
+    this.notices = notices;
+    table = new CsvInput(text, header.separator());
+    List<String> names =
+        header.names().stream()
+            .filter(name -> !name.isEmpty())
+            .map(name -> name.toLowerCase(Locale.ROOT))
+            .toList();
+    boolean hasValue = names.contains("value") || names.contains("value_base64");
+    boolean allOurs =
+        Set.copyOf(names).size() == names.size()
+            && names.stream()
+                .allMatch(name -> RecordForm.MEMBERS.contains(name) || name.equals("version"));
+    hasRecords = rows.fitsRecords() && hasValue && allOurs;
+    // Either a value beside unknown columns, or only keys, whose values an object would replace.
+    if (!rows.isAskedFor() && hasValue != allOurs) {
+      throw new MalformedException(
+          "it has the columns %s, so the value is not clear; --value COLUMN stores one column, and --key key stores all as an object"
+              .formatted(Names.list(header.names())));
+    }
+  }
+
+  @Override
+  public long line() {
+    return table.line();
+  }
+
+  @Override
+  public @Nullable List<Parsed> next() throws MalformedException {
+    text.beginRecord();
+    List<String> cells = table.next();
+    if (cells == null) {
+      return null;
+    }
+    if (line() <= header.line() || cells.stream().allMatch(String::isEmpty)) {
+      return List.of();
+    }
+    if (cells.equals(header.names())) {
+      notices.add("header", "line %d repeats the header and is skipped".formatted(line()));
+      return List.of();
+    }
+    if (!hasRecords && TOTAL.matcher(cells.getFirst()).matches()) {
+      notices.add(
+          "total",
+          "line %d looks like a row of totals, and is read like any other".formatted(line()));
+    }
+    return List.of(hasRecords ? record(header.named(cells)) : row(header.named(cells)));
+  }
+
+  private Parsed record(Map<String, String> cells) throws MalformedException {
+    Json.Struct record = Json.object();
+    cells.forEach((column, cell) -> {
+      String name = column.toLowerCase(Locale.ROOT);
+      switch (name) {
+        case "key", "value" -> RecordForm.with(record, name, Cell.bytes(cell));
+        case "key_base64", "value_base64" -> record.with(name, Cell.text(cell));
+        default -> {
+          if (!cell.isEmpty()) {
+            record.with(name, Cell.member(cell));
+          }
+        }
+      }
+    });
+    return rows.renamed(OwnForm.parse(record, clock.instant()).getFirst());
+  }
+
+  private Parsed row(Map<String, String> cells) throws MalformedException {
+    Json.Struct row = Json.object();
+    cells.forEach((column, cell) -> {
+      if (!cell.isEmpty()) {
+        row.with(
+            column,
+            rows.isMember(column) ? types.member(line(), column, cell) : new Json.Text(cell));
+      }
+    });
+    return rows.parse(
+        line(), cells.keySet(), row, name -> Cell.bytes(cells.getOrDefault(name, "")));
+  }
+}

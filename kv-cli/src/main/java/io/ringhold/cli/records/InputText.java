@@ -1,0 +1,109 @@
+package io.ringhold.cli.records;
+
+import io.ringhold.tooling.console.Encoding;
+import java.io.Reader;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.Charset;
+import java.nio.charset.CharsetDecoder;
+import java.nio.charset.CoderResult;
+import java.util.HexFormat;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The characters of a file. None is ever replaced: all text before a wrong byte is delivered, and
+/// then a failure names its line.
+public final class InputText extends Reader {
+  /// Protects the memory from a file without line ends, or with a quote that is never closed.
+  private static final int RECORD_CHARS_MAX = 16 << 20;
+
+  private static final int BUFFER_SIZE = 1 << 16;
+
+  private final InputFile file;
+  private final CharsetDecoder decoder;
+  private final ByteBuffer bytes = ByteBuffer.allocate(BUFFER_SIZE);
+  private final CharBuffer chars = CharBuffer.allocate(BUFFER_SIZE).flip();
+  private long decodedLine = 1;
+  private long recordChars;
+
+  /// @param charset null to recognise it. A byte order mark wins over it
+  public InputText(InputFile file, @Nullable Charset charset) throws MalformedException {
+    this.file = file;
+    byte[] head = file.read(Encoding.HEAD_BYTES);
+    refuseBinary(head);
+    Encoding found = Encoding.of(head);
+    decoder = (charset == null || found.markBytes() > 0 ? found.charset() : charset).newDecoder();
+    bytes.put(head).flip().position(found.markBytes());
+  }
+
+  private static void refuseBinary(byte[] head) throws MalformedException {
+    if (List.of("504b0304", "d0cf11e0").contains(HexFormat.of().formatHex(head))) {
+      throw new MalformedException(
+          "it is a workbook or a zip archive, not text; save it as CSV, or unpack it");
+    }
+  }
+
+  /// Also if there is only white space. Waits for no more than it needs, because a pipe can be
+  /// slow.
+  public boolean beginsLikeJson() {
+    String head = "";
+    while (head.isEmpty() && decode()) {
+      head = chars.toString().stripLeading();
+    }
+    return head.isEmpty() || head.startsWith("{") || head.startsWith("[");
+  }
+
+  /// The first 64 Ki characters, which are still to be read afterwards.
+  public String head() {
+    while (decode()) {
+      // until the buffer is full
+    }
+    return chars.toString();
+  }
+
+  /// The limit for one record counts from here.
+  public void beginRecord() {
+    recordChars = 0;
+  }
+
+  @Override
+  public int read(char[] to, int offset, int length) {
+    if (recordChars > RECORD_CHARS_MAX) {
+      throw file.malformed(
+          decodedLine,
+          "a record is longer than 16 MiB; look for a quote or bracket before this place that is never closed");
+    }
+    if (!chars.hasRemaining() && !decode()) {
+      return -1;
+    }
+    int count = Math.min(length, chars.remaining());
+    chars.get(to, offset, count);
+    recordChars += count;
+    return count;
+  }
+
+  /// Returns whether there are more characters now.
+  private boolean decode() {
+    int before = chars.compact().position();
+    CoderResult result = decoder.decode(bytes, chars, false);
+    while (result.isUnderflow() && chars.position() == before && file.refill(bytes, decodedLine)) {
+      result = decoder.decode(bytes, chars, false);
+    }
+    int after = chars.flip().limit();
+    if (after == before && !result.isOverflow() && bytes.hasRemaining()) {
+      throw file.malformed(
+          decodedLine,
+          "not %s (byte 0x%02x); save the file as UTF-8, or name its encoding, such as --encoding windows-1252"
+              .formatted(decoder.charset(), bytes.get()));
+    }
+    char[] decoded = chars.array();
+    for (int i = before; i < after; i++) {
+      decodedLine += decoded[i] == '\n' ? 1 : 0;
+    }
+    return after > before;
+  }
+
+  /// The file is closed by who opened it.
+  @Override
+  public void close() {}
+}
