@@ -1,5 +1,7 @@
 package io.ringhold.cli.bulk;
 
+import io.ringhold.cli.csv.CsvOutput;
+import io.ringhold.cli.csv.FormatOption;
 import io.ringhold.cli.display.Interruption;
 import io.ringhold.cli.display.Meter;
 import io.ringhold.cli.display.Progress;
@@ -13,6 +15,7 @@ import io.ringhold.client.KvClient;
 import io.ringhold.client.NodeStatus.Replica;
 import io.ringhold.tooling.console.Console;
 import io.ringhold.tooling.console.ExitCode;
+import io.ringhold.tooling.console.Failure;
 import io.ringhold.tooling.console.Units;
 import io.ringhold.tooling.console.Utf8;
 import io.ringhold.tooling.json.Json;
@@ -20,12 +23,14 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
@@ -36,6 +41,7 @@ import picocli.CommandLine.Parameters;
       "written as JSON. Other text is written as a string. Bytes that are not UTF-8 are written as",
       "key_base64 and value_base64. A value with a time to live gets expires_at_ms.",
       "Leases, and the keys that are attached to them, are left out.",
+      "A table (--format) has the columns key, value and expires_at_ms.",
       "",
       "This is not a snapshot: writes that happen during the export may be missing. FILE appears",
       "only when it is complete, but a device or a pipe is written to directly. FILE is",
@@ -46,6 +52,7 @@ public final class ExportCommand implements Callable<Integer> {
 
   private final Console console;
   private long leased;
+  private List<String> leftOut = List.of();
 
   @Parameters(
       paramLabel = "FILE",
@@ -54,6 +61,15 @@ public final class ExportCommand implements Callable<Integer> {
       description = "The file, or - for stdout (default).")
   private String file = "-";
 
+  @Option(
+      names = "--columns",
+      paramLabel = "NAME,...",
+      hideParamSyntax = true,
+      split = ",",
+      description = "With --format: a column for each of these members of the values.")
+  private List<String> columns = List.of();
+
+  @Mixin private final FormatOption format = new FormatOption();
   @Mixin private final RangeOption keys = new RangeOption();
   @Mixin private final ReadLevelOption level = new ReadLevelOption();
   @Mixin private final KeyspaceOption keyspace = new KeyspaceOption();
@@ -66,6 +82,15 @@ public final class ExportCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (format.separator() == null && !columns.isEmpty()) {
+      throw Failure.usage("--columns needs --format csv or --format tsv");
+    }
+    // The name cannot choose the format: scripts have always got JSON under any name.
+    if (format.separator() == null
+        && file.matches("(?i).*\\.[ct]sv(\\.gz)?")
+        && !connection.json()) {
+      console.say("kv: " + file + " gets lines of JSON; for a table, add --format csv or tsv");
+    }
     try (var client = connection.open()) {
       long expected = keys.isAll() ? entriesAtMost(client) : 0; // of a part nobody knows
       var written = new Meter(System::nanoTime);
@@ -117,6 +142,11 @@ public final class ExportCommand implements Callable<Integer> {
 
   private void export(KvClient client, OutputStream out, Meter written) {
     try (var scan = level.scan(client, keyspace.name(), keys.range())) {
+      var form = new TableForm(columns);
+      CsvOutput table =
+          format.separator() instanceof Character separator
+              ? new CsvOutput(out, separator, form.header())
+              : null;
       while (scan.hasNext()) {
         var entry = scan.next();
         if (scan.isLeased(entry)) {
@@ -124,12 +154,17 @@ public final class ExportCommand implements Callable<Integer> {
           continue;
         }
         for (byte[] value : entry.values()) {
-          out.write(Utf8.bytes(RecordForm.of(entry.key(), value, entry.expiresAt()).toString()));
-          out.write(NEWLINE);
+          if (table == null) {
+            out.write(Utf8.bytes(RecordForm.of(entry.key(), value, entry.expiresAt()).toString()));
+            out.write(NEWLINE);
+          } else {
+            table.write(form.row(entry.key(), value, entry.expiresAt()));
+          }
           written.add(1);
         }
       }
       out.flush();
+      leftOut = form.leftOut();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -142,6 +177,7 @@ public final class ExportCommand implements Callable<Integer> {
               .with("records", written.done())
               .with("leased_left_out", leased)
               .with("millis", written.elapsed().toMillis())
+              .with("columns_left_out", Json.texts(leftOut))
               .toString();
       if (OutputFile.isStdout(file)) {
         console.say(summary); // stdout has the records
@@ -149,6 +185,11 @@ public final class ExportCommand implements Callable<Integer> {
         console.line(summary);
       }
     } else {
+      if (!leftOut.isEmpty()) {
+        console.say(
+            "kv: not in --columns, and so not in the table: "
+                + Utf8.visible(Utf8.bytes(String.join(", ", leftOut))));
+      }
       console.say(
           "exported %s records in %s (%s/s)%s"
               .formatted(
