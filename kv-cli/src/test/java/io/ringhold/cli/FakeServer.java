@@ -34,6 +34,8 @@ import io.ringhold.api.v1.PutResponse;
 import io.ringhold.api.v1.Receipt;
 import io.ringhold.api.v1.ScanPage;
 import io.ringhold.api.v1.ScanRequest;
+import io.ringhold.api.v1.SqlRequest;
+import io.ringhold.api.v1.SqlResponse;
 import io.ringhold.tooling.console.Utf8;
 import java.io.IOException;
 import java.util.Arrays;
@@ -59,6 +61,9 @@ final class FakeServer implements AutoCloseable {
 
   /// What the nodes say when they are asked for a digest.
   volatile Function<String, String> digest = _ -> "same";
+
+  /// The pages of the answer to any statement.
+  volatile List<SqlResponse> sqlPages = List.of();
 
   final FakeMeta meta = new FakeMeta(NODES);
 
@@ -210,6 +215,13 @@ final class FakeServer implements AutoCloseable {
       answer(
           observer,
           ScanPage.newBuilder().addAllEntries(values.stream().limit(limit).toList()).build());
+    }
+
+    @Override
+    public void sql(SqlRequest request, StreamObserver<SqlResponse> observer) {
+      int page = request.getCursor().length();
+      String cursor = page + 1 < sqlPages.size() ? request.getCursor() + "+" : "";
+      answer(observer, sqlPages.get(page).toBuilder().setCursor(cursor).build());
     }
 
     @Override

@@ -1,7 +1,9 @@
 package io.ringhold.cli.data;
 
+import io.ringhold.cli.csv.FormatOption;
 import io.ringhold.cli.display.Interruption;
 import io.ringhold.cli.display.Table;
+import io.ringhold.cli.display.Width;
 import io.ringhold.cli.options.Connection;
 import io.ringhold.client.KvException;
 import io.ringhold.client.SqlResult;
@@ -11,6 +13,8 @@ import io.ringhold.tooling.console.Failure;
 import io.ringhold.tooling.console.Units;
 import io.ringhold.tooling.console.Utf8;
 import io.ringhold.tooling.json.Json;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -19,6 +23,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
@@ -31,12 +36,17 @@ import picocli.CommandLine.Parameters;
     })
 public final class SqlCommand implements Callable<Integer> {
   private final Console console;
+  private boolean hasCut;
 
   @Parameters(
       paramLabel = "STATEMENT",
       description = "SELECT, INSERT, UPSERT, UPDATE, DELETE or EXPLAIN.")
   private String statement = "";
 
+  @Option(names = "--wide", description = "Do not cut cells to the width of the terminal.")
+  private boolean wide;
+
+  @Mixin private final FormatOption format = new FormatOption();
   @Mixin private final Connection connection;
 
   public SqlCommand(Console console) {
@@ -45,7 +55,12 @@ public final class SqlCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() {
+  public Integer call() throws IOException {
+    SqlCsv csv =
+        format.separator() instanceof Character separator ? new SqlCsv(console, separator) : null;
+    if (csv != null && connection.json()) {
+      throw Failure.usage("give either --format or --json");
+    }
     long changed = 0;
     long read = 0;
     long rows = 0;
@@ -59,9 +74,12 @@ public final class SqlCommand implements Callable<Integer> {
         changed += page.changed();
         read += page.read();
         rows += page.rows().size();
-        if (!page.rows().isEmpty()) {
+        if (csv != null && !page.columns().isEmpty()) {
+          csv.write(page);
+        } else if (!page.rows().isEmpty()) {
           print(page);
-        } else if (!page.isComplete() && !connection.json()) {
+        }
+        if (page.rows().isEmpty() && !page.isComplete() && !connection.json()) {
           console.say(
               "sql: %s rows read, %s changed".formatted(Units.count(read), Units.count(changed)));
         }
@@ -80,8 +98,9 @@ public final class SqlCommand implements Callable<Integer> {
           connection.json()
               ? Json.object().with("changed", changed).toString()
               : "OK, changed " + rows(changed));
-    } else if (!connection.json()) {
-      console.line("(%s; %s read)".formatted(rows(rows), Units.count(read)));
+    } else if (csv == null && !connection.json()) {
+      String cut = hasCut ? "; cells with … are cut: select one column, or use kv sql --wide" : "";
+      console.line("(%s; %s read%s)".formatted(rows(rows), Units.count(read), cut));
     }
     return ExitCode.OK;
   }
@@ -99,10 +118,14 @@ public final class SqlCommand implements Callable<Integer> {
                 .collect(Collectors.joining(",", "{", "}")));
       }
     } else {
-      var table = new Table(page.columns().toArray(String[]::new));
-      page.rows()
-          .forEach(row ->
-              table.line(IntStream.range(0, row.size()).mapToObj(i -> text(row.get(i))).toArray()));
+      var whole = new ArrayList<>(List.of(page.columns()));
+      for (List<@Nullable Object> row : page.rows()) {
+        whole.add(IntStream.range(0, row.size()).mapToObj(i -> text(row.get(i))).toList());
+      }
+      List<List<String>> lines = wide ? whole : Width.fit(whole, Width.of(console));
+      hasCut |= !lines.equals(whole);
+      var table = new Table(lines.getFirst().toArray(String[]::new));
+      lines.stream().skip(1).forEach(line -> table.line(line.toArray()));
       table.printTo(console);
     }
   }
