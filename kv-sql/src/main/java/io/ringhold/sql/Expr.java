@@ -1,5 +1,6 @@
 package io.ringhold.sql;
 
+import io.ringhold.bytes.Bytes;
 import java.util.List;
 
 /// An expression. [Row] computes it.
@@ -21,6 +22,9 @@ sealed interface Expr {
   record Member(List<String> path) implements Expr {}
 
   record Binary(Operator operator, Expr left, Expr right) implements Expr {}
+
+  /// @param escape one character, or empty
+  record Like(Expr text, Expr pattern, Bytes escape) implements Expr {}
 
   record Call(Function function, List<Expr> arguments) implements Expr {
     Call(Function function, Expr... arguments) {

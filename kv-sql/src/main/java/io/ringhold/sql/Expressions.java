@@ -124,7 +124,7 @@ final class Expressions {
           new Expr.Call(Expr.Function.OR, of(or.getLeftExpression()), of(or.getRightExpression()));
       case Between between -> negated(between.isNot(), between(between));
       case InExpression in -> negated(in.isNot(), in(in));
-      case LikeExpression like -> negated(like.isNot(), binary(Operator.LIKE, like));
+      case LikeExpression like -> negated(like.isNot(), like(like));
       case BinaryExpression both ->
           binary(
               Operator.of(both.getStringExpression()).orElseThrow(() -> unsupported(both)), both);
@@ -145,6 +145,27 @@ final class Expressions {
         Expr.Function.AND,
         binary(Operator.AT_LEAST, of(left), of(between.getBetweenExpressionStart())),
         binary(Operator.AT_MOST, of(left), of(between.getBetweenExpressionEnd())));
+  }
+
+  private Expr like(LikeExpression like) {
+    Expr text = of(like.getLeftExpression());
+    Expr pattern = of(like.getRightExpression());
+    boolean comparesBytes =
+        text == Expr.Column.KEY && pattern instanceof Expr.Constant(Value.Text _);
+    return new Expr.Like(
+        comparesBytes ? Expr.Column.KEY_BYTES : text,
+        pattern,
+        like.getEscape() == null ? Bytes.EMPTY : escape(like.getEscape().toString()));
+  }
+
+  private static Bytes escape(String literal) {
+    if (literal.equals(Tokens.BACKSLASH)) {
+      return Bytes.utf8("\\");
+    }
+    if (!literal.matches("'([^']|'')'")) {
+      throw SqlException.invalid("ESCAPE takes one character, as in LIKE 'a!_%' ESCAPE '!'");
+    }
+    return Bytes.utf8(Tokens.unquoted(literal));
   }
 
   private Expr in(InExpression in) {
@@ -171,9 +192,7 @@ final class Expressions {
       return binary(mirrored, Expr.Column.KEY, left);
     }
     boolean comparesBytes =
-        left == Expr.Column.KEY
-            && right instanceof Expr.Constant(Value.Text _)
-            && (mirrored != null || operator == Operator.LIKE);
+        left == Expr.Column.KEY && right instanceof Expr.Constant(Value.Text _) && mirrored != null;
     return new Expr.Binary(operator, comparesBytes ? Expr.Column.KEY_BYTES : left, right);
   }
 

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,10 +25,11 @@ final class KeyRanges {
           union(operands.stream().flatMap(one -> of(one).stream()));
       case Expr.Binary(var operator, var column, Expr.Constant(var value))
           when column == Expr.Column.KEY_BYTES
-              || (column == Expr.Column.KEY
-                  && value instanceof Value.Int
-                  && operator != Operator.LIKE) ->
+              || (column == Expr.Column.KEY && value instanceof Value.Int) ->
           of(operator, value.asKey());
+      case Expr.Like(var column, Expr.Constant(var pattern), var escape)
+          when column == Expr.Column.KEY_BYTES ->
+          List.of(KeyRange.prefix(new LikePattern(pattern.bytes(), escape).prefix()));
       default -> ALL;
     };
   }
@@ -41,14 +41,6 @@ final class KeyRanges {
       case AT_MOST -> range(Bytes.EMPTY, key.next());
       case GREATER -> range(key.next(), null);
       case AT_LEAST -> range(key, null);
-      case LIKE -> {
-        int wildcard =
-            IntStream.range(0, key.length())
-                .filter(i -> key.at(i) == '%' || key.at(i) == '_')
-                .findFirst()
-                .orElse(key.length());
-        yield List.of(KeyRange.prefix(key.slice(0, wildcard)));
-      }
       default -> ALL;
     };
   }

@@ -1,14 +1,12 @@
 package io.ringhold.sql;
 
-import io.ringhold.bytes.Bytes;
 import java.util.Optional;
 import java.util.function.BinaryOperator;
 import java.util.function.IntPredicate;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The operators with two operands, except AND and OR.
+/// The operators with two operands, except AND, OR and LIKE.
 enum Operator {
   EQUAL("="),
   UNEQUAL("<>"),
@@ -21,10 +19,7 @@ enum Operator {
   TIMES("*"),
   DIVIDE("/"),
   REMAINDER("%"),
-  CONCAT("||"),
-  LIKE("LIKE");
-
-  private static final int PATTERN_BYTES_MAX = 256;
+  CONCAT("||");
 
   private final String symbol;
 
@@ -65,7 +60,6 @@ enum Operator {
       case DIVIDE -> compute(a, b, Arithmetic::divide);
       case REMAINDER -> compute(a, b, Arithmetic::remainder);
       case CONCAT -> new Value.Text(Budget.requireSmall(a.bytes().concat(b.bytes())));
-      case LIKE -> Value.of(matches(a.bytes(), b.bytes()));
     };
   }
 
@@ -83,41 +77,5 @@ enum Operator {
     } catch (ArithmeticException _) { // the exponent has overflowed
       throw Arithmetic.tooLong();
     }
-  }
-
-  /// No regular expression: some patterns would make it run for hours.
-  private static boolean matches(Bytes text, Bytes pattern) {
-    if (pattern.length() > PATTERN_BYTES_MAX) {
-      throw SqlException.limit(
-          "a pattern of LIKE can have at most %d bytes".formatted(PATTERN_BYTES_MAX));
-    }
-    int inPattern = 0;
-    int afterPercent = -1;
-    int triedFrom = 0;
-    for (int inText = 0; inText < text.length(); ) {
-      int wanted = inPattern < pattern.length() ? pattern.at(inPattern) : -1;
-      if (wanted == '%') {
-        afterPercent = ++inPattern;
-        triedFrom = inText;
-      } else if (wanted == '_' || wanted == text.at(inText)) {
-        inText = wanted == '_' ? nextCharacter(text, inText) : inText + 1;
-        inPattern++;
-      } else if (afterPercent >= 0) {
-        triedFrom = nextCharacter(text, triedFrom);
-        inText = triedFrom;
-        inPattern = afterPercent;
-      } else {
-        return false;
-      }
-    }
-    return IntStream.range(inPattern, pattern.length()).allMatch(i -> pattern.at(i) == '%');
-  }
-
-  private static int nextCharacter(Bytes utf8, int at) {
-    int next = at + 1;
-    while (next < utf8.length() && (utf8.at(next) & 0xc0) == 0x80) {
-      next++;
-    }
-    return next;
   }
 }

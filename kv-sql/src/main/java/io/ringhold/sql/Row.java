@@ -1,5 +1,6 @@
 package io.ringhold.sql;
 
+import io.ringhold.bytes.Bytes;
 import io.ringhold.json.JsonText;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,9 +54,17 @@ final class Row {
       case Expr.Member(var path) -> member(path);
       case Expr.Binary(var operator, var left, var right) ->
           operator.apply(compute(left), compute(right));
+      case Expr.Like(var text, var pattern, var escape) ->
+          like(compute(text), compute(pattern), escape);
       case Expr.Call(var function, var arguments) -> call(function, arguments);
       case Expr.OfGroup(var index) -> group.get(index);
     };
+  }
+
+  private static Value like(Value text, Value pattern, Bytes escape) {
+    return text instanceof Value.Null || pattern instanceof Value.Null
+        ? new Value.Null()
+        : Value.of(new LikePattern(pattern.bytes(), escape).matches(text.bytes()));
   }
 
   private Value column(Expr.Column column) {

@@ -105,6 +105,8 @@ final class SelectParser {
       case Expr.Constant _, Expr.OfGroup _ -> expression;
       case Expr.Binary(var operator, var left, var right) ->
           new Expr.Binary(operator, ofGroup(left, by), ofGroup(right, by));
+      case Expr.Like(var text, var pattern, var escape) ->
+          new Expr.Like(ofGroup(text, by), ofGroup(pattern, by), escape);
       case Expr.Call(var function, var arguments) ->
           new Expr.Call(function, ofGroup(arguments, by));
       case Expr.Column _, Expr.Member _ ->

@@ -16,6 +16,9 @@ final class Tokens {
   /// The parser would split a name at a dot, even in quotes. This character has no other meaning.
   static final char DOT_IN_NAME = 0xe000;
 
+  /// Stands for `'\'` after ESCAPE, where the parser needs a plain text.
+  static final String BACKSLASH = "'backslash'";
+
   private static final int CHARACTERS_MAX = 64 * 1024;
   private static final int DEPTH_MAX = 10;
   private static final Pattern TOKEN =
@@ -54,6 +57,10 @@ final class Tokens {
       if (depth > DEPTH_MAX) {
         throw SqlException.limit("parentheses can be nested %d deep at most".formatted(DEPTH_MAX));
       }
+      if (token.group("text") != null && endsWithEscape(tokens)) {
+        tokens.set(tokens.size() - 1, "ESCAPE");
+        text = text.equals("'\\'") ? BACKSLASH : text;
+      }
       if (token.group("word") != null) {
         tokens.add(word(text, tokens));
       } else if (token.group("text") != null && text.contains("\\")) {
@@ -66,6 +73,13 @@ final class Tokens {
       }
     }
     return tokens;
+  }
+
+  /// ESCAPE is a keyword only between an operand and a text, so a member can have that name.
+  private static boolean endsWithEscape(List<String> tokens) {
+    return tokens.size() > 1
+        && tokens.getLast().equalsIgnoreCase("\"escape\"")
+        && tokens.get(tokens.size() - 2).matches("(?s).*['\")\\d]|NULL");
   }
 
   static String unquoted(String literal) {

@@ -66,11 +66,12 @@ record RandomStatements(Random random) {
       case 6 ->
           text()
               + not
-              + " LIKE '%s%s%s'"
+              + " LIKE '%s%s%s'%s"
                   .formatted(
-                      any("a", "b", "%", "_", "é", ""),
+                      any("a", "b", "%", "_", "é", "", "a\\", "\\a"),
                       any("%", "_", "b", "/"),
-                      any("%", "", "1", "_"));
+                      any("%", "", "1", "_"),
+                      any("", "", " ESCAPE '\\'", " ESCAPE 'é'"));
       case 7 -> any(text(), number(1)) + " IS" + not + " NULL";
       case 8 -> number(0) + not + " IN (1, 2.5, 7)";
       case 9 -> "NOT " + condition(0);

@@ -10,6 +10,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SqlTest {
   private final MemoryStore store = new MemoryStore();
@@ -34,6 +35,25 @@ class SqlTest {
             "get key 'a'; scan key >= 'p' and key < 'q'; get key 7; scan key >= 9 and key <= 256; delete");
     assertThat(store.run("EXPLAIN SELECT * FROM t WHERE key = 'a' OR size = 1"))
         .startsWith("scan the whole keyspace");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"!", "\\", "é", "😀", "''", "_"})
+  void anEscapedWildcardIsPartOfThePrefix(String escape) throws Exception {
+    List.of("sess_1", "sess_2", "sessions/keep", "sessXkeep").forEach(key -> store.put(key, "v"));
+    String delete =
+        "DELETE FROM t WHERE key LIKE 'sess!_%' escape '!' AND key <> 'sess_2'"
+            .replace("!", escape);
+    assertThat(store.run("EXPLAIN " + delete)).startsWith("scan key >= 'sess_' and key < 'sess`'");
+    store.run(delete);
+    assertThat(store.run("SELECT key FROM t")).isEqualTo("sessXkeep; sess_2; sessions/keep");
+  }
+
+  @Test
+  void escapeCanBeAName() throws Exception {
+    store.put("5%!", "{\"escape\": \"_!%!!\"}");
+    assertThat(store.run("SELECT escape FROM t WHERE key LIKE escape ESCAPE '!'"))
+        .isEqualTo("_!%!!");
   }
 
   @Test
@@ -99,6 +119,10 @@ class SqlTest {
           INSERT INTO t VALUES ('k', 'new')                ~ exists already
           INSERT INTO t VALUES ('a', 1), ('a', 2)          ~ two rows
           DELETE FROM t WHERE t.email IS NULL              ~ leave the keyspace out
+          DELETE FROM t WHERE key LIKE '%' ESCAPE '!!'     ~ one character
+          DELETE FROM t WHERE key LIKE '%' ESCAPE ''       ~ one character
+          DELETE FROM t WHERE key LIKE '%!' ESCAPE '!'     ~ Write it twice
+          DELETE FROM t WHERE key = 'k' ESCAPE '!'         ~ syntax error
           DROP TABLE t                                     ~ kv keyspace
           """)
   void aRefusalSaysWhyAndChangesNothing(String statement, String why) throws Exception {
