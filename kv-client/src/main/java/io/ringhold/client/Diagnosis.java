@@ -64,6 +64,13 @@ final class Diagnosis {
 
   private static Failure byTransport(
       Status status, Exception thrown, boolean sent, String address) {
+    if (causes(thrown).anyMatch(InterruptedException.class::isInstance)) {
+      return Failure.own(
+          sent ? Verdict.IN_DOUBT : Verdict.UNREACHABLE,
+          "INTERRUPTED",
+          "interrupted before the answer came",
+          thrown);
+    }
     // A gateway says in HTML that a node did not answer it: that node may have got the request.
     // gRPC turns HTTP 502 to 504 into UNAVAILABLE, and 500 or 408 into UNKNOWN.
     boolean byGateway =
@@ -74,7 +81,8 @@ final class Diagnosis {
       return Failure.own(
           Verdict.STRANGER,
           "NOT_RINGHOLD",
-          address + " answers, but is not a Ringhold node",
+          address
+              + " answers, but is not a Ringhold node's gRPC port. That is 7400 by default, 200 below the port of HTTP and the console",
           thrown);
     }
     if (!sent) {

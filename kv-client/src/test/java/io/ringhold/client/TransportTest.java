@@ -182,7 +182,9 @@ class TransportTest {
     assertThat(failure).isNotNull();
     assertThat(failure.kind()).isEqualTo(Kind.UNAVAILABLE);
     assertThat(failure.reason()).isEqualTo("NOT_RINGHOLD");
-    assertThat(failure).hasMessage("127.0.0.1:" + port + " answers, but is not a Ringhold node");
+    assertThat(failure)
+        .hasMessageStartingWith(
+            "127.0.0.1:" + port + " answers, but is not a Ringhold node's gRPC port");
   }
 
   @Test

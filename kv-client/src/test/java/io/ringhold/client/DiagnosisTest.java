@@ -1,0 +1,17 @@
+package io.ringhold.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.Status;
+import org.junit.jupiter.api.Test;
+
+class DiagnosisTest {
+  @Test
+  void anInterruptionBlamesNoNodeAndLeavesAWriteInDoubt() {
+    var thrown = Status.CANCELLED.withCause(new InterruptedException()).asRuntimeException();
+    Failure failure = Diagnosis.of(thrown, true, "node-0:7400");
+    assertThat(failure.verdict()).isEqualTo(Failure.Verdict.IN_DOUBT);
+    assertThat(failure.reason()).isEqualTo("INTERRUPTED");
+    assertThat(failure.message()).doesNotContain("node-0", "Exception");
+  }
+}
