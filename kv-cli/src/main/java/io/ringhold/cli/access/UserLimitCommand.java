@@ -1,5 +1,6 @@
 package io.ringhold.cli.access;
 
+import io.ringhold.cli.options.Sizes;
 import io.ringhold.client.Access;
 import io.ringhold.client.KvAccess;
 import io.ringhold.tooling.console.Console;
@@ -28,7 +29,8 @@ final class UserLimitCommand extends AccessChange {
 
   @Option(
       names = "--bytes",
-      paramLabel = "N",
+      paramLabel = "SIZE",
+      converter = Sizes.Converter.class,
       description = "Bytes of keys and values per second, reads plus writes.")
   private @Nullable Long bytes;
 

@@ -1,6 +1,6 @@
 package io.ringhold.cli.cluster;
 
-import io.ringhold.cli.display.Sizes;
+import io.ringhold.cli.options.Sizes;
 import io.ringhold.client.Keyspace;
 import io.ringhold.client.KvAdmin;
 import io.ringhold.tooling.console.Console;

@@ -1,7 +1,7 @@
 package io.ringhold.cli.cluster;
 
-import io.ringhold.cli.display.Sizes;
 import io.ringhold.cli.options.Connection;
+import io.ringhold.cli.options.Sizes;
 import io.ringhold.client.KvAdmin;
 import io.ringhold.client.Move;
 import io.ringhold.tooling.console.Console;

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -14,26 +15,81 @@ import picocli.CommandLine.TypeConversionException;
 
 /// Converts arguments to values.
 public final class Arguments {
-  private static final Pattern DURATION = Pattern.compile("(\\d{1,9})(ms|s|m|h|d)?");
+  private static final Pattern AFTER_A_UNIT = Pattern.compile("(?<=[a-zA-Z])\\h*(?=\\d)");
+  private static final Duration DURATION_MAX = Duration.ofDays(999_999_999);
+
+  /// `1M` may be meant as a month, `1.000` as a thousand, and ten digits as a time since 1970.
+  private static final Pattern AMBIGUOUS =
+      Pattern.compile("[\\d.]+\\h*M|[1-9]\\d*\\.\\d{3}|\\d{10,}");
+
   private static final Pattern RECEIPT = Pattern.compile("(\\d{1,5}):(\\d{1,18}):(\\d{1,18})");
   private static final Path RAW = Path.of("/proc/self/cmdline");
 
   private Arguments() {}
 
+  /// `90` (seconds), `500ms`, `1.5h`, `1h30m`, `2 weeks`.
   public static Duration duration(String text) {
-    Matcher matcher = DURATION.matcher(text);
-    if (!matcher.matches() || Long.parseLong(matcher.group(1)) == 0) {
+    if (AMBIGUOUS.matcher(text.strip()).matches()) {
       throw new TypeConversionException(
-          "'" + text + "' is not a duration above 0, such as 500ms, 10s, 2m, 3h or 4d");
+          "'" + text + "' can be read in two ways; give it a unit such as s, min or d");
     }
-    long amount = Long.parseLong(matcher.group(1));
-    return switch (matcher.group(2)) {
-      case "ms" -> Duration.ofMillis(amount);
-      case "m" -> Duration.ofMinutes(amount);
-      case "h" -> Duration.ofHours(amount);
-      case "d" -> Duration.ofDays(amount);
-      case null, default -> Duration.ofSeconds(amount);
+    String[] parts = AFTER_A_UNIT.split(text, -1);
+    Duration sum = Duration.ZERO;
+    for (String part : parts) {
+      sum =
+          sum.plusMillis(
+              Amount.of(part)
+                  .filter(amount -> parts.length == 1 || !amount.unit().isEmpty())
+                  .flatMap(amount -> amount.times(millisOf(amount.unit())))
+                  .orElseThrow(() -> noDuration(text)));
+    }
+    if (sum.isZero() || sum.compareTo(DURATION_MAX) > 0) {
+      throw noDuration(text);
+    }
+    return sum;
+  }
+
+  private static long millisOf(String unit) {
+    return switch (unit) {
+      case "ms", "msec", "millisecond", "milliseconds" -> 1;
+      case "", "s", "sec", "secs", "second", "seconds" -> 1000;
+      case "m", "min", "mins", "minute", "minutes" -> 60_000;
+      case "h", "hr", "hrs", "hour", "hours" -> 3_600_000;
+      case "d", "day", "days" -> 86_400_000;
+      case "w", "week", "weeks" -> 604_800_000;
+      default -> 0;
     };
+  }
+
+  private static TypeConversionException noDuration(String text) {
+    return new TypeConversionException(
+        "'" + text + "' is not a duration above 0, such as 500ms, 10s, 1h30m, 1.5h, 4d or 2w");
+  }
+
+  /// `-5`, `1,000`, `1_000`, `10k`, `2.5M`.
+  public static long count(String text) {
+    try {
+      return Long.parseLong(text);
+    } catch (NumberFormatException _) {
+      long sign = text.startsWith("-") ? -1 : 1;
+      var factors = Map.of("", 1L, "k", 1000L, "m", 1_000_000L);
+      return sign
+          * Amount.of(text.replaceFirst("^[-+]", ""))
+              .flatMap(amount -> amount.times(factors.getOrDefault(amount.unit(), 0L)))
+              .orElseThrow(() ->
+                  new TypeConversionException(
+                      "'"
+                          + text
+                          + "' is not a whole number of 64 bits, such as 1000, 1,000 or 10k"));
+    }
+  }
+
+  public static int smallCount(String text) {
+    long count = count(text);
+    if (count != (int) count) {
+      throw new TypeConversionException("'" + text + "' is too large");
+    }
+    return (int) count;
   }
 
   public static Receipt receipt(String text) {

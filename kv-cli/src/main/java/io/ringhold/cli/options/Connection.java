@@ -12,15 +12,11 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// The options of every command that talks to a cluster.
 public final class Connection {
-  private static final Pattern ENDPOINT =
-      Pattern.compile("(\\[[0-9a-fA-F:]+]|[^:\\s]+):(\\d{1,5})");
-
   private static final ScopedValue<Map<KvClientOptions, KvClient>> KEPT = ScopedValue.newInstance();
 
   private final Console console;
@@ -70,12 +66,17 @@ public final class Connection {
 
   /// @param deadline replaces `--timeout`
   public KvClient open(Duration deadline) {
-    KvClientOptions options = KvClientOptions.to(endpoints().toArray(String[]::new));
+    Endpoints nodes = endpoints();
+    KvClientOptions options = KvClientOptions.to(nodes.addresses().toArray(String[]::new));
     Duration attempt =
         options.attemptTimeout().compareTo(deadline) < 0 ? options.attemptTimeout() : deadline;
     options = options.withDeadline(deadline).withAttemptTimeout(attempt).withConnectTo(connectTo());
     try {
       options = credentials.in(options);
+      if (nodes.needTls() && options.tls() == null) {
+        throw Failure.usage(
+            "an address with https:// or grpcs:// needs --cacert (or RINGHOLD_CACERT); nothing was sent");
+      }
       return KEPT.isBound() && deadline.equals(timeout)
           ? KEPT.get().computeIfAbsent(options, KvClient::connect).unclosable()
           : KvClient.connect(options);
@@ -91,7 +92,9 @@ public final class Connection {
     String variable = console.environment().getOrDefault("RINGHOLD_CONNECT_TO", deprecated);
     for (String pair : variable.isBlank() ? new String[0] : variable.strip().split(",", -1)) {
       String[] fromAndTo = pair.split("=", -1);
-      if (fromAndTo.length != 2 || !isEndpoint(fromAndTo[0]) || !isEndpoint(fromAndTo[1])) {
+      if (fromAndTo.length != 2
+          || !Endpoints.isAddress(fromAndTo[0])
+          || !Endpoints.isAddress(fromAndTo[1])) {
         throw Failure.usage(
             "RINGHOLD_CONNECT_TO: '" + pair + "' is not like node-0.example:7400=127.0.0.1:7400");
       }
@@ -100,24 +103,13 @@ public final class Connection {
     return connectTo;
   }
 
-  private static boolean isEndpoint(String text) {
-    return ENDPOINT.matcher(text).matches();
-  }
-
-  private List<String> endpoints() {
-    List<String> chosen = endpoints;
-    if (chosen.isEmpty()) {
-      String variable = console.environment().getOrDefault("RINGHOLD_ENDPOINTS", "");
-      chosen =
-          variable.isBlank()
-              ? LastCluster.endpoints(console.environment())
-              : List.of(variable.strip().split(",", -1));
+  private Endpoints endpoints() {
+    if (!endpoints.isEmpty()) {
+      return Endpoints.of(String.join(",", endpoints));
     }
-    for (String endpoint : chosen) {
-      if (!isEndpoint(endpoint)) {
-        throw Failure.usage("'" + endpoint + "' is not an address such as 127.0.0.1:7400");
-      }
-    }
-    return chosen;
+    String variable = console.environment().getOrDefault("RINGHOLD_ENDPOINTS", "");
+    return variable.isBlank()
+        ? new Endpoints(LastCluster.endpoints(console.environment()), false)
+        : Endpoints.of(variable);
   }
 }

@@ -8,6 +8,7 @@ import io.ringhold.client.ScanRange;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 
 /// Part of the commands that read. Without any of these a read is linearizable.
@@ -24,7 +25,8 @@ public final class ReadLevelOption {
         names = "--bounded",
         required = true,
         paramLabel = "MS",
-        description = "From any replica whose state is at most this many ms old.")
+        converter = Millis.class,
+        description = "From any replica whose state is at most this old: 500 (ms), 2s.")
     int boundedMillis;
 
     @Option(
@@ -32,6 +34,15 @@ public final class ReadLevelOption {
         required = true,
         description = "From any replica, however old its state is.")
     boolean stale;
+  }
+
+  private static final class Millis implements ITypeConverter<Integer> {
+    @Override
+    public Integer convert(String text) {
+      return text.chars().anyMatch(Character::isLetter)
+          ? Math.clamp(Arguments.duration(text).toMillis(), 0, Integer.MAX_VALUE)
+          : Arguments.smallCount(text);
+    }
   }
 
   @ArgGroup private @Nullable Choice choice;

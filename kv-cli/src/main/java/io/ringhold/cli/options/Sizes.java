@@ -1,0 +1,49 @@
+package io.ringhold.cli.options;
+
+import io.ringhold.tooling.console.Failure;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+/// Sizes as people write them.
+public final class Sizes {
+  private Sizes() {}
+
+  /// Bytes: `4096`, `500k`, `1.5 GiB`, `10MB/s`. All units are powers of 1024, so that `10GB` is as
+  /// much as `10G`.
+  public static long bytes(String text) {
+    return Amount.of(text.replaceFirst("/[sS]$", ""))
+        .flatMap(amount -> amount.times(bytesOf(amount.unit())))
+        .orElseThrow(() ->
+            Failure.usage("'" + text + "' is not a size such as 4096, 500KiB, 1.5GiB or 10GB"));
+  }
+
+  private static long bytesOf(String unit) {
+    if (unit.matches("[kmgt]i?b?")) {
+      return 1024L << (10 * "kmgt".indexOf(unit.charAt(0)));
+    }
+    return unit.matches("b?|bytes?") ? 1 : 0;
+  }
+
+  /// The same, for what is counted in an `int`.
+  public static int limit(String text) {
+    long bytes = bytes(text);
+    if (bytes > Integer.MAX_VALUE) {
+      throw Failure.usage("'" + text + "' is too large for a limit");
+    }
+    return (int) bytes;
+  }
+
+  /// For an option that takes any whole number of bytes, or a size with a unit.
+  public static final class Converter implements ITypeConverter<Long> {
+    public Converter() {}
+
+    @Override
+    public Long convert(String text) {
+      try {
+        return text.chars().anyMatch(Character::isLetter) ? bytes(text) : Arguments.count(text);
+      } catch (Failure e) {
+        throw new TypeConversionException(e.getMessage());
+      }
+    }
+  }
+}
