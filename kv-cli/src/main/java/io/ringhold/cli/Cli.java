@@ -60,6 +60,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 /// Runs one command and returns its exit code. Every error becomes one line on stderr, never a
 /// stack trace.
@@ -80,6 +81,8 @@ public final class Cli {
       })
   private static final class Root {}
 
+  private static final List<String> EVERYDAY = List.of("put", "get", "del", "scan", "sql");
+
   private final Console console;
   private final CommandLine commands;
   private final Map<String, String> defaults;
@@ -91,16 +94,22 @@ public final class Cli {
   private Cli(Console console, Map<String, String> defaults) {
     this.defaults = defaults;
     this.console = console;
-    commands =
-        new CommandLine(new Root())
-            .addSubcommand(new PutCommand(console))
-            .addSubcommand(new GetCommand(console))
-            .addSubcommand(new DeleteCommand(console))
-            .addSubcommand(new ScanCommand(console))
-            .addSubcommand(new SqlCommand(console));
+    commands = new CommandLine(new Root());
   }
 
-  private void addOtherCommands() {
+  private Object everyday(String verb) {
+    return switch (verb) {
+      case "put" -> new PutCommand(console);
+      case "get" -> new GetCommand(console);
+      case "del" -> new DeleteCommand(console);
+      case "scan" -> new ScanCommand(console);
+      case "sql" -> new SqlCommand(console);
+      default -> throw new IllegalArgumentException(verb);
+    };
+  }
+
+  private void addAllCommands() {
+    EVERYDAY.forEach(verb -> commands.addSubcommand(everyday(verb)));
     MergeCommand.all(console).forEach(commands::addSubcommand);
     commands
         .addSubcommand(new ShellCommand(console, new ForShell()))
@@ -130,14 +139,21 @@ public final class Cli {
         .addSubcommand(new StoreCommand(console))
         .addSubcommand(TableCommand.of(console))
         .addSubcommand(new ManifestCommand(console))
-        .addSubcommand(new WalCommand(console));
+        .addSubcommand(new WalCommand(console))
+        .addSubcommand(new CompletionCommand(console, commands.getCommandSpec()))
+        .addSubcommand(new VersionCommand(console));
   }
 
-  /// Describing all commands to picocli takes longer than a get. So the others are added only when
-  /// needed.
-  private void prepareFor(String verb) {
-    if (!commands.getSubcommands().containsKey(verb)) {
-      addOtherCommands();
+  /// Describing all commands to picocli takes longer than a get. So an everyday command is added
+  /// alone.
+  ///
+  /// @return the arguments in the order that picocli needs
+  private String[] prepareFor(List<String> arguments) {
+    String verb = LeadingOptions.verb(arguments);
+    if (EVERYDAY.contains(verb)) {
+      commands.addSubcommand(everyday(verb));
+    } else {
+      addAllCommands();
     }
     commands
         // A value may begin with @.
@@ -147,11 +163,16 @@ public final class Cli {
         .setDefaultValueProvider(this::defaultOf)
         .registerConverter(Duration.class, Arguments::duration)
         .registerConverter(Receipt.class, Arguments::receipt)
+        .registerConverter(long.class, Arguments::count)
+        .registerConverter(Long.class, Arguments::count)
+        .registerConverter(int.class, Arguments::smallCount)
+        .registerConverter(Integer.class, Arguments::smallCount)
         .setUsageHelpWidth(100)
         .setExecutionStrategy(this::execute)
         .setParameterExceptionHandler(this::misused)
         .setExecutionExceptionHandler((e, command, parsed) -> failed(e, parsed));
     addHelp(commands);
+    return LeadingOptions.moved(arguments, commands.getCommandSpec()).toArray(String[]::new);
   }
 
   /// The shell's keyspace is for keys. The `--keyspace` of a grant must not change with it.
@@ -166,7 +187,18 @@ public final class Cli {
   private final class ForShell implements Commands {
     @Override
     public int run(Console console, Map<String, String> defaults, List<String> arguments) {
-      return new Cli(console, defaults).runChecked(arguments.toArray(String[]::new));
+      return new Cli(console, defaults).runChecked(arguments);
+    }
+
+    @Override
+    public boolean accepts(List<String> arguments) {
+      var cli = new Cli(console);
+      try {
+        cli.commands.parseArgs(cli.prepareFor(arguments));
+        return true;
+      } catch (ParameterException _) {
+        return false;
+      }
     }
 
     @Override
@@ -177,7 +209,8 @@ public final class Cli {
 
   private static void addHelp(CommandLine command) {
     command.addMixin("help", new HelpOption());
-    command.getSubcommands().values().forEach(Cli::addHelp);
+    // A command is listed once for each of its names.
+    command.getSubcommands().values().stream().distinct().forEach(Cli::addHelp);
   }
 
   public int run(String... arguments) {
@@ -186,12 +219,11 @@ public final class Cli {
       console.say("kv: " + unreadable.get());
       return ExitCode.USAGE;
     }
-    return arguments.length == 0 ? runChecked("shell") : runChecked(arguments);
+    return runChecked(List.of(arguments));
   }
 
-  private int runChecked(String... arguments) {
-    prepareFor(arguments[0]);
-    int exitCode = commands.execute(arguments);
+  private int runChecked(List<String> arguments) {
+    int exitCode = commands.execute(prepareFor(arguments));
     try {
       console.flush();
       return exitCode;
@@ -222,7 +254,19 @@ public final class Cli {
   private int misused(ParameterException e, String[] arguments) {
     String command = e.getCommandLine().getCommandSpec().qualifiedName();
     boolean json = List.of(arguments).contains("--json");
-    return report(json, ExitCode.USAGE, "USAGE", message(e) + " (see: " + command + " --help)");
+    return report(json, ExitCode.USAGE, "USAGE", mistake(e) + " (see: " + command + " --help)");
+  }
+
+  private static String mistake(ParameterException e) {
+    if (!(e instanceof UnmatchedArgumentException unmatched)
+        || unmatched.getUnmatched().isEmpty()
+        || e.getCommandLine().getSubcommands().isEmpty()) {
+      return message(e);
+    }
+    String word = Utf8.visible(Utf8.bytes(unmatched.getUnmatched().getFirst()));
+    return word.startsWith("-")
+        ? "the option " + word + " needs a command before it"
+        : "there is no command '" + word + "'";
   }
 
   private int failed(Exception e, ParseResult parsed) {

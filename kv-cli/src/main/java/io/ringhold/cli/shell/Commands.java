@@ -11,5 +11,8 @@ public interface Commands {
   /// @return the exit code
   int run(Console console, Map<String, String> defaults, List<String> arguments);
 
+  /// Whether these are a command and its arguments. Runs nothing.
+  boolean accepts(List<String> arguments);
+
   CommandSpec describe();
 }

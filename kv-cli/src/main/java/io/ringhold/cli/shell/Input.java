@@ -1,8 +1,10 @@
 package io.ringhold.cli.shell;
 
 import io.ringhold.tooling.console.Failure;
+import io.ringhold.tooling.json.Json;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// The syntax of what is typed into the shell.
@@ -11,6 +13,16 @@ final class Input {
       Pattern.compile(
           "(?i)\\s*(\\\\watch\\s+)?(select|insert|upsert|update|explain|delete(?=\\s+(from|--)(\\s|$)|\\s*$))\\b");
   private static final Pattern QUOTED_OR_COMMENT = Pattern.compile("'[^']*'|\"[^\"]*\"|--.*");
+
+  private static final Pattern JSON_STRING =
+      Pattern.compile("\"(?:[^\"\\\\]++|\\\\.)*+\"(?=\\s|$)");
+
+  /// When a word in double quotes is read as a JSON string.
+  enum Escapes {
+    /// Only if it cannot be read as it is, so `"C:\temp\"` keeps its backslashes.
+    IF_NEEDED,
+    ALWAYS
+  }
 
   private Input() {}
 
@@ -25,16 +37,22 @@ final class Input {
 
   /// Quotes group words, and are removed. A word that begins with `{` or `[` keeps its spaces and
   /// quotes up to the closing bracket, so JSON can be typed as it is.
-  static List<String> words(String line) {
+  static List<String> words(String line, Escapes escapes) {
     List<String> words = new ArrayList<>();
+    Matcher string = JSON_STRING.matcher(line);
     for (int at = 0; at < line.length(); at++) {
       char first = line.charAt(at);
-      if (first == '\'' || first == '"') {
+      if (string.region(at, line.length()).lookingAt()
+          && string.group().contains("\\")
+          && (escapes == Escapes.ALWAYS || !endsWord(line, line.indexOf('"', at + 1)))) {
+        words.add(unescaped(string.group(), at));
+        at = string.end();
+      } else if (first == '\'' || first == '"') {
         int end = line.indexOf(first, at + 1);
         if (end < 0) {
           throw Failure.usage("the quote at character %d is not closed".formatted(at + 1));
         }
-        if (end + 1 < line.length() && !Character.isWhitespace(line.charAt(end + 1))) {
+        if (!endsWord(line, end)) {
           throw Failure.usage("put the whole word at character %d in quotes".formatted(at + 1));
         }
         words.add(line.substring(at + 1, end));
@@ -49,6 +67,20 @@ final class Input {
       }
     }
     return words;
+  }
+
+  private static boolean endsWord(String line, int at) {
+    return at + 1 == line.length() || Character.isWhitespace(line.charAt(at + 1));
+  }
+
+  private static String unescaped(String quoted, int at) {
+    try {
+      return ((Json.Text) Json.parse(quoted)).text();
+    } catch (Json.SyntaxException _) {
+      throw Failure.usage(
+          "the word at character %d is not a JSON string; write a backslash twice, or use single quotes"
+              .formatted(at + 1));
+    }
   }
 
   private static int closingBracket(String line, int opening) {

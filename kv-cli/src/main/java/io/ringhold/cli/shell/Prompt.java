@@ -28,7 +28,8 @@ import org.jline.terminal.TerminalBuilder;
 
 /// The shell on a terminal: line editing, history and a pager.
 record Prompt(Session session, Suggestions suggestions, Console console) {
-  private static final Pattern PAGED = Pattern.compile("(?i)\\s*(get|scan|select|help)\\b");
+  private static final Pattern PAGED =
+      Pattern.compile("(?i)\\s*(get|mget|scan|keys|select|help)\\b");
   private static final int PAGED_BYTES_MAX = 4 << 20;
 
   int run() throws IOException {

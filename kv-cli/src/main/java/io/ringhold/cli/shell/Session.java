@@ -6,11 +6,13 @@ import io.ringhold.tooling.console.Failure;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /// Runs what is typed, and remembers the keyspace.
@@ -27,14 +29,17 @@ final class Session {
       info, stats, health                  the cluster
       \\watch COMMAND                       repeats a command every 2 s, until Ctrl-C
       help COMMAND                         its options; the other commands of kv work here too
+      help redis                           SET, KEYS, TTL and the other words of Redis that work
       quit                                 or Ctrl-D\
       """;
 
   private final Commands commands;
   private final Map<String, String> defaults;
+  private final Consumer<String> checkKeyspace;
   private boolean hasQuit;
 
-  Session(Commands commands, Map<String, String> defaults) {
+  Session(Commands commands, Map<String, String> defaults, Consumer<String> checkKeyspace) {
+    this.checkKeyspace = checkKeyspace;
     this.commands = commands;
     this.defaults = new HashMap<>(defaults);
   }
@@ -60,7 +65,8 @@ final class Session {
       if (line.startsWith("\\watch ")) {
         return watch(line.substring(line.indexOf(' ')), console);
       }
-      return dispatch(Input.isSql(line) ? List.of("sql", line) : Input.words(line), console);
+      return dispatch(
+          Input.isSql(line) ? List.of("sql", line) : words(withoutEnd(line, console)), console);
     } catch (Failure e) {
       console.say("kv: " + e.getMessage());
       return e.exitCode();
@@ -69,8 +75,56 @@ final class Session {
     }
   }
 
+  /// People end a command with a semicolon, as they do SQL. It stays where it can be part of a key
+  /// or a value.
+  private String withoutEnd(String line, Console console) {
+    if (!line.endsWith(";") || line.equals(";")) {
+      return line;
+    }
+    try {
+      if (commands.accepts(words(line))) {
+        console.say(
+            "kv: the ; counts as part of the last word, since only SQL ends with one; if you mean that, put the word in quotes");
+        return line;
+      }
+    } catch (Failure _) {
+      // If the semicolon is not the cause, the same failure comes without it.
+    }
+    return line.substring(0, line.length() - 1);
+  }
+
+  /// The words of `kv` for a line. Its own commands win over those of Redis.
+  private List<String> words(String line) {
+    String first = line.split("\\s", 2)[0].toLowerCase(Locale.ROOT);
+    if (!isCommand(first)) {
+      if (RedisWords.form(first).isPresent()) {
+        List<String> words = Input.words(line, Input.Escapes.ALWAYS);
+        return RedisWords.translate(first, words.subList(1, words.size()), keyspace());
+      }
+      RedisWords.advice(first)
+          .ifPresent(advice -> {
+            throw Failure.usage("there is no command '%s'; %s".formatted(first, advice));
+          });
+    }
+    if (line.matches("(?i)scan\\s+\\d.*")) {
+      throw Failure.usage("scan needs no cursor; use scan --prefix P --keys-only --limit N");
+    }
+    List<String> words = new ArrayList<>(Input.words(line, Input.Escapes.IF_NEEDED));
+    words.set(0, verb(words.getFirst()));
+    return words;
+  }
+
+  private boolean isCommand(String verb) {
+    return commands.describe().subcommands().containsKey(verb);
+  }
+
+  private static String verb(String word) {
+    String lower = word.toLowerCase(Locale.ROOT);
+    return ALIASES.getOrDefault(lower, lower);
+  }
+
   private int dispatch(List<String> words, Console console) {
-    String verb = words.getFirst().toLowerCase(Locale.ROOT);
+    String verb = words.getFirst();
     List<String> rest = words.subList(1, words.size());
     if (OUTSIDE.contains(verb)) {
       throw Failure.usage("run kv %s outside of the shell".formatted(verb));
@@ -81,15 +135,21 @@ final class Session {
         if (rest.size() != 1) {
           throw Failure.usage("use takes the name of one keyspace");
         }
+        checkKeyspace.accept(rest.getFirst());
         defaults.put("--keyspace", rest.getFirst());
       }
       case "help" -> {
-        if (!rest.isEmpty()) {
-          return command(rest.getFirst(), List.of("--help"), console);
+        String topic = rest.isEmpty() ? "" : verb(rest.getFirst());
+        if (isCommand(topic)) {
+          return command(topic, List.of("--help"), console);
         }
-        console.line(HELP);
+        console.line(topic.equals("redis") ? RedisWords.HELP : RedisWords.form(topic).orElse(HELP));
       }
       default -> {
+        // Behind an option, a command that belongs outside could slip through.
+        if (verb.startsWith("-") && !verb.equals("-h")) {
+          throw Failure.usage("in the shell, options come after the command");
+        }
         return command(verb, rest, console);
       }
     }
@@ -98,10 +158,7 @@ final class Session {
 
   private int command(String verb, List<String> rest, Console console) {
     int exitCode =
-        commands.run(
-            console,
-            defaults,
-            Stream.concat(Stream.of(ALIASES.getOrDefault(verb, verb)), rest.stream()).toList());
+        commands.run(console, defaults, Stream.concat(Stream.of(verb), rest.stream()).toList());
     // Into a pipe, get writes the bare value. Here the next answer follows it.
     if (verb.equals("get")
         && exitCode == ExitCode.OK

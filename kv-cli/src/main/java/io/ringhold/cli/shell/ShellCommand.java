@@ -1,18 +1,18 @@
 package io.ringhold.cli.shell;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 
 import io.ringhold.cli.options.Connection;
+import io.ringhold.cli.options.KeyspaceOption;
+import io.ringhold.client.Keyspace;
+import io.ringhold.client.KvException;
 import io.ringhold.tooling.console.Console;
-import io.ringhold.tooling.console.ExitCode;
 import io.ringhold.tooling.console.Failure;
-import io.ringhold.tooling.console.Utf8;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
+import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -30,10 +30,13 @@ import picocli.CommandLine.Spec;
       "The options below apply to every line."
     })
 public final class ShellCommand implements Callable<Integer> {
+  private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(2);
+
   private final Console console;
   private final Commands commands;
 
   @Spec private @Nullable CommandSpec spec;
+  @Mixin private final KeyspaceOption keyspace = new KeyspaceOption();
   @Mixin private final Connection connection;
 
   public ShellCommand(Console console, Commands commands) {
@@ -48,7 +51,10 @@ public final class ShellCommand implements Callable<Integer> {
     for (var option : requireNonNull(spec).commandLine().getParseResult().matchedOptions()) {
       defaults.put(option.longestName(), String.join(",", option.stringValues()));
     }
-    var session = new Session(commands, defaults);
+    if (defaults.containsKey("--keyspace")) {
+      checkKeyspace(keyspace.name());
+    }
+    var session = new Session(commands, defaults, this::checkKeyspace);
     Console inner =
         console.with(
             new InputStream() {
@@ -67,7 +73,7 @@ public final class ShellCommand implements Callable<Integer> {
         isTyped()
             ? new Prompt(session, new Suggestions(commands.describe(), connection, session), inner)
                 .run()
-            : script(session, inner));
+            : new Script(session, inner).run(console.in()));
   }
 
   private boolean isTyped() {
@@ -75,32 +81,22 @@ public final class ShellCommand implements Callable<Integer> {
         && Optional.ofNullable(System.console()).filter(java.io.Console::isTerminal).isPresent();
   }
 
-  private int script(Session session, Console inner) throws IOException {
-    var lines = new BufferedReader(new InputStreamReader(console.in(), ISO_8859_1));
-    String input = "";
-    int number = 0;
-    while (!session.hasQuit() && lines.readLine() instanceof String bytes) {
-      number++;
-      String line = Utf8.text(bytes.getBytes(ISO_8859_1));
-      if (line == null) {
-        throw Failure.usage("line %d is not UTF-8; the lines before it were run".formatted(number));
+  /// A script is only warned, since a later line may create the keyspace.
+  private void checkKeyspace(String name) {
+    List<String> names;
+    try (var client = connection.open(CHECK_TIMEOUT)) {
+      names = client.admin().cluster().known().keyspaces().stream().map(Keyspace::name).toList();
+    } catch (KvException _) {
+      return; // Keys can be used without the right to list keyspaces, and without the meta group.
+    }
+    if (!name.isEmpty() && !names.contains(name)) {
+      String message =
+          "there is no keyspace '%s', only %s; keyspace create makes one"
+              .formatted(name, String.join(", ", names));
+      if (isTyped()) {
+        throw Failure.refused(message);
       }
-      input += line + "\n";
-      if (Input.isComplete(input)) {
-        int exitCode = session.run(input, inner);
-        if (exitCode != ExitCode.OK) {
-          throw Failure.of(
-              exitCode, "stopped at line %d; the lines before it were run".formatted(number));
-        }
-        input = "";
-      }
+      console.say("kv: " + message);
     }
-    if (!input.isEmpty()) {
-      throw Failure.usage("the last statement has no semicolon, and was not run");
-    }
-    if (number == 0) {
-      throw Failure.usage("there is no command, and none came on stdin (see: kv --help)");
-    }
-    return ExitCode.OK;
   }
 }

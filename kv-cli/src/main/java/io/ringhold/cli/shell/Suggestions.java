@@ -54,9 +54,13 @@ record Suggestions(CommandSpec root, Connection connection, Session session)
   private Stream<String> words(ParsedLine line) {
     List<String> before = line.words().subList(0, line.wordIndex());
     if (before.isEmpty()) {
-      return Stream.of(root.subcommands().keySet(), Session.ALIASES.keySet(), OWN_WORDS)
+      return Stream.of(
+              root.subcommands().keySet(),
+              Session.ALIASES.keySet(),
+              OWN_WORDS,
+              RedisWords.verbs().toList())
           .flatMap(Collection::stream)
-          .filter(word -> !Session.OUTSIDE.contains(word));
+          .filter(word -> !Session.OUTSIDE.contains(word) && !word.startsWith("-"));
     }
     CommandSpec command = command(before);
     if (line.word().startsWith("-")) {

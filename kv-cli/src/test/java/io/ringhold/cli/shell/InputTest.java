@@ -9,9 +9,12 @@ import org.junit.jupiter.api.Test;
 class InputTest {
   @Test
   void jsonAndTagsNeedNoQuotes() {
-    assertThat(Input.words("put {user}/1  {\"a\": [\"} \\\"\"]} '--x y' \"\""))
+    assertThat(
+            Input.words(
+                "put {user}/1  {\"a\": [\"} \\\"\"]} '--x y' \"\"", Input.Escapes.IF_NEEDED))
         .containsExactly("put", "{user}/1", "{\"a\": [\"} \\\"\"]}", "--x y", "");
-    assertThatThrownBy(() -> Input.words("put k {\"a\": 1")).hasMessageContaining("not closed");
+    assertThatThrownBy(() -> Input.words("put k {\"a\": 1", Input.Escapes.IF_NEEDED))
+        .hasMessageContaining("not closed");
   }
 
   @Test

@@ -1,0 +1,149 @@
+package io.ringhold.cli.shell;
+
+import io.ringhold.tooling.console.Failure;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Translates the commands of Redis into those of `kv`, or names what to use instead.
+final class RedisWords {
+  private static final List<String> FORMS =
+      List.of(
+          "SET KEY VALUE [EX SECONDS | PX MS] [NX]",
+          "SETNX KEY VALUE",
+          "SETEX KEY SECONDS VALUE",
+          "UNLINK KEY",
+          "MGET KEY...",
+          "EXISTS KEY...",
+          "KEYS PREFIX*",
+          "DBSIZE",
+          "TTL KEY",
+          "PTTL KEY",
+          "EXPIRE KEY SECONDS",
+          "PEXPIRE KEY MS",
+          "PERSIST KEY",
+          "INCR KEY",
+          "DECR KEY",
+          "INCRBY KEY N",
+          "DECRBY KEY N",
+          "PING");
+  static final String HELP = String.join("\n", FORMS);
+
+  private RedisWords() {}
+
+  static Stream<String> verbs() {
+    return FORMS.stream().map(RedisWords::verbOf);
+  }
+
+  /// How a command is written, if it is one that is translated.
+  static Optional<String> form(String verb) {
+    return FORMS.stream().filter(form -> verbOf(form).equals(verb)).findFirst();
+  }
+
+  private static String verbOf(String form) {
+    return form.split(" ", 2)[0].toLowerCase(Locale.ROOT);
+  }
+
+  /// @param verb one that has a [#form]
+  static List<String> translate(String verb, List<String> rest, String keyspace) {
+    String table = '"' + keyspace + '"';
+    if (verb.equals("set") && rest.size() >= 2) {
+      return set(rest);
+    }
+    if (Set.of("mget", "exists").contains(verb) && !rest.isEmpty()) {
+      return sql(
+          "SELECT " + (verb.equals("mget") ? "key, value" : "COUNT(*)") + " FROM " + table, rest);
+    }
+    String key = rest.isEmpty() ? "" : rest.getFirst();
+    String expire = "UPDATE " + table + " SET expires_at = ";
+    return switch (verb + "/" + rest.size()) {
+      case "setnx/2" -> set(List.of(key, rest.get(1), "NX"));
+      case "setex/3" -> set(List.of(key, rest.get(2), "EX", rest.get(1)));
+      case "unlink/1" -> List.of("del", "--", key);
+      case "keys/1" -> keys(key);
+      case "dbsize/0" -> List.of("sql", "SELECT COUNT(*) FROM " + table);
+      case "ttl/1" ->
+          sql("SELECT COALESCE((expires_at - NOW() + 500) / 1000, -1) AS ttl FROM " + table, rest);
+      case "pttl/1" -> sql("SELECT COALESCE(expires_at - NOW(), -1) AS pttl FROM " + table, rest);
+      case "expire/2" -> sql(expire + "NOW() + 1000 * " + time(rest.get(1)), List.of(key));
+      case "pexpire/2" -> sql(expire + "NOW() + " + time(rest.get(1)), List.of(key));
+      case "persist/1" -> sql(expire + "NULL", rest);
+      case "incr/1" -> List.of("increment", "--", key, "1");
+      case "decr/1" -> List.of("increment", "--", key, "-1");
+      case "incrby/2" -> List.of("increment", "--", key, rest.get(1));
+      case "decrby/2" ->
+          List.of("increment", "--", key, ("-" + rest.get(1)).replaceFirst("^--", ""));
+      case "ping/0" -> List.of("status");
+      default -> throw Failure.usage("nothing was run; write " + form(verb).orElseThrow());
+    };
+  }
+
+  private static List<String> set(List<String> words) {
+    var put = new ArrayList<>(List.of("put"));
+    for (var options = words.listIterator(2); options.hasNext(); ) {
+      String option = options.next();
+      put.add(
+          switch (option.toUpperCase(Locale.ROOT)) {
+            case "NX" -> "--if-absent";
+            case "EX" -> "--ttl=" + time(options.hasNext() ? options.next() : "") + "s";
+            case "PX" -> "--ttl=" + time(options.hasNext() ? options.next() : "") + "ms";
+            default ->
+                throw Failure.usage(
+                    "nothing was run; after its value SET takes EX, PX and NX, but not '%s' (see: help put)"
+                        .formatted(option));
+          });
+    }
+    put.addAll(List.of("--", words.get(0), words.get(1)));
+    return put;
+  }
+
+  private static List<String> keys(String pattern) {
+    if (!pattern.matches("[^*?\\[\\\\]*\\*")) {
+      throw Failure.usage(
+          "KEYS takes only PREFIX*; for other patterns use SELECT key FROM ... WHERE key LIKE '%text%';");
+    }
+    return List.of("scan", "--keys-only", "--prefix", pattern.replace("*", ""));
+  }
+
+  private static String time(String word) {
+    if (!word.matches("[1-9]\\d{0,12}")) {
+      throw Failure.usage(
+          "nothing was run; the time must be a whole number above 0, not '" + word + "'");
+    }
+    return word;
+  }
+
+  private static List<String> sql(String start, List<String> keys) {
+    return List.of(
+        "sql",
+        keys.stream()
+            .map(key -> "'" + key.replace("'", "''") + "'")
+            .collect(Collectors.joining(", ", start + " WHERE key IN (", ")")));
+  }
+
+  /// For a command that has no translation with the same meaning.
+  static Optional<String> advice(String verb) {
+    return Optional.ofNullable(
+        switch (verb) {
+          case "mset", "msetnx", "multi", "exec" -> "use batch FILE, which applies all or nothing";
+          case "getset", "getdel", "append", "rename" ->
+              "use get --json, and then put or del with --if-version";
+          case "hset", "hmset", "hincrby", "hdel" ->
+              "put a JSON object, and use UPDATE ... SET member = 1 WHERE key = 'a';";
+          case "hget", "hmget", "hgetall" -> "use get, or SELECT member FROM ... WHERE key = 'a';";
+          case "sadd", "srem", "smembers" ->
+              "use add, remove and get in an AVAILABLE keyspace of sets, or one key for each element";
+          case "lpush", "rpush", "lpop", "rpop", "lrange", "zadd", "zrange" ->
+              "use one key for each element, and scan --prefix, which sorts them";
+          case "publish", "subscribe", "psubscribe", "monitor" -> "use put and watch";
+          case "flushdb", "flushall" -> "use DELETE FROM ... WHERE TRUE; or keyspace drop";
+          case "save", "bgsave" -> "use export FILE, or kv backup create";
+          case "auth" -> "start kv with --user and --password-file";
+          default -> null;
+        });
+  }
+}
