@@ -1,7 +1,7 @@
 package io.ringhold.cli;
 
 import io.ringhold.tooling.console.Console;
-import io.ringhold.tooling.json.Json;
+import java.io.OutputStream;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
@@ -12,10 +12,28 @@ public final class Main {
   public static void main(String[] args) {
     // Libraries log what they then also throw, with stack traces; people get one line from Cli.
     Logger.getLogger("").setLevel(Level.OFF);
-    if (System.getenv("KV_AOT") != null) {
-      // The command that trains the AOT cache prints no JSON, and Jackson takes 25 ms to load.
-      var _ = Json.object().with("text", "").with("number", 0).toString();
+    leaveOutUnusedParts();
+    Console console = Console.ofProcess();
+    if (console.environment().getOrDefault("KV_AOT", "").startsWith("-XX:AOTCacheOutput")) {
+      rehearse(console);
     }
-    System.exit(new Cli(Console.ofProcess()).run(args));
+    int exitCode = new Cli(console).run(args);
+    NetworkThreads.end();
+    System.exit(exitCode);
+  }
+
+  private static void leaveOutUnusedParts() {
+    // Netty would unpack its library for epoll into a temporary file at each start.
+    System.setProperty("io.grpc.netty.shaded.io.netty.transport.noNative", "true");
+    // For each command, picocli would look for Groovy and for converters of dates.
+    System.setProperty("picocli.disable.closures", "true");
+    System.setProperty("picocli.converters.excludes", "java.(sql|time).*");
+  }
+
+  /// The AOT cache holds only what its one training run has loaded.
+  private static void rehearse(Console console) {
+    Console silent = console.with(console.in(), OutputStream.nullOutputStream());
+    new Cli(silent).run("get", "greeting");
+    new Cli(silent).run("scan", "--limit", "1", "--json");
   }
 }
