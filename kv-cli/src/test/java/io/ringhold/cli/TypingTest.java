@@ -1,0 +1,153 @@
+package io.ringhold.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Commands as people type them, as arguments and in the shell.
+class TypingTest {
+  @AutoClose private final FakeServer server;
+
+  private record Run(int exitCode, String out, String err) {}
+
+  TypingTest() throws IOException {
+    server = new FakeServer();
+  }
+
+  private Run kv(byte[] stdin, String... arguments) {
+    var recording = Consoles.recording(Map.of("RINGHOLD_ENDPOINTS", server.endpoint()), stdin);
+    int exitCode = new Cli(recording.console()).run(arguments);
+    assertThat(recording.err()).doesNotContain("Exception");
+    return new Run(exitCode, recording.out(), recording.err());
+  }
+
+  private Run kv(String line) {
+    return kv(new byte[0], line.replace("NODE", server.endpoint()).split(" ", -1));
+  }
+
+  private Run shell(String script) {
+    return kv(script.getBytes(UTF_8));
+  }
+
+  @Test
+  void optionsMayComeBeforeTheCommand() {
+    assertThat(kv("--endpoints http://NODE/ --timeout=1min put -- a --json").out())
+        .startsWith("OK");
+    assertThat(kv("--keyspace put get a --bounded 2s")).isEqualTo(new Run(0, "--json", ""));
+    assertThat(kv("--json scan --limit 1,000").out()).startsWith("{\"key\":\"a\"");
+    assertThat(kv("--json keyspace --endpoints NODE list")).isEqualTo(kv("keyspace list --json"));
+    assertThat(kv("--help get")).isEqualTo(kv("get --help"));
+    assertThat(kv("get a".getBytes(UTF_8), "--json", "--keyspace", "default").out())
+        .startsWith("{");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "--timeout 1s nope, there is no command 'nope'",
+    "keyspace nope, there is no command 'nope'",
+    "--if-absent put a 1, --if-absent needs a command before it",
+    "--endpoints, Missing required parameter",
+    "put a 1 --endpoints https://NODE, needs --cacert",
+    "put a 1 --ttl 1M, two ways",
+    "get a --r 3000M, too large",
+    "user limit ada --bytes 1x, not a size",
+    "completion fish, bash and zsh"
+  })
+  void aMistakeIsNamedAndChangesNothing(String line, String message) {
+    Run run = kv(line);
+    assertThat(run.err()).contains(message);
+    assertThat(run.exitCode()).isEqualTo(2);
+    assertThat(server.entries).isEmpty();
+  }
+
+  @Test
+  void theVersionIsAnOptionAndACommand() {
+    assertThat(kv("--version").out()).startsWith("kv ").isEqualTo(kv("version").out());
+    assertThat(kv("--json --version").out()).startsWith("{\"version\":");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "keys, keyspace",
+    "--timeout 1s keyspace cr, create",
+    "put a --tt, --ttl",
+    "--cacert ge, ''"
+  })
+  void bashCompletes(String typed, String offered) throws IOException {
+    String tab =
+        "COMP_WORDS=(kv %s); COMP_CWORD=$((${#COMP_WORDS[@]} - 1)); _kv; echo \"${COMPREPLY[*]}\""
+            .formatted(typed);
+    var bash = new ProcessBuilder("bash", "-c", kv("completion bash").out() + tab);
+    assertThat(bash.start().getInputStream()).asString(UTF_8).isEqualTo(offered + "\n");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+  void aScriptMayHaveAByteOrderMark(String charset) {
+    for (String mark : List.of("\ufeff", "")) {
+      assertThat(kv((mark + "put é 🐀\r\nget é\r\n").getBytes(Charset.forName(charset))).out())
+          .endsWith("\n🐀\n");
+    }
+  }
+
+  @Test
+  void aScriptRunsUpToItsFirstWrongByte() {
+    assertThat(kv("put a 1\nput b é\n".getBytes(Charset.forName("windows-1252"))).err())
+        .contains("line 2 is not UTF-8");
+    assertThat(server.entries).hasSize(1);
+  }
+
+  @Test
+  void backslashesStayUnlessAQuoteIsEscaped() {
+    shell(
+        """
+        put said "say \\"hi\\"\\n"
+        put "C:\\temp\\" "C:\\new"
+        SET redis "a\\nb"
+        """);
+    assertThat(server.value("said")).asString(UTF_8).isEqualTo("say \"hi\"\n");
+    assertThat(server.value("C:\\temp\\")).asString(UTF_8).isEqualTo("C:\\new");
+    assertThat(server.value("redis")).asString(UTF_8).isEqualTo("a\nb");
+    assertThat(shell("SET a \"\\xff\"").err()).contains("not a JSON string");
+  }
+
+  @Test
+  void aSemicolonEndsACommandUnlessItCanBeData() {
+    assertThat(
+            shell(
+                    "use default;\nput a '1';\nput b 2 ;\nput c '3;'\nscan --limit 5;\nkeyspace list;\nquit;")
+                .err())
+        .isEmpty();
+    assertThat(shell("put d 4;").err()).contains("part of the last word");
+    assertThat(kv("scan").out()).isEqualTo("a\t1\nb\t2\nc\t3;\nd\t4;\n");
+  }
+
+  @Test
+  void theShellKnowsTheWordsOfRedis() {
+    assertThat(shell("SET a_1 -x EX 60\nset ab 2\nGET a_1\nKEYS a_*\nKEYS *;").out())
+        .endsWith("\n-x\na_1\na_1\nab\n");
+    assertThat(shell("MSET a 1 b 2").err()).contains("use batch");
+    assertThat(shell("SCAN 0 MATCH a*").err()).contains("--prefix");
+    assertThat(shell("help TTL").out()).containsIgnoringCase("ttl");
+  }
+
+  @Test
+  void aScriptMayUseAKeyspaceBeforeItCreatesIt() {
+    assertThat(shell("use later\nkeyspace create later").exitCode()).isZero();
+  }
+
+  @Test
+  void theNetworkThreadsCanBeFoundAtExit() {
+    kv("get a");
+    assertThat(NetworkThreads.find()).isPresent();
+  }
+}
