@@ -161,4 +161,9 @@ class FilesTest {
     assertThat(kv("\ufeff{}", "put a --file -").err()).contains("byte order mark of UTF-8");
     assertThat(server.value("a")).hasSize(5);
   }
+
+  @Test
+  void columnsThatWouldLoadAsWholeValuesAreRefused() {
+    assertThat(kv("", "export --format csv --columns value,ttl").err()).contains("not for members");
+  }
 }

@@ -150,4 +150,14 @@ class TypingTest {
     kv("get a");
     assertThat(NetworkThreads.find()).isPresent();
   }
+
+  @Test
+  void getFindsTheKeyThatSetWrote() {
+    assertThat(shell("SET \"a\\\\b\" found\nGET \"a\\\\b\"").out()).endsWith("found\n");
+  }
+
+  @Test
+  void theNameOfAKeyspaceDoesNotBecomeSql() {
+    assertThat(shell("use 'default\" SET n = 1 --'\nPERSIST a").err()).contains("nothing was run");
+  }
 }

@@ -82,7 +82,7 @@ final class Diagnosis {
           Verdict.STRANGER,
           "NOT_RINGHOLD",
           address
-              + " answers, but is not a Ringhold node's gRPC port. That is 7400 by default, 200 below the port of HTTP and the console",
+              + " answers, but is not a Ringhold node's gRPC port. By default gRPC uses 7400, and HTTP and the console use 7600",
           thrown);
     }
     if (!sent) {

@@ -1,12 +1,14 @@
 package io.ringhold.cli.bulk;
 
 import io.ringhold.cli.csv.Cell;
+import io.ringhold.cli.records.RecordForm;
 import io.ringhold.tooling.console.Failure;
 import io.ringhold.tooling.console.Utf8;
 import io.ringhold.tooling.json.Json;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -25,6 +27,15 @@ final class TableForm {
   TableForm(List<String> columns) {
     members =
         columns.stream().map(String::strip).filter(name -> !name.equals("key")).distinct().toList();
+    List<String> names = members.stream().map(name -> name.toLowerCase(Locale.ROOT)).toList();
+    boolean looksLikeRecords =
+        (names.contains("value") || names.contains("value_base64"))
+            && names.stream()
+                .allMatch(name -> RecordForm.MEMBERS.contains(name) || name.equals("version"));
+    if (looksLikeRecords || names.contains("key")) {
+      throw Failure.usage(
+          "kv load would take these --columns for whole keys or values, not for members; nothing was written; leave --columns out, or rename them with kv sql --format csv");
+    }
   }
 
   List<String> header() {

@@ -120,7 +120,7 @@ public final class PutCommand implements Callable<Integer> {
       Encoding encoding = Encoding.of(content);
       if (encoding.markBytes() > 0 && !connection.json()) {
         console.say(
-            "kv: %s begins with the byte order mark of %s, which stays in the value, so SQL cannot read it as JSON; if it should, save the file as UTF-8 without the mark"
+            "kv: %s begins with the byte order mark of %s, which is stored too. To query the value as JSON, save the file as UTF-8 without the mark"
                 .formatted(in.name(), encoding.charset()));
       }
       return content;

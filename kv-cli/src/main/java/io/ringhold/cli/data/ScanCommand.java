@@ -61,16 +61,18 @@ public final class ScanCommand implements Callable<Integer> {
     try (var client = connection.open();
         var scan = level.scan(client, keyspace.name(), range)) {
       while (scan.hasNext()) {
-        print(scan.next());
+        Entry entry = scan.next();
+        print(entry, scan.isLeased(entry));
       }
     }
     return ExitCode.OK;
   }
 
-  private void print(Entry entry) {
+  private void print(Entry entry, boolean leased) {
     if (connection.json()) {
-      console.line(
-          keysOnly ? RecordForm.of(entry.key()).with("version", entry.version()) : json(entry));
+      Json.Struct record =
+          keysOnly ? RecordForm.of(entry.key()).with("version", entry.version()) : json(entry);
+      console.line(leased ? record.with("leased", true) : record);
     } else {
       String key = Utf8.visible(entry.key());
       if (keysOnly) {

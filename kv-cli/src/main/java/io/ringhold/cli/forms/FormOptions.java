@@ -86,7 +86,8 @@ public final class FormOptions {
       throw Failure.usage(
           "--separator, --columns and --text are for CSV and TSV, and this file is read as JSON");
     }
-    Maps maps = form.equals("map") ? Maps.ALWAYS : rows.isAskedFor() ? Maps.NEVER : Maps.IF_EVIDENT;
+    Maps maps =
+        form.equals("map") ? Maps.ALWAYS : rows.fitsRecords() ? Maps.IF_EVIDENT : Maps.NEVER;
     return new JsonSource(text, maps, rows, clock, notices);
   }
 

@@ -31,7 +31,10 @@ record Header(char separator, long line, List<String> names) {
             .orElseThrow(() -> missing(head, rows, keyColumns));
     for (Header above : rows) {
       if (above.separator == header.separator && above.line < header.line) {
-        if (above.line == header.line - 1 && above.width() >= header.width()) {
+        boolean hasRowsOfItsOwn =
+            keyColumns.stream().allMatch(above::has)
+                && rows.stream().anyMatch(row -> row.line > above.line && row.line < header.line);
+        if (hasRowsOfItsOwn || (above.line == header.line - 1 && above.width() >= header.width())) {
           throw new MalformedException(
               "the header is in line %d, and the line above it could be data; make the header the first line"
                   .formatted(header.line));

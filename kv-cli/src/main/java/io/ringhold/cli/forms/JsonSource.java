@@ -74,6 +74,10 @@ final class JsonSource implements Source {
     if (form == null) {
       form = formOf(lower);
     }
+    if (form == Form.OWN && OwnForm.isLeased(lower)) {
+      notices.countLeased();
+      return List.of();
+    }
     return switch (form) {
       case OWN -> renamed(OwnForm.parse(lower, clock.instant()));
       case ETCD -> renamed(ForeignForm.etcd(lower, notices));

@@ -26,7 +26,7 @@ public final class Notices {
     return List.copyOf(byTopic.values());
   }
 
-  /// How many keys were left out because a lease or a lock of another store holds them.
+  /// How many keys were left out because a lease or a lock holds them.
   public long leased() {
     return leased;
   }

@@ -21,6 +21,7 @@ final class OwnForm {
 
   static boolean fits(Json.Struct object) {
     return isPosition(object)
+        || isLeased(object)
         || isOfGet(object)
         || RecordForm.MEMBERS.containsAll(bare(object).members().keySet());
   }
@@ -87,6 +88,11 @@ final class OwnForm {
       record.members().remove("key");
       RecordForm.with(record, "key", Keys.ofLong(Long.parseLong(literal)));
     }
+  }
+
+  /// Loaded without its lease, a lock would be held for ever.
+  static boolean isLeased(Json.Struct object) {
+    return new Json.Flag(true).equals(object.get("leased")) && object.get("version") != null;
   }
 
   private static boolean isOfGet(Json.Struct object) {

@@ -54,6 +54,9 @@ final class TableSource implements Source {
             && names.stream()
                 .allMatch(name -> RecordForm.MEMBERS.contains(name) || name.equals("version"));
     hasRecords = rows.fitsRecords() && hasValue && allOurs;
+    if (hasRecords && names.contains("version")) {
+      notices.add("the column version is not stored; each key gets a new version");
+    }
     // Either a value beside unknown columns, or only keys, whose values an object would replace.
     if (!rows.isAskedFor() && hasValue != allOurs) {
       throw new MalformedException(

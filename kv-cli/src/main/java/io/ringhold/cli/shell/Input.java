@@ -21,7 +21,8 @@ final class Input {
   enum Escapes {
     /// Only if it cannot be read as it is, so `"C:\temp\"` keeps its backslashes.
     IF_NEEDED,
-    ALWAYS
+    /// Always, but not the key: `get` and `del` must find it by the same word.
+    AFTER_THE_KEY
   }
 
   private Input() {}
@@ -44,7 +45,8 @@ final class Input {
       char first = line.charAt(at);
       if (string.region(at, line.length()).lookingAt()
           && string.group().contains("\\")
-          && (escapes == Escapes.ALWAYS || !endsWord(line, line.indexOf('"', at + 1)))) {
+          && ((escapes == Escapes.AFTER_THE_KEY && words.size() > 1)
+              || !endsWord(line, line.indexOf('"', at + 1)))) {
         words.add(unescaped(string.group(), at));
         at = string.end();
       } else if (first == '\'' || first == '"') {

@@ -50,7 +50,11 @@ final class RedisWords {
 
   /// @param verb one that has a [#form]
   static List<String> translate(String verb, List<String> rest, String keyspace) {
-    String table = '"' + keyspace + '"';
+    if (keyspace.contains("\"")) {
+      throw Failure.usage(
+          "nothing was run; no keyspace has a quote in its name; choose another with use");
+    }
+    String table = '"' + (keyspace.isEmpty() ? "default" : keyspace) + '"';
     if (verb.equals("set") && rest.size() >= 2) {
       return set(rest);
     }

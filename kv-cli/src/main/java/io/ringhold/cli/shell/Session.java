@@ -83,8 +83,10 @@ final class Session {
     }
     try {
       if (commands.accepts(words(line))) {
-        console.say(
-            "kv: the ; counts as part of the last word, since only SQL ends with one; if you mean that, put the word in quotes");
+        if (!defaults.containsKey("--json") && !words(line).contains("--json")) {
+          console.say(
+              "kv: the ; was kept as part of the last word. Only SQL needs one. Quote the word to hide this warning");
+        }
         return line;
       }
     } catch (Failure _) {
@@ -98,7 +100,10 @@ final class Session {
     String first = line.split("\\s", 2)[0].toLowerCase(Locale.ROOT);
     if (!isCommand(first)) {
       if (RedisWords.form(first).isPresent()) {
-        List<String> words = Input.words(line, Input.Escapes.ALWAYS);
+        List<String> words =
+            Input.words(
+                line,
+                first.startsWith("set") ? Input.Escapes.AFTER_THE_KEY : Input.Escapes.IF_NEEDED);
         return RedisWords.translate(first, words.subList(1, words.size()), keyspace());
       }
       RedisWords.advice(first)

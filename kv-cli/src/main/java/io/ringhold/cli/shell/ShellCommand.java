@@ -81,8 +81,11 @@ public final class ShellCommand implements Callable<Integer> {
         && Optional.ofNullable(System.console()).filter(java.io.Console::isTerminal).isPresent();
   }
 
-  /// A script is only warned, since a later line may create the keyspace.
+  /// A script is not checked, since a later line may create the keyspace.
   private void checkKeyspace(String name) {
+    if (!isTyped()) {
+      return;
+    }
     List<String> names;
     try (var client = connection.open(CHECK_TIMEOUT)) {
       names = client.admin().cluster().known().keyspaces().stream().map(Keyspace::name).toList();
@@ -90,13 +93,9 @@ public final class ShellCommand implements Callable<Integer> {
       return; // Keys can be used without the right to list keyspaces, and without the meta group.
     }
     if (!name.isEmpty() && !names.contains(name)) {
-      String message =
+      throw Failure.refused(
           "there is no keyspace '%s', only %s; keyspace create makes one"
-              .formatted(name, String.join(", ", names));
-      if (isTyped()) {
-        throw Failure.refused(message);
-      }
-      console.say("kv: " + message);
+              .formatted(name, String.join(", ", names)));
     }
   }
 }
