@@ -14,6 +14,7 @@ import io.ringhold.server.failure.Errors;
 import io.ringhold.server.shard.StorageKeys;
 import io.ringhold.server.time.Time;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +37,7 @@ public final class Gate {
   /// @param answerBytes are charged afterwards
   <T> T pass(Identity who, Use use, long bytes, Attempt<T> work, ToLongFunction<T> answerBytes) {
     enter(who, use);
-    T answer = count(who, List.of(use), bytes, work).orThrow();
+    T answer = count(who, List.of(use), () -> bytes, work).orThrow();
     usage.charge(who, 0, () -> answerBytes.applyAsLong(answer));
     return answer;
   }
@@ -99,8 +100,8 @@ public final class Gate {
   }
 
   /// Charges for what was permitted and admitted, does it, and logs how it ended.
-  <T> Result<T> count(Identity who, List<Use> uses, long bytes, Attempt<T> work) {
-    usage.charge(who, uses.size(), () -> bytes);
+  <T> Result<T> count(Identity who, List<Use> uses, LongSupplier bytes, Attempt<T> work) {
+    usage.charge(who, uses.size(), bytes);
     Result<T> result = null;
     try {
       result = Result.of(work);

@@ -125,7 +125,7 @@ public record Requests(
 
   private Result<Write.Done> count(
       Caller caller, Command.Write command, Attempt<Outcome.Written> work) {
-    long bytes = command.operations().stream().mapToLong(Limits::bytes).sum();
+    LongSupplier bytes = () -> command.operations().stream().mapToLong(Limits::bytes).sum();
     return gate.count(caller.who(), Use.of(command), bytes, () -> Write.Done.of(work.make()));
   }
 

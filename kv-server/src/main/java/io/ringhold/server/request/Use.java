@@ -1,5 +1,6 @@
 package io.ringhold.server.request;
 
+import com.google.common.collect.Lists;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
 import io.ringhold.server.cluster.Keyspace;
@@ -46,8 +47,9 @@ record Use(
         operation.condition() instanceof Condition.IfHeld fence ? fence.lease() : null);
   }
 
+  /// A view, since nobody looks at the uses of a caller that is trusted.
   static List<Use> of(Command.Write write) {
-    return write.operations().stream().map(Use::of).toList();
+    return Lists.transform(write.operations(), Use::of);
   }
 
   /// An end outside of the keyspace of the start is the end of that keyspace.

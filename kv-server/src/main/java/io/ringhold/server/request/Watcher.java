@@ -188,7 +188,7 @@ public final class Watcher {
   }
 
   private <T> T count(long bytes, Attempt<T> work) {
-    return requests.gate().count(caller.who(), List.of(use), bytes, work).orThrow();
+    return requests.gate().count(caller.who(), List.of(use), () -> bytes, work).orThrow();
   }
 
   /// The shards take turns, so a busy one does not starve the others.
