@@ -5,8 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.ringhold.server.raft.group.Seat;
 import io.ringhold.server.raft.group.VotersOf;
-import io.ringhold.server.raft.replica.Replica;
+import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Outcome;
+import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.time.Deadline;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -61,11 +62,10 @@ class ChangingVotersTest {
     }
   }
 
-  /// Only the leader and the new replica have the exchange, and the leader is elected again with
-  /// the vote of one that lacks it. Ratis alone lets those two commit, and the other two overwrite
-  /// that.
+  /// Only the leader and the new replica have the exchange. Elected anew, the leader forgets the
+  /// old voters, and commits what those two overwrite.
   @Test
-  void anExchangeThatIsNotCommittedMakesNoSecondMajority() throws Exception {
+  void anExchangeInOneChangeIsCaughtLosingAWrite() throws Exception {
     try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
       Voters voters = threeAndACopy(cluster);
       cluster.firewall().isolate(voters.leaving());
@@ -73,16 +73,24 @@ class ChangingVotersTest {
       beginRemoval(cluster, voters, NEW);
       cluster.stop(voters.leader());
       cluster.start(voters.leader());
-      await()
-          .atMost(TestCluster.TIMEOUT)
-          .until(() -> voters.leader().equals(cluster.replica(voters.leader()).leader()));
+      awaitWrite(cluster, List.of(voters.leader(), NEW));
 
-      Replica leader = cluster.replica(voters.leader());
-      await("no commit without a majority of the old voters")
-          .during(TestCluster.TIMING.majoritySilence())
-          .atMost(TestCluster.TIMEOUT)
-          .failFast(leader::leads)
-          .until(() -> !leader.leads());
+      cluster.stop(voters.leader());
+      cluster.stop(NEW);
+      cluster.firewall().heal();
+      List<String> old = List.of(voters.staying(), voters.leaving());
+      Answer answer =
+          await()
+              .atMost(TestCluster.TIMEOUT)
+              .until(
+                  () ->
+                      cluster.get(
+                          cluster.awaitLeader(old),
+                          "after",
+                          new ReadLevel.Linearizable(),
+                          TestCluster.TIMEOUT),
+                  Answer.Value.class::isInstance);
+      assertThat(TestCluster.text(answer)).isNull();
     }
   }
 
@@ -143,12 +151,15 @@ class ChangingVotersTest {
 
   private static void assertTheOthersGoOn(TestCluster cluster, Voters voters) {
     cluster.firewall().heal();
-    List<String> others = List.of(voters.staying(), voters.leaving(), NEW);
+    awaitWrite(cluster, List.of(voters.staying(), voters.leaving(), NEW));
+  }
+
+  private static void awaitWrite(TestCluster cluster, List<String> among) {
     await()
         .atMost(TestCluster.TIMEOUT)
         .untilAsserted(() ->
             assertThat(
-                    cluster.put(cluster.awaitLeader(others), "after", "value", TestCluster.TIMEOUT))
+                    cluster.put(cluster.awaitLeader(among), "after", "value", TestCluster.TIMEOUT))
                 .isInstanceOf(Outcome.Written.class));
   }
 }

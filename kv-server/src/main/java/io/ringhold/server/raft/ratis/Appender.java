@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
@@ -98,8 +99,13 @@ public final class Appender extends GrpcLogAppender {
     if (request == null || request.getEntriesCount() == 0) {
       return request;
     }
-    RaftConfiguration conf =
-        getServer().getInfo().isLeaderReady() ? getServer().getRaftConf() : whenElected;
+    RaftConfiguration newest = getServer().getRaftConf();
+    for (LogEntryProto entry : request.getEntriesList()) {
+      if (entry.hasConfigurationEntry() && entry.getIndex() > newest.getLogEntryIndex()) {
+        return null; // Ratis shows a change a moment after it is in the log
+      }
+    }
+    RaftConfiguration conf = getServer().getInfo().isLeaderReady() ? newest : whenElected;
     long next = request.getEntries(0).getIndex();
     long last = VotersOf.isJoint(conf) ? lastToSend(conf, next) : Long.MAX_VALUE;
     if (last < next) {

@@ -18,22 +18,24 @@ import java.util.stream.LongStream;
 /// @param index of the change in the log
 /// @param confirmed the last index of each follower
 record JointOrder(Set<String> before, Set<String> after, long index, Map<String, Long> confirmed) {
-  /// Nothing is committed meanwhile, and the new replica may have died.
-  static final Duration WAIT_FOR_NEW_MAX = Duration.ofSeconds(1);
+  /// For the new voters: nothing is committed while they wait, perhaps for a replica that has died.
+  static final Duration WAIT_MAX = Duration.ofSeconds(1);
 
   /// The last entry that a follower may get now.
   ///
   /// @param next the first one that it needs
   long lastFor(String follower, long next, Duration waited) {
     Set<String> staying = Sets.intersection(before, after);
+    if (after.contains(follower) && waited.compareTo(WAIT_MAX) >= 0) {
+      return Long.MAX_VALUE;
+    }
     if (!staying.contains(follower)) {
       long free = after.contains(follower) ? index : index - 1;
       return Math.max(free, confirmedBy(staying).max().orElse(Long.MAX_VALUE));
     }
     boolean waits =
-        next <= index
-            && waited.compareTo(WAIT_FOR_NEW_MAX) < 0
-            && confirmedBy(Sets.difference(after, before)).anyMatch(last -> last < index);
+        next <= index && confirmedBy(Sets.difference(after, before)).anyMatch(last -> last < index);
+
     return waits ? index - 1 : Long.MAX_VALUE;
   }
 

@@ -187,6 +187,8 @@ public final class Transport implements RpcType {
     private void wake(RaftRpcRequestProto candidate) throws IOException {
       RaftServer.Division replica = divisionOf(candidate);
       if (replica.getInfo().getLifeCycleState() == LifeCycle.State.STARTING
+          // A living leader comes first, and would be refused after the candidate.
+          && replica.getInfo().getRoleInfoProto().getRoleElapsedTimeMs() >= patience.toMillis()
           && replica.getRaftConf().getPeer(replica.getId()) != null) {
         var heartbeat =
             AppendEntriesRequestProto.newBuilder()

@@ -34,15 +34,16 @@ class JointOrderTest {
   }
 
   @Test
-  void aNewReplicaThatIsSilentHoldsTheOthersUpOnceAndBriefly() {
-    assertThat(dJoins(9, 9).lastFor("b", 10, JointOrder.WAIT_FOR_NEW_MAX)).isEqualTo(ALL);
+  void aSilentReplicaHoldsTheNewVotersUpOnlyBriefly() {
+    assertThat(dJoins(9, 10).lastFor("d", 11, JointOrder.WAIT_MAX)).isEqualTo(ALL);
+    assertThat(dJoins(9, 9).lastFor("b", 10, JointOrder.WAIT_MAX)).isEqualTo(ALL);
     assertThat(dJoins(10, 9).lastFor("b", 11, ZERO)).isEqualTo(ALL);
   }
 
   @Test
   void whoLeavesGetsTheChangeAfterOneWhoStays() {
     assertThat(cLeaves(9).lastFor("b", 10, ZERO)).isEqualTo(ALL);
-    assertThat(cLeaves(9).lastFor("c", 10, JointOrder.WAIT_FOR_NEW_MAX)).isEqualTo(9);
+    assertThat(cLeaves(9).lastFor("c", 10, JointOrder.WAIT_MAX)).isEqualTo(9);
     assertThat(cLeaves(10).lastFor("c", 10, ZERO)).isEqualTo(10);
   }
 
