@@ -33,12 +33,24 @@ final class FaultOrder {
       next.add(any());
     }
     // One fault may bring another about, as a move does a join: then the turn is some other kind's.
-    Fault drawn = next.stream().filter(this::isOfNewKind).findFirst().orElse(next.getFirst());
+    Fault drawn =
+        next.stream()
+            .filter(fault -> isOfNewKind(fault, faults, took))
+            .findFirst()
+            .orElse(next.getFirst());
     next.remove(drawn);
     return drawn;
   }
 
-  private boolean isOfNewKind(Fault fault) {
+  /// A reopening holds the only node that can be spared, often for a minute. So it does not come
+  /// again before each kind of the run has had its turn.
+  static boolean standsBack(Fault fault, List<Fault> ofAllLanes, Predicate<Fault> took) {
+    return fault.kind() == Kind.REOPEN
+        && took.test(fault)
+        && ofAllLanes.stream().anyMatch(other -> isOfNewKind(other, ofAllLanes, took));
+  }
+
+  private static boolean isOfNewKind(Fault fault, List<Fault> faults, Predicate<Fault> took) {
     return faults.stream().filter(took).noneMatch(other -> other.kind() == fault.kind());
   }
 

@@ -75,6 +75,7 @@ public final class Nemesis implements AutoCloseable {
   private final List<Thread> uninterruptedLanes = new ArrayList<>();
 
   private final List<Intended> intended = new ArrayList<>();
+  private final List<Fault> ofAllLanes = new ArrayList<>();
   private final Patience patience;
   private final Operator operator;
   private final Victims victims;
@@ -191,6 +192,7 @@ public final class Nemesis implements AutoCloseable {
     if (!wanted.isEmpty()) {
       boolean due = TIME_FOR_EACH.multipliedBy(wanted.size()).compareTo(length) <= 0;
       wanted.forEach(fault -> intended.add(new Intended(fault.kind().word(), fault.name(), due)));
+      ofAllLanes.addAll(wanted);
       var random = new Random(seed);
       lanes.add(
           Thread.ofVirtual().name("nemesis").unstarted(() -> run(wanted, restMillis, random)));
@@ -215,7 +217,7 @@ public final class Nemesis implements AutoCloseable {
         }
         newFaults.lockInterruptibly();
         newFaults.unlock();
-        if (stopping.getCount() > 0) {
+        if (stopping.getCount() > 0 && !FaultOrder.standsBack(fault, ofAllLanes, log::has)) {
           play(fault, random);
         }
       }

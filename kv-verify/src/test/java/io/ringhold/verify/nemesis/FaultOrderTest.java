@@ -74,4 +74,16 @@ class FaultOrderTest {
     assertThat(drawn.stream().filter(ALL::equals).count()).isBetween(49L, 70L);
     assertThat(drawn.subList(50, 100)).contains(LEADER);
   }
+
+  @Test
+  void aReopeningComesAgainOnlyAfterEveryKind() {
+    Fault reopen = fault(Kind.REOPEN, "follower", 1);
+    List<Fault> all = List.of(reopen, LEADER, ALL, PAUSE);
+    assertThat(FaultOrder.standsBack(reopen, all, took::contains)).isFalse();
+    took.addAll(List.of(reopen, LEADER));
+    assertThat(FaultOrder.standsBack(reopen, all, took::contains)).isTrue();
+    assertThat(FaultOrder.standsBack(LEADER, all, took::contains)).isFalse();
+    took.add(PAUSE);
+    assertThat(FaultOrder.standsBack(reopen, all, took::contains)).isFalse();
+  }
 }
