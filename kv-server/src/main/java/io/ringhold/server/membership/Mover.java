@@ -357,7 +357,8 @@ public final class Mover implements AutoCloseable {
 
   private void passLeadership(ClusterState state, NextStep.PassLeadership pass) {
     member(state, pass.leader())
-        .map(at -> peerCalls.passLeadership(at, pass.shard(), Groups.peerId(state, pass.to())))
+        .map(
+            at -> peerCalls.passLeadership(at, pass.shard(), Groups.peerId(state, pass.to()), true))
         .ifPresent(problem ->
             LOG.log(Level.INFO, "shard={0} not handed over: {1}", pass.shard(), problem));
   }

@@ -66,6 +66,7 @@ public interface PeerCalls {
 
   /// Asks the leader of a shard to hand it over.
   ///
+  /// @param toFit only to a replica that could serve at once, which may be another one
   /// @return what is in the way; null when it is done
-  @Nullable String passLeadership(Member leader, int shard, String toPeerId);
+  @Nullable String passLeadership(Member leader, int shard, String toPeerId, boolean toFit);
 }

@@ -349,9 +349,13 @@ public final class RaftNode implements AutoCloseable {
   }
 
   /// Gives the leadership of a shard to a peer.
-  public void passLeadership(int shard, String peerId) throws IOException {
+  ///
+  /// @param toFit see [Leaderships#passToFit]
+  public void passLeadership(int shard, String peerId, boolean toFit) throws IOException {
     Replica replica = replica(shard);
-    if (replica != null) {
+    if (replica != null && toFit) {
+      leaderships.passToFit(replica, peerId);
+    } else if (replica != null) {
       leaderships.transfer(replica, RaftPeerId.valueOf(peerId));
     }
   }

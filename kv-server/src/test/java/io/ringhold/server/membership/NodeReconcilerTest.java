@@ -245,7 +245,8 @@ class NodeReconcilerTest {
     }
 
     @Override
-    public @Nullable String passLeadership(Member leader, int shard, String toPeerId) {
+    public @Nullable String passLeadership(
+        Member leader, int shard, String toPeerId, boolean toFit) {
       return "nobody is there";
     }
   }

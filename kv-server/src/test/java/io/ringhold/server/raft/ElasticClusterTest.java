@@ -254,7 +254,7 @@ class ElasticClusterTest {
         .until(() -> {
           ElasticCluster.Node leader = leader(cluster);
           if (!leader.self().name().equals(name)) {
-            leader.raft().passLeadership(SHARD, peerId(cluster, name));
+            leader.raft().passLeadership(SHARD, peerId(cluster, name), false);
           }
           return leader(cluster).self().name().equals(name);
         });

@@ -141,13 +141,14 @@ final class InProcess {
     }
 
     @Override
-    public @Nullable String passLeadership(Member leader, int shard, String toPeerId) {
+    public @Nullable String passLeadership(
+        Member leader, int shard, String toPeerId, boolean toFit) {
       ElasticCluster.Node node = cluster.withDisk(leader.storeId());
       if (node == null) {
         return "down";
       }
       try {
-        node.raft().passLeadership(shard, toPeerId);
+        node.raft().passLeadership(shard, toPeerId, toFit);
         return null;
       } catch (IOException e) {
         return e.toString();

@@ -212,7 +212,7 @@ public final class ClusterVerbs {
       }
       Member from = state.store(led.leader()).orElseThrow();
       String problem =
-          node.peerCalls().passLeadership(from, shard, Groups.peerId(state, to.storeId()));
+          node.peerCalls().passLeadership(from, shard, Groups.peerId(state, to.storeId()), false);
       if (problem != null) {
         throw Errors.verbRefused(
             "NOT_HANDED_OVER",

@@ -217,8 +217,13 @@ public record GrpcPeerCalls(String cluster, PeerClients peers) implements PeerCa
   }
 
   @Override
-  public @Nullable String passLeadership(Member leader, int shard, String toPeerId) {
-    var request = PassLeadershipRequest.newBuilder().setShard(shard).setToVoter(toPeerId).build();
+  public @Nullable String passLeadership(Member leader, int shard, String toPeerId, boolean toFit) {
+    var request =
+        PassLeadershipRequest.newBuilder()
+            .setShard(shard)
+            .setToVoter(toPeerId)
+            .setToFit(toFit)
+            .build();
     return order(
         leader,
         LONGER,

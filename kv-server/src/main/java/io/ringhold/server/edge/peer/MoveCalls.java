@@ -100,7 +100,7 @@ final class MoveCalls {
 
   static PassLeadershipResponse passLeadership(ServingNode node, PassLeadershipRequest request) {
     try {
-      node.raft().passLeadership(request.getShard(), request.getToVoter());
+      node.raft().passLeadership(request.getShard(), request.getToVoter(), request.getToFit());
     } catch (IOException e) {
       throw Errors.verbRefused("NOT_HANDED_OVER", String.valueOf(e.getMessage()));
     }

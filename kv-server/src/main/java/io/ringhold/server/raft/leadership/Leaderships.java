@@ -52,6 +52,7 @@ public record Leaderships(RaftServer server, Peers peers, Timing timing) {
   /// To a follower that is alive, if this node leads the shard; to a fit one if there is any.
   void handOver(Replica replica) {
     fit(replica)
+        .findFirst()
         .or(() -> alive(replica, Long.MAX_VALUE).stream().findFirst())
         .ifPresent(to -> give(replica, to));
   }
@@ -60,15 +61,25 @@ public record Leaderships(RaftServer server, Peers peers, Timing timing) {
   ///
   /// @return the node that took over
   Optional<String> handOverToFit(Replica replica) {
-    return fit(replica).filter(to -> give(replica, to)).map(ShardGroup::nodeOf);
+    return fit(replica).findFirst().filter(to -> give(replica, to)).map(ShardGroup::nodeOf);
+  }
+
+  /// To this follower, or to another one if only that is fit.
+  ///
+  /// @throws IOException also when none is: this leader then goes on serving
+  public void passToFit(Replica replica, String wanted) throws IOException {
+    List<String> fit = fit(replica).toList();
+    if (fit.isEmpty()) {
+      throw new IOException("no other replica is fit to lead the shard");
+    }
+    transfer(replica, RaftPeerId.valueOf(fit.contains(wanted) ? wanted : fit.getFirst()));
   }
 
   /// It must be near, too: nobody takes writes until it has the whole log.
-  private Optional<String> fit(Replica replica) {
+  private Stream<String> fit(Replica replica) {
     return peers.candidates(alive(replica, Seat.NEAR), replica.shard()).stream()
         .filter(Candidate::isFit)
-        .map(Candidate::peerId)
-        .findFirst();
+        .map(Candidate::peerId);
   }
 
   /// The followers with a vote, those that have most of the log first; none unless this node leads.

@@ -1,6 +1,7 @@
 package io.ringhold.server.raft.leadership;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ringhold.server.raft.CatchUpTest;
@@ -9,6 +10,7 @@ import io.ringhold.server.raft.TestCluster;
 import io.ringhold.server.raft.group.Seat;
 import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.shard.Outcome;
+import io.ringhold.server.time.Timing;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -46,9 +48,8 @@ class ElectionsTest {
           assertThat(cluster.put(leader, "key", "value", TestCluster.TIMEOUT))
               .isInstanceOf(Outcome.Written.class);
         }
-        cluster
-            .raft(leader)
-            .passLeadership(TestCluster.SHARD, cluster.replica(cold).seat().peerId());
+        new Leaderships(cluster.server(leader), cluster.peersOf(leader), Timing.PRODUCTION)
+            .transfer(cluster.replica(leader), cluster.server(cold).getId());
 
         String next = cluster.awaitLeader(TestCluster.othersThan(cold));
         assertThat(cluster.replica(next).term()).isGreaterThan(term + 1);
@@ -82,6 +83,24 @@ class ElectionsTest {
           .pollInterval(Duration.ofMillis(10))
           .atMost(TestCluster.TIMEOUT)
           .until(() -> elections.candidate(follower).hasLostLeader());
+    }
+  }
+
+  /// The watchdog would also mend a wrong choice, so it is off.
+  @Test
+  void aMovePassesTheShardOnlyToAFitReplica() throws Exception {
+    var weakness = new TestCluster.Weakness(UnaryOperator.identity(), false, false);
+    try (TestCluster cluster = new TestCluster(root, weakness)) {
+      String leader = settled(cluster);
+      List<String> others = TestCluster.othersThan(leader);
+      String wanted = cluster.replica(others.getFirst()).seat().peerId();
+      cluster.stuck.addAll(others);
+      assertThatThrownBy(() -> cluster.raft(leader).passLeadership(TestCluster.SHARD, wanted, true))
+          .hasMessageContaining("no other replica is fit");
+
+      cluster.stuck.remove(others.getLast());
+      cluster.raft(leader).passLeadership(TestCluster.SHARD, wanted, true);
+      assertThat(cluster.awaitLeader(others)).isEqualTo(others.getLast());
     }
   }
 

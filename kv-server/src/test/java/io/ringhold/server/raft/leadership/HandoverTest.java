@@ -44,7 +44,8 @@ class HandoverTest {
     try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
       assertThat(writeToLeader(cluster)).isInstanceOf(Outcome.Written.class);
       RaftNode leader = cluster.raft(cluster.awaitLeader());
-      assertThatIOException().isThrownBy(() -> leader.passLeadership(TestCluster.SHARD, "gone"));
+      assertThatIOException()
+          .isThrownBy(() -> leader.passLeadership(TestCluster.SHARD, "gone", false));
     }
   }
 
