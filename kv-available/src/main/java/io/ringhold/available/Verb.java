@@ -17,7 +17,7 @@ public enum Verb {
       no("there are no siblings to resolve", "use a condition on the version"),
       yes("valid for the key that it was read from")),
   INCREMENT(
-      no("values are not merged", "get, and put under a condition"),
+      no("values are not merged", "call Edit (in Java: KvClient.increment), which counts exactly"),
       yes("with the policy COUNTER; a repeated increment may count twice")),
   ADD_AND_REMOVE(
       no("values are not merged", "use one key for each element"),
@@ -31,6 +31,11 @@ public enum Verb {
       no(
           "a retry is another write",
           "call Update (in Java: KvClient.available), or use a STRONG keyspace")),
+  CALL_FOR_MANY_KEYS(
+      yes("get, delete, and delete a range"),
+      no(
+          "each key has its own context",
+          "get or delete them one by one, or use a STRONG keyspace")),
   SCAN(
       yes("each key once"),
       yes("each key once, from R replicas, or from one if it is stale; also SELECT")),

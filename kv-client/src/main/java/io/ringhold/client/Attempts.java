@@ -21,7 +21,14 @@ final class Attempts {
   private static final Duration FOLLOWER_TIMEOUT = Duration.ofMillis(500);
 
   private static final Set<String> JUDGED =
-      Set.of(Failure.CONDITION_FAILED, "FENCED", "TOO_MANY_LEASES");
+      Set.of(
+          Failure.CONDITION_FAILED,
+          "FENCED",
+          "TOO_MANY_LEASES",
+          "NOT_A_NUMBER",
+          "OVERFLOW",
+          "NO_SUCH_KEY",
+          "LEASED");
   private static final Set<String> MOVED = Set.of(Failure.SHARD_MOVED, "SHARD_SPLIT");
   private static final Set<String> ELSEWHERE = Set.of("NOT_LEADER", Failure.SHARD_MOVED);
 

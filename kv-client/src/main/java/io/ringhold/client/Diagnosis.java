@@ -82,7 +82,10 @@ final class Diagnosis {
           Verdict.STRANGER,
           "NOT_RINGHOLD",
           address
-              + " answers, but is not a Ringhold node's gRPC port. By default gRPC uses 7400, and HTTP and the console use 7600",
+              + " answers, but is not a Ringhold node's gRPC port. By default gRPC uses 7400, and HTTP and the console use 7600"
+              + (isForeign(thrown)
+                  ? ""
+                  : ". Or the node is too old for this call: then upgrade it"),
           thrown);
     }
     if (!sent) {

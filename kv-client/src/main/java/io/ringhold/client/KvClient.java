@@ -6,7 +6,10 @@ import io.grpc.Grpc;
 import io.grpc.ManagedChannelBuilder;
 import io.ringhold.api.v1.AcquireLeaseRequest;
 import io.ringhold.api.v1.DeleteRequest;
+import io.ringhold.api.v1.EditRequest;
+import io.ringhold.api.v1.EditResponse;
 import io.ringhold.api.v1.GetRequest;
+import io.ringhold.api.v1.GetResponse;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.api.v1.PutRequest;
 import io.ringhold.api.v1.ScanRequest;
@@ -18,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 
 /// A client of one cluster. Every call blocks until it is answered, and throws [KvException] when
 /// it is not.
@@ -126,7 +130,71 @@ public final class KvClient implements AutoCloseable {
     return new Written(Wire.receipt(answer.getReceipt()), answer.getVersion());
   }
 
+  /// A put that leaves the expiry of the key as it is. A new key never expires.
+  public Written putKeepingTtl(String keyspace, byte[] key, byte[] value, Condition condition) {
+    return written(
+        edit(keyspace, key, condition, EditRequest.newBuilder().setValue(Wire.bytes(value))));
+  }
+
+  /// Adds to a whole number in decimal text, exactly once. A missing key counts as 0, and an
+  /// existing one keeps its time to live. Refused with `NOT_A_NUMBER`, or with `OVERFLOW`.
+  public Incremented increment(String keyspace, byte[] key, long by) {
+    return increment(keyspace, key, by, Condition.NONE, Duration.ZERO);
+  }
+
+  /// @param ttlIfNew the time to live if this creates the key; zero = for ever
+  public Incremented increment(
+      String keyspace, byte[] key, long by, Condition condition, Duration ttlIfNew) {
+    var request = EditRequest.newBuilder();
+    request.getIncrementBuilder().setBy(by).setTtlMs(Wire.ttlMs(ttlIfNew));
+    var answer = edit(keyspace, key, condition, request);
+    return new Incremented(
+        Wire.receipt(answer.getReceipt()), answer.getVersion(), answer.getNumber());
+  }
+
+  /// Gives a key a new time to live and a new version. Empty if the key does not exist.
+  ///
+  /// @param ttl from now on; zero = for ever
+  public Optional<Written> setTtl(String keyspace, byte[] key, Duration ttl, Condition condition) {
+    var request = EditRequest.newBuilder().setTtlMs(Wire.ttlMs(ttl));
+    try {
+      return Optional.of(written(edit(keyspace, key, condition, request)));
+    } catch (KvException e) {
+      if (e.reason().equals("NO_SUCH_KEY")) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  private EditResponse edit(
+      String keyspace, byte[] key, Condition condition, EditRequest.Builder request) {
+    request
+        .setKeyspace(keyspace)
+        .setKey(Wire.bytes(key))
+        .setCondition(Wire.condition(condition, guard));
+    return calls.write(
+        KvGrpc.getEditMethod(),
+        map -> map.shardOf(key),
+        identity -> request.setIdentity(identity).build());
+  }
+
+  private static Written written(EditResponse answer) {
+    return new Written(Wire.receipt(answer.getReceipt()), answer.getVersion());
+  }
+
+  /// The time left until a key expires; zero if it never does. Empty if the key does not exist.
+  public Optional<Duration> ttl(String keyspace, byte[] key) {
+    return Optional.of(read(keyspace, key, ReadLevel.LINEARIZABLE))
+        .filter(GetResponse::hasEntry)
+        .map(answer -> Wire.timeLeft(answer, System.currentTimeMillis()));
+  }
+
   public Read get(String keyspace, byte[] key, ReadLevel level) {
+    return Wire.read(read(keyspace, key, level));
+  }
+
+  private GetResponse read(String keyspace, byte[] key, ReadLevel level) {
     var request =
         GetRequest.newBuilder()
             .setKeyspace(keyspace)
@@ -134,13 +202,14 @@ public final class KvClient implements AutoCloseable {
             .setLevel(Wire.level(level))
             .build();
     Calls.Routing routing = map -> map.shardOf(key);
-    var answer =
-        level instanceof ReadLevel.Linearizable
-            ? calls.readQuickly(KvGrpc.getGetMethod(), routing, request)
-            : calls.read(KvGrpc.getGetMethod(), routing, request);
-    return new Read(
-        Wire.receipt(answer.getReceipt()),
-        answer.hasEntry() ? Optional.of(Wire.entry(answer.getEntry())) : Optional.empty());
+    return level instanceof ReadLevel.Linearizable
+        ? calls.readQuickly(KvGrpc.getGetMethod(), routing, request)
+        : calls.read(KvGrpc.getGetMethod(), routing, request);
+  }
+
+  /// Gets any number of keys, and answers in their order. The answers are no snapshot.
+  public List<Read> getMany(String keyspace, List<byte[]> keys, ReadLevel level) {
+    return many(keyspace).get(keys, level);
   }
 
   public Deleted delete(String keyspace, byte[] key, Condition condition) {
@@ -155,6 +224,41 @@ public final class KvClient implements AutoCloseable {
             map -> map.shardOf(key),
             identity -> request.setIdentity(identity).build());
     return new Deleted(Wire.receipt(answer.getReceipt()), answer.getVersion(), answer.getExisted());
+  }
+
+  /// Deletes any number of keys, and tells for each whether it existed. It is not atomic: if it
+  /// fails after some were deleted, the failure is [KvException.Kind#INDETERMINATE].
+  public List<Boolean> deleteMany(String keyspace, List<byte[]> keys) {
+    return many(keyspace).delete(keys);
+  }
+
+  /// Deletes the keys that a scan of the range finds, and returns how many. It fails like
+  /// [#deleteMany]. Keys that are written meanwhile may stay.
+  public long deleteRange(String keyspace, ScanRange range) {
+    return deleteRange(keyspace, range, deleted -> {});
+  }
+
+  /// @param progress gets the total after each step
+  public long deleteRange(String keyspace, ScanRange range, LongConsumer progress) {
+    return many(keyspace).deleteAll(scanKeys(keyspace, range), progress);
+  }
+
+  /// How many keys a scan of the range would find. The nodes visit each of them.
+  public long count(String keyspace, ScanRange range) {
+    return count(keyspace, range, counted -> {});
+  }
+
+  /// @param progress gets the total after each step
+  public long count(String keyspace, ScanRange range, LongConsumer progress) {
+    // A step waits for the slowest shard, and so may take longer than other attempts.
+    var anyNode =
+        new MetaCalls(
+            channels, mapCache, options.deadline(), options.deadline().dividedBy(2), true);
+    return many(keyspace).count(anyNode, range, progress);
+  }
+
+  private ManyKeys many(String keyspace) {
+    return new ManyKeys(calls, guard, keyspace);
   }
 
   /// Applies several changes. When only some parts of a [Scope#PER_SHARD] batch could be applied,
@@ -185,6 +289,17 @@ public final class KvClient implements AutoCloseable {
   /// AVAILABLE one.
   public Scan scan(String keyspace, ScanRange range) {
     return new Scan(channels, mapCache, options, scanOf(keyspace, range).build());
+  }
+
+  /// A scan whose entries have empty values.
+  public Scan scanKeys(String keyspace, ScanRange range, ReadLevel level) {
+    var request = scanOf(keyspace, range).setKeysOnly(true).setLevel(Wire.level(level));
+    return new Scan(channels, mapCache, options, request.build());
+  }
+
+  /// The same for a keyspace of either mode.
+  public Scan scanKeys(String keyspace, ScanRange range) {
+    return new Scan(channels, mapCache, options, scanOf(keyspace, range).setKeysOnly(true).build());
   }
 
   private static ScanRequest.Builder scanOf(String keyspace, ScanRange range) {

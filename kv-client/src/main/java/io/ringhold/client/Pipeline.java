@@ -9,6 +9,7 @@ import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.ringhold.api.v1.DeleteRequest;
+import io.ringhold.api.v1.EditRequest;
 import io.ringhold.api.v1.GetRequest;
 import io.ringhold.api.v1.GetSiblingsRequest;
 import io.ringhold.api.v1.KvGrpc;
@@ -103,6 +104,8 @@ final class Pipeline {
       one.setGet(get);
     } else if (request instanceof DeleteRequest delete) {
       one.setDelete(delete);
+    } else if (request instanceof EditRequest edit) {
+      one.setEdit(edit);
     } else if (request instanceof GetSiblingsRequest get) {
       one.setGetSiblings(get);
     } else if (request instanceof UpdateRequest update) {
@@ -209,6 +212,7 @@ final class Pipeline {
           case PUT -> answer.complete(one.getPut());
           case GET -> answer.complete(one.getGet());
           case DELETE -> answer.complete(one.getDelete());
+          case EDIT -> answer.complete(one.getEdit());
           case SIBLINGS -> answer.complete(one.getSiblings());
           case ERROR, RESPONSE_NOT_SET -> answer.completeExceptionally(failed(error(one), true));
         }

@@ -145,7 +145,9 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
     }
     page =
         new Page(
-            received.getEntriesList().stream().map(Wire::entry).toList(),
+            received.getEntriesList().stream()
+                .map(rest.getKeysOnly() ? Wire::keyOnly : Wire::entry)
+                .toList(),
             received.getReceiptsList().stream().map(Wire::receipt).toList());
     leased =
         received.getEntriesList().stream()

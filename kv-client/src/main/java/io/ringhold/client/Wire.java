@@ -8,12 +8,14 @@ import io.ringhold.api.admin.v1.ReplicaStatus;
 import io.ringhold.api.admin.v1.StatusResponse;
 import io.ringhold.api.v1.BatchOperation;
 import io.ringhold.api.v1.ClusterMapResponse;
+import io.ringhold.api.v1.GetResponse;
 import io.ringhold.ring.Sharding;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /// From the API's records to the messages of the wire, and back.
 final class Wire {
@@ -113,6 +115,24 @@ final class Wire {
         wire.getSiblingsCount() == 0
             ? List.of()
             : wire.getSiblingsList().stream().map(ByteString::toByteArray).toList());
+  }
+
+  /// An older node sends values that nobody has asked for.
+  static Entry keyOnly(io.ringhold.api.v1.Entry wire) {
+    return entry(wire.toBuilder().clearValue().clearSiblings().build());
+  }
+
+  static Read read(GetResponse wire) {
+    return new Read(
+        receipt(wire.getReceipt()),
+        wire.hasEntry() ? Optional.of(entry(wire.getEntry())) : Optional.empty());
+  }
+
+  /// An older node tells only the expiry, so the clock of this machine has to do.
+  static Duration timeLeft(GetResponse wire, long nowMs) {
+    long expiresAtMs = wire.getEntry().getExpiresAtMs();
+    boolean isTold = wire.getTtlMs() != 0 || expiresAtMs == 0;
+    return Duration.ofMillis(isTold ? wire.getTtlMs() : Math.max(1, expiresAtMs - nowMs));
   }
 
   static ClusterMap clusterMap(ClusterMapResponse wire) {

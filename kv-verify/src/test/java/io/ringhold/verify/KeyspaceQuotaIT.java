@@ -51,6 +51,9 @@ class KeyspaceQuotaIT {
               .containsExactly(new Keyspace.Size(KEYS * (1L + VALUE_BYTES), KEYS)));
       assertThat(client.get("shop", key(1), ReadLevel.LINEARIZABLE).entry()).isPresent();
       client.put("", key(1), key(1), Condition.NONE);
+      assertThatThrownBy(() -> client.increment("shop", key(KEYS), 1))
+          .hasMessageContaining("quota of 40 keys");
+      assertThat(client.setTtl("shop", key(1), Duration.ofHours(1), Condition.NONE)).isPresent();
       client.delete("shop", key(1), Condition.NONE);
       SOON.until(() -> !isFull(client));
 

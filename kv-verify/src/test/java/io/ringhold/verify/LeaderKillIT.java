@@ -1,9 +1,16 @@
 package io.ringhold.verify;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ringhold.client.KvClient;
+import io.ringhold.client.ReadLevel;
 import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -12,6 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class LeaderKillIT {
   private static final int WRITERS = Soak.or(24, 64);
   private static final int OPERATIONS_EACH = 80;
+  private static final byte[] COUNTER = "counter".getBytes(UTF_8);
 
   @RegisterExtension final Clusters clusters = new Clusters();
 
@@ -38,6 +46,38 @@ class LeaderKillIT {
       var replicas = ReplicaComparison.of(cluster);
       assertThat(replicas.differences()).isEmpty();
       assertThat(replicas.entries()).isEqualTo(found.size());
+    }
+  }
+
+  /// `EditsTest` has the negative control.
+  @Test
+  void eightClientsThatAddOneAThousandTimesReachExactlyEightThousand() throws Exception {
+    ProcessCluster cluster = clusters.three(1);
+    Set<Long> numbers = ConcurrentHashMap.newKeySet();
+    try (var client = cluster.client();
+        var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      FeatureLevel.awaitCommon(client);
+      var counters =
+          Stream.generate(() -> threads.submit(() -> count(cluster, numbers))).limit(8).toList();
+      await().atMost(Duration.ofSeconds(60)).until(() -> numbers.size() >= 500);
+      cluster.busiestLeader(client).kill();
+      assertThat(numbers.size()).as("increments before the kill").isLessThan(8_000);
+      for (var counter : counters) {
+        counter.get();
+      }
+
+      assertThat(numbers).as("each increment got a number of its own").hasSize(8_000);
+      assertThat(client.get("", COUNTER, ReadLevel.LINEARIZABLE).entry().orElseThrow().value())
+          .asString(UTF_8)
+          .isEqualTo("8000");
+    }
+  }
+
+  private static void count(ProcessCluster cluster, Set<Long> numbers) {
+    try (KvClient client = cluster.client()) {
+      for (int i = 0; i < 1_000; i++) {
+        numbers.add(client.increment("", COUNTER, 1).number());
+      }
     }
   }
 

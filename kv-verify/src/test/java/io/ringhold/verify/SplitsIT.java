@@ -1,12 +1,17 @@
 package io.ringhold.verify;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ringhold.client.KvAdmin;
+import io.ringhold.client.Operation;
+import io.ringhold.client.ScanRange;
+import io.ringhold.client.Scope;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -23,6 +28,7 @@ class SplitsIT {
     Thread probes = Thread.ofVirtual().start(() -> probeReadiness(cluster));
     try {
       assertThat(contradictions(cluster, Soak.or(6, 30))).isEmpty();
+      assertThatARangeDeleteGoesOnAcrossASplit(cluster);
     } finally {
       probes.interrupt();
     }
@@ -30,6 +36,28 @@ class SplitsIT {
     assertThat(cluster.nodes().stream().flatMap(node -> node.output().stream()))
         .filteredOn(line -> line.contains("Error processing Health Checks"))
         .isEmpty();
+  }
+
+  private static void assertThatARangeDeleteGoesOnAcrossASplit(ProcessCluster cluster) {
+    try (var client = cluster.client()) {
+      long others = client.count("", ScanRange.all());
+      for (int from = 0; from < 3_000; from += 1_000) {
+        var keys = IntStream.range(from, from + 1_000).mapToObj(i -> ("gone/" + i).getBytes(UTF_8));
+        client.batch("", keys.map(key -> Operation.put(key, key)).toList(), Scope.PER_SHARD);
+      }
+      int shards = client.admin().cluster().known().shards().size();
+      long deleted =
+          client.deleteRange(
+              "",
+              ScanRange.prefix("gone/".getBytes(UTF_8)),
+              soFar -> {
+                if (soFar == 1_000) {
+                  split(client.admin(), 0, shards);
+                }
+              });
+      assertThat(deleted).isEqualTo(3_000);
+      assertThat(client.count("", ScanRange.all())).isEqualTo(others);
+    }
   }
 
   /// During a split, a node briefly holds a replica whose shard is not in the cluster's state yet.

@@ -21,7 +21,10 @@ public enum Feature {
   AVAILABLE_KEYSPACES(7),
   /// Log entries tell how sure their time is, and how much has really passed. Older builds cannot
   /// read them.
-  CLOCKS_IN_ENTRIES(8);
+  CLOCKS_IN_ENTRIES(8),
+  /// Older builds cannot read the log entry of an increment or another edit, and do not tell which
+  /// keys of a batch existed.
+  EDITS(9);
 
   private final int level;
 

@@ -20,6 +20,10 @@ public final class Errors {
   public static final String CONDITION_FAILED = "CONDITION_FAILED";
   public static final String FENCED = "FENCED";
   public static final String TOO_MANY_LEASES = "TOO_MANY_LEASES";
+  public static final String NOT_A_NUMBER = "NOT_A_NUMBER";
+  public static final String OVERFLOW = "OVERFLOW";
+  public static final String NO_SUCH_KEY = "NO_SUCH_KEY";
+  public static final String LEASED = "LEASED";
   public static final String SESSION_EXPIRED = "SESSION_EXPIRED";
   public static final String CLOCK_AHEAD = "CLOCK_AHEAD";
   public static final String INDETERMINATE = "INDETERMINATE";
@@ -113,6 +117,30 @@ public final class Errors {
           TOO_MANY_LEASES,
           "the names of the leases and attached keys of shard %d have reached the limit of %d bytes; nothing was changed. Release some, or split the shard"
               .formatted(failed.receipt().shard(), Leases.BYTES_MAX));
+    }
+    if (version == Outcome.ConditionFailed.NOT_A_NUMBER) {
+      return judged(
+          failed,
+          NOT_A_NUMBER,
+          "the value of the key is not a whole number like 42 or -7, without quotes or leading zeros; nothing was changed. Put a number there, or delete the key to count from 0");
+    }
+    if (version == Outcome.ConditionFailed.OVERFLOW) {
+      return judged(
+          failed,
+          OVERFLOW,
+          "the number or the sum is outside of 64 bits, -9223372036854775808 to 9223372036854775807; nothing was changed. Put a number that is nearer to 0, or use another key");
+    }
+    if (version == Outcome.ConditionFailed.NO_SUCH_KEY) {
+      return judged(
+          failed,
+          NO_SUCH_KEY,
+          "the key does not exist, or has expired, so it has no time to live; nothing was changed. Put the key again");
+    }
+    if (version == Outcome.ConditionFailed.LEASED) {
+      return judged(
+          failed,
+          LEASED,
+          "the key is a lease, or is attached to one, and lives as long as that; nothing was changed. Renew the lease, write an attached key with a fence that attaches, or replace the key with a plain put");
     }
     String now = version == 0 ? "the key does not exist" : "the key is at version " + version;
     return judged(

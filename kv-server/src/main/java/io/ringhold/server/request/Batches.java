@@ -57,6 +57,7 @@ record Batches(ShardCalls shards, BiFunction<Command.Write, Caller, Result<Write
     int count = write.operations().size();
     var whole = new Part(write.operations(), IntStream.range(0, count).boxed().toList());
     Long[] versions = new Long[count];
+    Boolean[] existed = new Boolean[count];
     List<Receipt> receipts = new ArrayList<>();
     List<Lost> lost = new ArrayList<>();
     List<Ended> parts = write(whole, write.identity(), caller);
@@ -67,12 +68,13 @@ record Batches(ShardCalls shards, BiFunction<Command.Write, Caller, Result<Write
           receipts.addAll(done.receipts());
           for (int i = 0; i < done.versions().size(); i++) {
             versions[part.positions().get(i)] = done.versions().get(i);
+            existed[part.positions().get(i)] = done.eachExisted().get(i);
           }
         }
       }
     }
     if (lost.isEmpty()) {
-      return new Write.Done(List.of(versions), receipts, false);
+      return new Write.Done(List.of(versions), receipts, List.of(existed), 0);
     }
     Failure worst = Errors.worst(lost.stream().map(part -> inWhole(part.why(), lost)).toList());
     if (lost.size() == parts.size()) {

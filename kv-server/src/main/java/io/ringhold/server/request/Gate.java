@@ -37,6 +37,11 @@ public final class Gate {
   /// @param answerBytes are charged afterwards
   <T> T pass(Identity who, Use use, long bytes, Attempt<T> work, ToLongFunction<T> answerBytes) {
     enter(who, use);
+    return serve(who, use, bytes, work, answerBytes);
+  }
+
+  /// The same for what was permitted and admitted.
+  <T> T serve(Identity who, Use use, long bytes, Attempt<T> work, ToLongFunction<T> answerBytes) {
     T answer = count(who, List.of(use), () -> bytes, work).orThrow();
     usage.charge(who, 0, () -> answerBytes.applyAsLong(answer));
     return answer;

@@ -48,10 +48,19 @@ public record Keyspaces(String node, Supplier<ClusterState> state, Refresh refre
 
   /// Fails until all nodes can read the log entries of leases and histories.
   void requireLeasesAndHistories() {
-    if (!state.get().allows(Feature.HISTORY_AND_LEASES)) {
+    require(Feature.HISTORY_AND_LEASES, "watch, leases and backup");
+  }
+
+  void requireEdits() {
+    require(
+        Feature.EDITS, "increments, changing or keeping a time to live, and deletes of many keys");
+  }
+
+  private void require(Feature feature, String verbs) {
+    if (!state.get().allows(feature)) {
       throw Errors.notReady(
-          "watch, leases and backup work once all nodes have reported feature level %d; nothing was changed. A new cluster needs a few seconds for that. Otherwise upgrade all nodes"
-              .formatted(Feature.HISTORY_AND_LEASES.level()));
+          "%s work once all nodes have reported feature level %d; nothing was changed. A new cluster needs a few seconds for that. Otherwise upgrade all nodes"
+              .formatted(verbs, feature.level()));
     }
   }
 }

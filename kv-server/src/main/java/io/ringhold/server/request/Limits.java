@@ -7,6 +7,7 @@ import io.ringhold.server.failure.Errors;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.Operation;
+import io.ringhold.server.shard.Rewrite;
 import io.ringhold.server.shard.StorageKeys;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,19 +49,44 @@ public final class Limits {
 
   /// Of the user's key and value.
   static long bytes(Operation stored) {
-    return stored.key().length()
-        - Integer.BYTES
-        + (stored instanceof Operation.Put put ? put.value().length() : 0L);
+    return stored.key().length() - Integer.BYTES + (long) stored.valueBytes();
   }
 
   private static Operation operation(Keyspace keyspace, Operation asked) {
     Condition condition = condition(keyspace, asked);
-    if (!(asked instanceof Operation.Put put)) {
-      return new Operation.Delete(storageKey(keyspace, asked.key()), condition);
+    require("the value", asked.valueBytes(), keyspace.valueBytesMax(), "bytes");
+    Bytes key = storageKey(keyspace, asked.key());
+    return switch (asked) {
+      case Operation.Put put -> {
+        requireTtl(put.ttlMs());
+        yield new Operation.Put(key, put.value(), condition, put.ttlMs());
+      }
+      case Operation.Edit edit -> {
+        check(keyspace, edit.rewrite());
+        yield new Operation.Edit(key, edit.rewrite(), condition);
+      }
+      case Operation.Delete _ -> new Operation.Delete(key, condition);
+    };
+  }
+
+  private static void check(Keyspace keyspace, Rewrite rewrite) {
+    switch (rewrite) {
+      case Rewrite.Increment(var _, var ttlMs) -> {
+        requireTtl(ttlMs);
+        // The shard does not know the limits of a keyspace.
+        require(
+            "the longest value of a counter",
+            Rewrite.Increment.BYTES_MAX,
+            keyspace.valueBytesMax(),
+            "bytes");
+      }
+      case Rewrite.Ttl(var ttlMs) -> requireTtl(ttlMs);
+      case Rewrite.Value _ -> {}
     }
-    require("the time to live", put.ttlMs(), TTL_MS_MAX, "ms");
-    require("the value", put.value().length(), keyspace.valueBytesMax(), "bytes");
-    return new Operation.Put(storageKey(keyspace, put.key()), put.value(), condition, put.ttlMs());
+  }
+
+  private static void requireTtl(long ttlMs) {
+    require("the time to live", ttlMs, TTL_MS_MAX, "ms");
   }
 
   private static Condition condition(Keyspace keyspace, Operation asked) {

@@ -12,6 +12,8 @@ import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.ReadLevel;
+import io.ringhold.server.shard.RequestIdentity;
+import io.ringhold.server.shard.Rewrite;
 import io.ringhold.server.time.Time;
 import java.time.Duration;
 import java.util.List;
@@ -57,6 +59,13 @@ public record Requests(
 
   private <T> T read(
       Caller caller, Keyspace keyspace, Bytes key, Attempt<T> read, ToLongFunction<T> bytes) {
+    Use use = Use.read(Limits.storageKey(keyspace, key));
+    return gate.pass(
+        caller.who(), use, key.length(), withinMemory(caller, key, read, bytes), bytes);
+  }
+
+  static <T> Attempt<T> withinMemory(
+      Caller caller, Bytes key, Attempt<T> read, ToLongFunction<T> bytes) {
     Memory memory = caller.line().memory();
     Attempt<T> counted =
         () -> {
@@ -64,8 +73,7 @@ public record Requests(
           memory.grows(key.length() + bytes.applyAsLong(found));
           return found;
         };
-    Use use = Use.read(Limits.storageKey(keyspace, key));
-    return gate.pass(caller.who(), use, key.length(), () -> memory.answer(0, counted), bytes);
+    return () -> memory.answer(0, counted);
   }
 
   /// Its result may come on any thread, also before this returns. An adapter that answers in a
@@ -79,10 +87,16 @@ public record Requests(
               Batches.mayBeDivided(strong.shards(), command, write.scope(), caller);
           enter(caller, keyspace, List.of(command));
           return mayBeDivided
-              ? new Batches(strong.shards(), (part, by) -> write(by, keyspace, part))
-                  .write(command, caller)
+              ? writeByShard(caller, keyspace, command)
               : write(caller, keyspace, command).orThrow();
         }));
+  }
+
+  /// For what was permitted and admitted.
+  Write.Done writeByShard(Caller caller, Keyspace keyspace, Command.Write command)
+      throws InterruptedException {
+    return new Batches(strong.shards(), (part, by) -> write(by, keyspace, part))
+        .write(command, caller);
   }
 
   /// Writes each operation by itself, all at once. If one of them is not permitted, none is begun.
@@ -100,10 +114,10 @@ public record Requests(
   }
 
   private Result<Write.Done> write(Caller caller, Keyspace keyspace, Command.Write command) {
-    return count(caller, command, () -> strong.write(caller, keyspace, command));
+    return charge(caller, command, () -> strong.write(caller, keyspace, command));
   }
 
-  private void enter(Caller caller, Keyspace keyspace, List<Command.Write> commands) {
+  void enter(Caller caller, Keyspace keyspace, List<Command.Write> commands) {
     commands.forEach(command -> permit(caller, keyspace, command));
     gate.admit(caller.who());
   }
@@ -115,7 +129,10 @@ public record Requests(
           || operation.condition() instanceof Condition.Acquire) {
         keyspaces.requireLeasesAndHistories();
       }
-      if (keyspace.full() && operation instanceof Operation.Put) {
+      if (operation instanceof Operation.Edit) {
+        keyspaces.requireEdits();
+      }
+      if (keyspace.full() && mayGrow(operation)) {
         throw Errors.keyspaceFull(
             "keyspace %s has reached its quota of %s, so this put is refused; reads and deletes still work. Delete keys, or raise the quota with: kv keyspace quota %s"
                 .formatted(keyspace.name(), keyspace.quota().asQuota(), keyspace.name()));
@@ -123,7 +140,15 @@ public record Requests(
     }
   }
 
-  private Result<Write.Done> count(
+  private static boolean mayGrow(Operation operation) {
+    return switch (operation) {
+      case Operation.Put _ -> true;
+      case Operation.Edit edit -> !(edit.rewrite() instanceof Rewrite.Ttl);
+      case Operation.Delete _ -> false;
+    };
+  }
+
+  private Result<Write.Done> charge(
       Caller caller, Command.Write command, Attempt<Outcome.Written> work) {
     LongSupplier bytes = () -> command.operations().stream().mapToLong(Limits::bytes).sum();
     return gate.count(caller.who(), Use.of(command), bytes, () -> Write.Done.of(work.make()));
@@ -138,7 +163,7 @@ public record Requests(
       enter(caller, keyspace, List.of(command));
       Attempt<Outcome.Written> acquire =
           () -> strong.leaders().acquire(keyspace, command, waitMs, caller.trip());
-      return count(caller, command, acquire).orThrow();
+      return charge(caller, command, acquire).orThrow();
     });
   }
 
@@ -183,6 +208,34 @@ public record Requests(
     return Result.of(() -> new Scan(this, caller.anywhere(), options));
   }
 
+  /// Answers the first keys, and at least one. The caller asks again for the others.
+  public Result<List<Entry.Found>> getMany(
+      Caller caller, String name, List<Bytes> keys, @Nullable ReadLevel level) {
+    return Result.of(() -> new ManyKeys(this, caller.anywhere(), name).get(keys, level));
+  }
+
+  /// @param condition of each delete
+  public Result<Write.Done> deleteMany(
+      Caller caller,
+      String name,
+      List<Bytes> keys,
+      Condition condition,
+      @Nullable RequestIdentity identity) {
+    return Result.of(() -> new ManyKeys(this, caller, name).delete(keys, condition, identity));
+  }
+
+  public Result<RangeStep> count(
+      Caller caller, String name, Bytes start, Bytes end, @Nullable ReadLevel level) {
+    return Result.of(() -> new ManyKeys(this, caller, name).count(start, end, level));
+  }
+
+  /// @param all confirms that a range without ends is meant
+  public Result<RangeStep> deleteRange(
+      Caller caller, String name, Bytes start, Bytes end, boolean all) {
+    return Result.of(
+        () -> new ManyKeys(this, caller.anywhere(), name).deleteRange(start, end, all));
+  }
+
   public Result<Watcher> watch(Caller caller, Watcher.Options options) {
     return Result.of(() -> new Watcher(this, caller.anywhere(), options).begin());
   }
@@ -198,7 +251,7 @@ public record Requests(
     return quota == 0 ? atMost : (int) Math.min(atMost, quota);
   }
 
-  /// The time to live that keeps an expiry, for a value that is read and written back.
+  /// The time left until an expiry, at least 1; 0 for never.
   public long ttlMsUntil(long expiresAtMs) {
     return expiresAtMs == 0 ? 0 : Math.max(1, expiresAtMs - nowMs.getAsLong());
   }

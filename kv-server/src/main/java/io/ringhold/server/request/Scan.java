@@ -32,7 +32,18 @@ public final class Scan {
       Bytes end,
       boolean reverse,
       long limit,
-      @Nullable ReadLevel level) {}
+      @Nullable ReadLevel level,
+      boolean keysOnly) {
+    public Options(
+        String keyspace,
+        Bytes start,
+        Bytes end,
+        boolean reverse,
+        long limit,
+        @Nullable ReadLevel level) {
+      this(keyspace, start, end, reverse, limit, level, false);
+    }
+  }
 
   /// @param resume the start, or in reverse the end, of what is left; null after the last page
   public record Page(List<Entry> entries, List<Receipt> receipts, @Nullable Bytes resume) {}
@@ -130,12 +141,21 @@ public final class Scan {
   }
 
   /// On any of the scan's threads.
-  private Answer.Page read(int shard, Query.Scan query) throws InterruptedException {
+  private Answer.Page read(int shard, Query.Scan whole) throws InterruptedException {
+    Query.Scan query = options.keysOnly() ? whole.withoutValues() : whole;
     ReadLevel level = options.level();
     Answer.Page part =
         keyspace.mode() == Mode.STRONG
             ? caller.line().within(() -> requests.strong().scan(caller, shard, query, level))
             : requests.available().in(keyspace, caller).scan(shard, query, level != null);
+    if (options.keysOnly()) {
+      // Older nodes and AVAILABLE replicas send values all the same.
+      part =
+          new Answer.Page(
+              part.receipt(),
+              part.rows().stream().map(Answer.Row::withoutValues).toList(),
+              part.more());
+    }
     memory.grows(ScatterScan.bytes(part.rows()));
     return part;
   }

@@ -7,6 +7,7 @@ import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.Operation;
+import io.ringhold.server.shard.Rewrite;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -36,13 +37,27 @@ record Use(
     return new Use(verb, key, null, reads, true, null);
   }
 
+  static Use delete(KeyRange range) {
+    return new Use("delete", range.from(), range, true, true, null);
+  }
+
   static Use of(Operation operation) {
-    boolean deletes = operation instanceof Operation.Delete;
+    String verb =
+        switch (operation) {
+          case Operation.Put _ -> "put";
+          case Operation.Delete _ -> "delete";
+          case Operation.Edit edit ->
+              switch (edit.rewrite()) {
+                case Rewrite.Increment _ -> "increment";
+                case Rewrite.Ttl _ -> "ttl";
+                case Rewrite.Value _ -> "put";
+              };
+        };
     return new Use(
-        deletes ? "delete" : "put",
+        verb,
         operation.key(),
         null,
-        deletes || !(operation.condition() instanceof Condition.None),
+        !(operation instanceof Operation.Put) || !(operation.condition() instanceof Condition.None),
         true,
         operation.condition() instanceof Condition.IfHeld fence ? fence.lease() : null);
   }

@@ -6,11 +6,12 @@ import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Receipt;
 import io.ringhold.server.shard.RequestIdentity;
+import io.ringhold.server.shard.Rewrite;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/// Puts and deletes in a STRONG keyspace.
+/// Puts, edits and deletes in a STRONG keyspace.
 ///
 /// @param operations with the user's keys
 public record Write(
@@ -25,8 +26,10 @@ public record Write(
   }
 
   /// @param receipts one for each shard
-  /// @param existed whether the key of a single delete did
-  public record Done(List<Long> versions, List<Receipt> receipts, boolean existed) {
+  /// @param eachExisted for each operation that is a delete, whether its key did
+  /// @param number the result of an increment
+  public record Done(
+      List<Long> versions, List<Receipt> receipts, List<Boolean> eachExisted, long number) {
     public static Done of(Outcome.Written written) {
       return new Done(
           // A renewal has no operation, but a version.
@@ -34,7 +37,13 @@ public record Write(
               .mapToObj(i -> written.firstVersion() + i)
               .toList(),
           List.of(written.receipt()),
-          written.existed().contains(true));
+          written.existed(),
+          written.number());
+    }
+
+    /// Whether the key of a single delete did.
+    public boolean existed() {
+      return eachExisted.contains(true);
     }
   }
 
@@ -49,6 +58,8 @@ public record Write(
     }
     return switch (operations.getFirst()) {
       case Operation.Put put when put.ttlMs() != 0 -> Verb.TIME_TO_LIVE;
+      case Operation.Edit edit when !(edit.rewrite() instanceof Rewrite.Increment) ->
+          Verb.TIME_TO_LIVE;
       case Operation one when !(one.condition() instanceof Condition.None) -> Verb.CONDITION;
       default -> identity == null ? Verb.VERSION_AND_RECEIPT : Verb.EXACTLY_ONCE;
     };

@@ -38,6 +38,8 @@ public record GrpcForwarding(PeerClients peers) implements Forwarding {
     return switch (write.operations().getFirst()) {
       case Operation.Put put ->
           Responses.outcome(kv.put(ForwardedRequests.put(keyspace, write, put)));
+      case Operation.Edit edit ->
+          Responses.outcome(kv.edit(ForwardedRequests.edit(keyspace, write, edit)));
       case Operation.Delete delete ->
           Responses.outcome(kv.delete(ForwardedRequests.delete(keyspace, write, delete)));
     };

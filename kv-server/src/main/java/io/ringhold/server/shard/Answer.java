@@ -31,6 +31,10 @@ public sealed interface Answer {
       this(key, value, version, expiresAtMs, leased, List.of());
     }
 
+    public Row withoutValues() {
+      return new Row(key, Bytes.EMPTY, version, expiresAtMs, leased);
+    }
+
     /// Of its key and all its values.
     public long bytes() {
       long bytes = (long) key.length() + value.length();

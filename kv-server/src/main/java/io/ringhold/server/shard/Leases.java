@@ -97,8 +97,14 @@ public final class Leases {
     return needed <= BYTES_MAX;
   }
 
+  /// Whether it would end the lease that its key is, or leave an attached key without a lease.
+  boolean isFreedBy(Operation operation) {
+    return byKey.containsKey(operation.key())
+        || (owners.containsKey(operation.key()) && attachesTo(operation) == null);
+  }
+
   private static @Nullable Bytes attachesTo(Operation operation) {
-    return operation instanceof Operation.Put
+    return !(operation instanceof Operation.Delete)
             && operation.condition() instanceof Condition.IfHeld fence
             && fence.attach()
         ? fence.lease()

@@ -25,6 +25,9 @@ public final class LogEntryCodec {
   private static final byte KEEP_HISTORY = 7;
   private static final byte PUT = 0;
   private static final byte DELETE = 1;
+  private static final byte INCREMENT = 32;
+  private static final byte SET_TTL = 40;
+  private static final byte SET_VALUE = 48;
   private static final int CONDITION_SHIFT = 1;
   private static final int CONDITION_MASK = 3;
   private static final int WITH_TTL = 8;
@@ -64,7 +67,12 @@ public final class LogEntryCodec {
               operation.condition() instanceof Condition.IfHeld fence
                   ? leaseBytes(fence.lease())
                   : 0;
-          bytes += operation instanceof Operation.Put put ? put.value().length() + Long.BYTES : 0;
+          bytes +=
+              switch (operation) {
+                case Operation.Put _ -> operation.valueBytes() + Long.BYTES;
+                case Operation.Edit _ -> operation.valueBytes() + 2 * Long.BYTES;
+                case Operation.Delete _ -> 0;
+              };
         }
         yield bytes;
       }
@@ -122,19 +130,28 @@ public final class LogEntryCodec {
   }
 
   private static void encode(Operation operation, ByteBuffer out) {
-    int verb =
-        switch (operation) {
-          case Operation.Put put -> put.ttlMs() == 0 ? PUT : PUT | WITH_TTL;
-          case Operation.Delete _ -> DELETE;
-        };
-    encode(verb, operation.condition(), out);
-    putBytes(operation.key(), out);
-    if (operation instanceof Operation.Put put) {
-      putBytes(put.value(), out);
-      if (put.ttlMs() != 0) {
+    switch (operation) {
+      case Operation.Put put when put.ttlMs() == 0 -> putBytes(put.value(), begin(PUT, put, out));
+      case Operation.Put put -> {
+        putBytes(put.value(), begin(PUT | WITH_TTL, put, out));
         out.putLong(put.ttlMs());
       }
+      case Operation.Delete _ -> begin(DELETE, operation, out);
+      case Operation.Edit edit -> {
+        switch (edit.rewrite()) {
+          case Rewrite.Increment(var by, var ttlMs) ->
+              begin(INCREMENT, edit, out).putLong(by).putLong(ttlMs);
+          case Rewrite.Ttl(var ttlMs) -> begin(SET_TTL, edit, out).putLong(ttlMs);
+          case Rewrite.Value(var value) -> putBytes(value, begin(SET_VALUE, edit, out));
+        }
+      }
     }
+  }
+
+  private static ByteBuffer begin(int verb, Operation operation, ByteBuffer out) {
+    encode(verb, operation.condition(), out);
+    putBytes(operation.key(), out);
+    return out;
   }
 
   private static void encode(int verb, Condition condition, ByteBuffer out) {
@@ -251,21 +268,26 @@ public final class LogEntryCodec {
 
   private static Operation decodeOperation(
       byte kind, UnaryOperator<Condition> fenced, ByteBuffer in) {
-    boolean withTtl = (kind & ~(CONDITION_MASK << CONDITION_SHIFT)) == (PUT | WITH_TTL);
     Condition condition =
-        switch (withTtl ? kind >> CONDITION_SHIFT & CONDITION_MASK : kind >> CONDITION_SHIFT) {
-          case CONDITION_NONE -> new Condition.None();
-          case CONDITION_IF_ABSENT -> new Condition.IfAbsent();
-          case CONDITION_IF_VERSION -> new Condition.IfVersion(in.getLong());
-          case CONDITION_ACQUIRE -> new Condition.Acquire(in.getLong());
-          default -> throw new IllegalArgumentException("unknown operation kind " + kind);
-        };
-    Bytes key = getBytes(in);
-    if ((kind & 1) == DELETE) {
-      return new Operation.Delete(key, fenced.apply(condition));
-    }
-    Bytes value = getBytes(in);
-    return new Operation.Put(key, value, fenced.apply(condition), withTtl ? in.getLong() : 0);
+        fenced.apply(
+            switch (kind >> CONDITION_SHIFT & CONDITION_MASK) {
+              case CONDITION_IF_ABSENT -> new Condition.IfAbsent();
+              case CONDITION_IF_VERSION -> new Condition.IfVersion(in.getLong());
+              case CONDITION_ACQUIRE -> new Condition.Acquire(in.getLong());
+              default -> new Condition.None();
+            });
+    return switch (kind & ~(CONDITION_MASK << CONDITION_SHIFT)) {
+      case PUT -> new Operation.Put(getBytes(in), getBytes(in), condition);
+      case PUT | WITH_TTL -> new Operation.Put(getBytes(in), getBytes(in), condition, in.getLong());
+      case DELETE -> new Operation.Delete(getBytes(in), condition);
+      case INCREMENT ->
+          new Operation.Edit(
+              getBytes(in), new Rewrite.Increment(in.getLong(), in.getLong()), condition);
+      case SET_TTL -> new Operation.Edit(getBytes(in), new Rewrite.Ttl(in.getLong()), condition);
+      case SET_VALUE ->
+          new Operation.Edit(getBytes(in), new Rewrite.Value(getBytes(in)), condition);
+      default -> throw new IllegalArgumentException("unknown operation kind " + kind);
+    };
   }
 
   static Bytes getBytes(ByteBuffer in) {

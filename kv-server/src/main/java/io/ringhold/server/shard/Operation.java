@@ -16,4 +16,16 @@ public sealed interface Operation {
   }
 
   record Delete(Bytes key, Condition condition) implements Operation {}
+
+  /// A put that depends on what the key holds. Only for a write of one operation.
+  record Edit(Bytes key, Rewrite rewrite, Condition condition) implements Operation {}
+
+  /// Of the value that it carries.
+  default int valueBytes() {
+    return switch (this) {
+      case Put put -> put.value().length();
+      case Edit(var _, Rewrite.Value(var value), var _) -> value.length();
+      case Edit _, Delete _ -> 0;
+    };
+  }
 }

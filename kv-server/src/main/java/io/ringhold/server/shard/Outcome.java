@@ -7,16 +7,26 @@ public sealed interface Outcome {
   /// @param firstVersion version of the first operation; each following one has one more
   /// @param existed for each operation, whether its key had a value before; false for an
   ///   unconditional put, which does not look
-  record Written(Receipt receipt, long firstVersion, List<Boolean> existed) implements Outcome {}
+  /// @param number the result of an increment; otherwise 0
+  record Written(Receipt receipt, long firstVersion, List<Boolean> existed, long number)
+      implements Outcome {
+    public Written(Receipt receipt, long firstVersion, List<Boolean> existed) {
+      this(receipt, firstVersion, existed, 0);
+    }
+  }
 
   /// Nothing was changed: the condition of an operation did not hold.
   ///
   /// @param operation position in the write, from 0
   /// @param currentVersion version of the key's value, 0 when it has none; or one of the constants,
-  ///   when the key was not the cause
+  ///   when the version was not the cause
   record ConditionFailed(Receipt receipt, int operation, long currentVersion) implements Outcome {
     public static final long LEASE_ENDED = -1;
     public static final long TOO_MANY_LEASES = -2;
+    public static final long NOT_A_NUMBER = -3;
+    public static final long OVERFLOW = -4;
+    public static final long NO_SUCH_KEY = -5;
+    public static final long LEASED = -6;
   }
 
   /// Nothing was changed by this attempt: whether an earlier attempt was applied is no longer

@@ -14,5 +14,15 @@ public sealed interface Query {
   ///
   /// @param arc of the shard, as whoever asks knows it. Other keys are left out; when the shard has
   ///   less than that, the page is refused
-  record Scan(KeyRange range, Direction direction, int rows, int bytes, Arc arc) implements Query {}
+  /// @param keysOnly the values are left empty
+  record Scan(KeyRange range, Direction direction, int rows, int bytes, Arc arc, boolean keysOnly)
+      implements Query {
+    public Scan(KeyRange range, Direction direction, int rows, int bytes, Arc arc) {
+      this(range, direction, rows, bytes, arc, false);
+    }
+
+    public Scan withoutValues() {
+      return new Scan(range, direction, rows, bytes, arc, true);
+    }
+  }
 }

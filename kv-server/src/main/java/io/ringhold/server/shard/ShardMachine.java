@@ -13,17 +13,23 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// A shard's state and the rules that change it. One thread applies; any thread asks.
 public final class ShardMachine {
+  /// A small log entry could otherwise copy gigabytes of values into the memtable.
+  private static final int EDITED_BYTES_PER_ENTRY = 8 << 20;
+
   private final int shard;
   private final Shard store;
   private final Sessions sessions;
   private final History history;
   private final Leases leases;
+  private final AtomicLong deletedBytes = new AtomicLong();
   private long fence;
+  private long editedBytesInEntry;
 
   /// What the shard owns of the ring. Its store may still have keys of others.
   private volatile Arc arc;
@@ -65,6 +71,12 @@ public final class ShardMachine {
   /// Size of the shard's tables; empty until merges have left out what the last split gave away.
   public OptionalLong bytes() {
     return store.bytesOf(Attachment.kept(arc, StorageKeys.HISTORY));
+  }
+
+  /// Roughly how much its deletes have removed since it was opened. No part of the replicated
+  /// state.
+  public long deletedBytes() {
+    return deletedBytes.get();
   }
 
   public int shard() {
@@ -117,6 +129,7 @@ public final class ShardMachine {
           });
     }
     history.endEntry(nowMs);
+    editedBytesInEntry = 0;
     if (entry.limitsAnswers()) {
       sessions.limitAnswers();
     }
@@ -204,6 +217,7 @@ public final class ShardMachine {
     long nowMs = moment.nowMs();
     WriteBatch batch = new WriteBatch();
     List<Boolean> existed = new ArrayList<>(operations.size());
+    long number = 0;
     for (int i = 0; i < operations.size(); i++) {
       Operation operation = operations.get(i);
       if (operation.condition() instanceof Condition.IfHeld held
@@ -225,7 +239,25 @@ public final class ShardMachine {
       switch (operation) {
         case Operation.Put(var key, var value, var _, var ttlMs) ->
             batch.put(key, value, ttlMs == 0 ? Versioned.NEVER : nowMs + ttlMs);
-        case Operation.Delete(var key, var _) -> batch.delete(key);
+        case Operation.Delete(var key, var _) -> {
+          batch.delete(key);
+          deletedBytes.addAndGet(current == null ? 0 : key.length() + current.value().length());
+        }
+        case Operation.Edit _ when editedBytesInEntry >= EDITED_BYTES_PER_ENTRY -> {
+          return new Outcome.Refused(tooManyEdits());
+        }
+        case Operation.Edit edit -> {
+          switch (effect(edit, current, nowMs)) {
+            case Rewrite.Impossible(var cause) -> {
+              return new Outcome.ConditionFailed(receipt, i, cause);
+            }
+            case Rewrite.Stored stored -> {
+              batch.put(edit.key(), stored.value(), stored.expiresAtMs());
+              editedBytesInEntry += stored.value().length();
+              number = stored.number();
+            }
+          }
+        }
       }
     }
     if (!leases.haveRoomFor(operations)) {
@@ -233,19 +265,43 @@ public final class ShardMachine {
     }
     leases.apply(operations, batch, store.lastSequence() + 1, nowMs);
     long firstVersion = history.write(store, batch, leases::contains, nowMs);
-    return new Outcome.Written(receipt, firstVersion, existed);
+    return new Outcome.Written(receipt, firstVersion, existed, number);
+  }
+
+  /// Whoever keeps or sets a time to live does not mean to take the key from its lease.
+  private Rewrite.Effect effect(Operation.Edit edit, @Nullable Versioned current, long nowMs) {
+    return leases.isFreedBy(edit)
+        ? new Rewrite.Impossible(Outcome.ConditionFailed.LEASED)
+        : edit.rewrite().applyTo(current, nowMs);
+  }
+
+  private Refusal tooManyEdits() {
+    return Refusal.of(
+        Refusal.Reason.OVERLOADED,
+        "shard %d was asked to rewrite too many large values at once; not applied, try again"
+            .formatted(shard));
   }
 
   /// A plain put answers nothing about what was there, and is spared the look.
   private static boolean needsCurrentVersion(Operation operation) {
-    return operation instanceof Operation.Delete
+    return !(operation instanceof Operation.Put)
         || !(operation.condition() instanceof Condition.None);
   }
 
   private static boolean dependsOnTheTime(
       Operation operation, @Nullable Versioned current, Moment moment) {
-    return (operation instanceof Operation.Put put && put.ttlMs() != 0)
-        || (current != null && current.isExpired(moment.latestMs()));
+    long ttlMs =
+        switch (operation) {
+          case Operation.Put put -> put.ttlMs();
+          case Operation.Delete _ -> 0;
+          case Operation.Edit edit ->
+              switch (edit.rewrite()) {
+                case Rewrite.Increment increment -> current == null ? increment.ttlMs() : 0;
+                case Rewrite.Ttl ttl -> ttl.ttlMs();
+                case Rewrite.Value _ -> 0;
+              };
+        };
+    return ttlMs != 0 || (current != null && current.isExpired(moment.latestMs()));
   }
 
   /// Answers from the state as it is, at the time of the last log entry: so all replicas that are
@@ -285,11 +341,11 @@ public final class ShardMachine {
           rows.add(
               new Answer.Row(
                   cursor.key(),
-                  cursor.value(),
+                  scan.keysOnly() ? Bytes.EMPTY : cursor.value(),
                   cursor.version(),
                   cursor.expiresAtMs(),
                   leased.contains(cursor.key())));
-          bytes += cursor.key().length() + cursor.value().length();
+          bytes += rows.getLast().bytes();
         }
         more = cursor.next();
       }

@@ -51,7 +51,13 @@ public final class ErrorReader {
   public static Optional<Outcome> outcome(StatusRuntimeException e) {
     ErrorInfo info = info(e).orElse(ErrorInfo.getDefaultInstance());
     return switch (info.getReason()) {
-      case Errors.CONDITION_FAILED, Errors.FENCED, Errors.TOO_MANY_LEASES ->
+      case Errors.CONDITION_FAILED,
+          Errors.FENCED,
+          Errors.TOO_MANY_LEASES,
+          Errors.NOT_A_NUMBER,
+          Errors.OVERFLOW,
+          Errors.NO_SUCH_KEY,
+          Errors.LEASED ->
           Optional.of(
               new Outcome.ConditionFailed(
                   receipt(info), (int) number(info, "operation"), number(info, "current_version")));

@@ -5,6 +5,7 @@ import io.ringhold.api.v1.AcquireLeaseRequest;
 import io.ringhold.api.v1.BatchOperation;
 import io.ringhold.api.v1.BatchRequest;
 import io.ringhold.api.v1.DeleteRequest;
+import io.ringhold.api.v1.EditRequest;
 import io.ringhold.api.v1.Fence;
 import io.ringhold.api.v1.GetRequest;
 import io.ringhold.api.v1.PutRequest;
@@ -16,6 +17,7 @@ import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.RequestIdentity;
+import io.ringhold.server.shard.Rewrite;
 import java.util.function.Consumer;
 
 /// Writes and reads as a client sends them, for the node that leads their shard: what
@@ -46,6 +48,22 @@ public final class ForwardedRequests {
     return request.build();
   }
 
+  public static EditRequest edit(Keyspace keyspace, Command.Write write, Operation.Edit edit) {
+    EditRequest.Builder request =
+        EditRequest.newBuilder()
+            .setKeyspace(keyspace.name())
+            .setKey(userKey(edit.key()))
+            .setCondition(condition(edit.condition()));
+    switch (edit.rewrite()) {
+      case Rewrite.Increment(var by, var ttlMs) ->
+          request.getIncrementBuilder().setBy(by).setTtlMs(ttlMs);
+      case Rewrite.Ttl(var ttlMs) -> request.setTtlMs(ttlMs);
+      case Rewrite.Value(var value) -> request.setValue(Responses.wrap(value));
+    }
+    identify(write, request::setIdentity);
+    return request.build();
+  }
+
   /// Without a scope: to the receiver these are the operations of one shard.
   public static BatchRequest batch(Keyspace keyspace, Command.Write write) {
     BatchRequest.Builder request = BatchRequest.newBuilder().setKeyspace(keyspace.name());
@@ -63,6 +81,7 @@ public final class ForwardedRequests {
               .setValue(Responses.wrap(value))
               .setCondition(condition(condition))
               .setTtlMs(ttlMs);
+      case Operation.Edit _ -> throw new IllegalStateException("an edit is never part of a batch");
       case Operation.Delete(var key, var condition) ->
           wire.getDeleteBuilder().setKey(userKey(key)).setCondition(condition(condition));
     }

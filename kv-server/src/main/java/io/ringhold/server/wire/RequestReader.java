@@ -2,7 +2,9 @@ package io.ringhold.server.wire;
 
 import com.google.protobuf.ByteString;
 import io.ringhold.api.v1.BatchOperation;
+import io.ringhold.api.v1.DeleteManyRequest;
 import io.ringhold.api.v1.DeleteRequest;
+import io.ringhold.api.v1.EditRequest;
 import io.ringhold.api.v1.Fence;
 import io.ringhold.api.v1.PutRequest;
 import io.ringhold.bytes.Bytes;
@@ -11,6 +13,7 @@ import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.RequestIdentity;
+import io.ringhold.server.shard.Rewrite;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +35,20 @@ public final class RequestReader {
     return new Operation.Delete(bytes(delete.getKey()), condition(delete.getCondition()));
   }
 
+  public static Operation operation(EditRequest edit) {
+    Rewrite rewrite =
+        switch (edit.getChangeCase()) {
+          case INCREMENT ->
+              new Rewrite.Increment(edit.getIncrement().getBy(), edit.getIncrement().getTtlMs());
+          case TTL_MS -> new Rewrite.Ttl(edit.getTtlMs());
+          case VALUE -> new Rewrite.Value(bytes(edit.getValue()));
+          case CHANGE_NOT_SET ->
+              throw Errors.invalid(
+                  "EMPTY_OPERATION", "the edit has no change; set increment, ttl_ms or value");
+        };
+    return new Operation.Edit(bytes(edit.getKey()), rewrite, condition(edit.getCondition()));
+  }
+
   public static Operation operation(BatchOperation one) {
     BatchOperation.Put put = one.getPut();
     BatchOperation.Delete delete = one.getDelete();
@@ -49,6 +66,12 @@ public final class RequestReader {
     };
   }
 
+  public static Condition condition(DeleteManyRequest delete) {
+    return delete.hasFence()
+        ? fenced(delete.getFence(), new Condition.None())
+        : new Condition.None();
+  }
+
   private static Condition condition(io.ringhold.api.v1.Condition wire) {
     Condition ofKey =
         switch (wire.getKindCase()) {
@@ -56,10 +79,12 @@ public final class RequestReader {
           case IF_ABSENT -> wire.getIfAbsent() ? new Condition.IfAbsent() : new Condition.None();
           case IF_VERSION -> new Condition.IfVersion(wire.getIfVersion());
         };
-    Fence fence = wire.getFence();
-    return wire.hasFence()
-        ? new Condition.IfHeld(bytes(fence.getLease()), fence.getToken(), fence.getAttach(), ofKey)
-        : ofKey;
+    return wire.hasFence() ? fenced(wire.getFence(), ofKey) : ofKey;
+  }
+
+  private static Condition fenced(Fence fence, Condition ofKey) {
+    return new Condition.IfHeld(
+        bytes(fence.getLease()), fence.getToken(), fence.getAttach(), ofKey);
   }
 
   public static @Nullable RequestIdentity identity(

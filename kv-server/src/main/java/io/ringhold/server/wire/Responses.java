@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.ringhold.api.v1.BatchResponse;
 import io.ringhold.api.v1.DeleteResponse;
+import io.ringhold.api.v1.EditResponse;
 import io.ringhold.api.v1.Entry;
 import io.ringhold.api.v1.GetResponse;
 import io.ringhold.api.v1.PutResponse;
@@ -30,12 +31,22 @@ public final class Responses {
         receipt(response.getReceipt()), response.getVersion(), List.of(response.getExisted()));
   }
 
-  /// The response does not tell which keys existed before.
+  public static Outcome.Written outcome(EditResponse response) {
+    return new Outcome.Written(
+        receipt(response.getReceipt()),
+        response.getVersion(),
+        List.of(false),
+        response.getNumber());
+  }
+
+  /// An older node does not tell which keys existed before.
   public static Outcome.Written outcome(BatchResponse response) {
     return new Outcome.Written(
         receipt(response.getReceipts(0)),
         response.getVersions(0),
-        Collections.nCopies(response.getVersionsCount(), false));
+        response.getExistedCount() > 0
+            ? response.getExistedList()
+            : Collections.nCopies(response.getVersionsCount(), false));
   }
 
   public static Answer.Value answer(GetResponse response) {

@@ -22,6 +22,7 @@ public final class ShardPages {
             .setStart(Responses.wrap(query.range().from()))
             .setReverse(query.direction() == Direction.REVERSE)
             .setRows(query.rows())
+            .setKeysOnly(query.keysOnly())
             .setBytes(query.bytes())
             .setLevel(ForwardedRequests.level(level))
             .setArcStart(query.arc().start())
@@ -37,7 +38,8 @@ public final class ShardPages {
     var range = new KeyRange(RequestReader.bytes(request.getStart()), end);
     Direction direction = request.getReverse() ? Direction.REVERSE : Direction.FORWARD;
     var arc = new Arc(request.getArcStart(), request.getArcEnd());
-    return new Query.Scan(range, direction, request.getRows(), request.getBytes(), arc);
+    return new Query.Scan(
+        range, direction, request.getRows(), request.getBytes(), arc, request.getKeysOnly());
   }
 
   public static ScanShardResponse response(Answer.Page page) {

@@ -20,7 +20,8 @@ class FeatureTest {
             "5 QUOTAS_AND_AUDIT",
             "6 HISTORY_AND_LEASES",
             "7 AVAILABLE_KEYSPACES",
-            "8 CLOCKS_IN_ENTRIES");
+            "8 CLOCKS_IN_ENTRIES",
+            "9 EDITS");
   }
 
   @Test

@@ -135,6 +135,17 @@ final class Requests {
         "scope: PER_SHARD operations {delete {key: '$KEY'}}",
         new Verb(STRONG, READS_AND_WRITES, VALUE, "delete"));
     grpc("Scan", range, new Verb(BOTH, READS, RANGE, "scan"));
+    grpc("Scan", range + " keys_only: true", new Verb(BOTH, READS, RANGE, "scan"));
+    grpc("Count", range, new Verb(BOTH, READS, RANGE, "scan"));
+    grpc("GetMany", "keys: '$KEY'", new Verb(STRONG, READS, VALUE, "get"));
+    grpc("DeleteMany", "keys: '$KEY'", new Verb(STRONG, READS_AND_WRITES, VALUE, "delete"));
+    grpc("DeleteRange", range, new Verb(STRONG, READS_AND_WRITES, VALUE, "delete"));
+    grpc(
+        "Edit",
+        key + "increment {by: 1}",
+        new Verb(STRONG, READS_AND_WRITES, NEW_KEY, "increment"));
+    grpc("Edit", key + "ttl_ms: 3600000", new Verb(STRONG, READS_AND_WRITES, VALUE, "ttl"));
+    grpc("Edit", key + "value: 'new'", new Verb(STRONG, READS_AND_WRITES, VALUE, "put"));
     grpc("Watch", range, new Verb(STRONG, READS, RANGE, "watch"));
     grpc(
         "AcquireLease",

@@ -29,4 +29,11 @@ class KeyspacesTest {
   void aNodeThatCannotAskTheMetaGroupDoesNotCallAKeyspaceUnknown() {
     assertThat(failure(false).reason()).isEqualTo("META_UNAVAILABLE");
   }
+
+  @Test
+  void editsWaitForTheirFeatureLevel() {
+    var keyspaces = new Keyspaces("a", () -> States.of(1, List.of("a"), List.of()), _ -> true);
+    assertThat(catchThrowableOfType(Failure.class, keyspaces::requireEdits))
+        .hasMessageContainingAll("feature level 9", "upgrade all nodes");
+  }
 }

@@ -20,6 +20,8 @@ import io.ringhold.api.v1.BatchRequest;
 import io.ringhold.api.v1.BatchResponse;
 import io.ringhold.api.v1.DeleteRequest;
 import io.ringhold.api.v1.DeleteResponse;
+import io.ringhold.api.v1.EditRequest;
+import io.ringhold.api.v1.EditResponse;
 import io.ringhold.api.v1.GetRequest;
 import io.ringhold.api.v1.GetResponse;
 import io.ringhold.api.v1.KvGrpc;
@@ -45,6 +47,7 @@ import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Receipt;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.shard.RequestIdentity;
+import io.ringhold.server.shard.Rewrite;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.wire.GrpcErrors;
 import io.ringhold.server.wire.RequestReader;
@@ -154,6 +157,12 @@ class GrpcForwardingTest {
     }
 
     @Override
+    public void edit(EditRequest request, StreamObserver<EditResponse> observer) {
+      reply(
+          observer, Limits.command(KEYSPACE, Questions.write(request)), () -> Answers.edit(done()));
+    }
+
+    @Override
     public void batch(BatchRequest request, StreamObserver<BatchResponse> observer) {
       reply(
           observer,
@@ -172,7 +181,8 @@ class GrpcForwardingTest {
               Answers.get(
                   io.ringhold.server.request.Entry.Found.of(
                       RequestReader.bytes(request.getKey()),
-                      Errors.answered(answer, Answer.Value.class))));
+                      Errors.answered(answer, Answer.Value.class)),
+                  _ -> 0));
     }
   }
 
@@ -208,13 +218,24 @@ class GrpcForwardingTest {
     assertThat(write(delete)).isEqualTo(outcome);
     outcome = new Outcome.Written(RECEIPT, 4, List.of(false));
     assertThat(write(put)).isEqualTo(outcome);
-    outcome = new Outcome.Written(RECEIPT, 4, List.of(false, false, false));
+    outcome = new Outcome.Written(RECEIPT, 4, List.of(false, true, false));
     assertThat(write(put, delete, plain)).isEqualTo(outcome);
     assertThat(heard)
         .containsExactly(
             new Command.Write(IDENTITY, List.of(delete)),
             new Command.Write(IDENTITY, List.of(put)),
             new Command.Write(IDENTITY, List.of(put, delete, plain)));
+  }
+
+  @Test
+  void anEditArrivesAsItWas() throws Exception {
+    outcome = new Outcome.Written(RECEIPT, 4, List.of(false), -7);
+    for (Rewrite rewrite :
+        List.of(new Rewrite.Increment(-1, 5), new Rewrite.Ttl(0), new Rewrite.Value(Bytes.EMPTY))) {
+      Operation edit = new Operation.Edit(KEY, rewrite, new Condition.IfVersion(8));
+      assertThat(write(edit)).isEqualTo(outcome);
+      assertThat(heard.getLast()).isEqualTo(new Command.Write(IDENTITY, List.of(edit)));
+    }
   }
 
   @Test
@@ -247,7 +268,7 @@ class GrpcForwardingTest {
             true);
     for (KeyRange range : List.of(KEYSPACE.range(), new KeyRange(KEY, null))) {
       for (Direction direction : Direction.values()) {
-        Query.Scan page = new Query.Scan(range, direction, 10, 1_000, Arc.ALL);
+        Query.Scan page = new Query.Scan(range, direction, 10, 1_000, Arc.ALL, range.to() == null);
         assertThat(forwarding.scan("b", 3, page, new ReadLevel.Stale(), soon())).isEqualTo(answer);
         assertThat(heard).containsExactly(page, new ReadLevel.Stale());
         heard.clear();

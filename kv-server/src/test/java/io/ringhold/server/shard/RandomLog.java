@@ -68,6 +68,16 @@ final class RandomLog {
       return List.of(
           new Operation.Put(lease, Bytes.EMPTY, new Condition.Acquire(random.nextInt(1, 20_000))));
     }
+    if (random.nextInt(5) == 0) {
+      Rewrite rewrite =
+          switch (random.nextInt(4)) {
+            case 0 -> new Rewrite.Ttl(random.nextInt(3) * 2_000L);
+            case 1 -> new Rewrite.Value(Bytes.utf8(Long.toString(random.nextLong())));
+            default -> new Rewrite.Increment(random.nextLong(), random.nextInt(3) * 2_000L);
+          };
+      return List.of(
+          new Operation.Edit(Bytes.utf8("key-" + random.nextInt(KEYS)), rewrite, condition()));
+    }
     return Stream.generate(this::operation).limit(random.nextInt(1, 4)).toList();
   }
 

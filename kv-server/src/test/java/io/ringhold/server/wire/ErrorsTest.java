@@ -81,12 +81,9 @@ class ErrorsTest {
     errors.add(Errors.historyGone(0, 1));
     errors.add(Errors.invalid("INVALID_POSITION", "damaged"));
     errors.add(Errors.invalid("INVALID_LEASE", "another tag"));
-    errors.add(
-        Errors.conditionFailed(
-            new Outcome.ConditionFailed(RECEIPT, 0, Outcome.ConditionFailed.LEASE_ENDED)));
-    errors.add(
-        Errors.conditionFailed(
-            new Outcome.ConditionFailed(RECEIPT, 0, Outcome.ConditionFailed.TOO_MANY_LEASES)));
+    for (long cause = Outcome.ConditionFailed.LEASED; cause < 0; cause++) {
+      errors.add(Errors.conditionFailed(new Outcome.ConditionFailed(RECEIPT, 0, cause)));
+    }
     errors.add(Errors.notReady("starting"));
     errors.add(Errors.wrongMode("STRONG"));
     errors.add(Errors.tooFewReplicas("W = 2"));

@@ -5,6 +5,7 @@ import static io.ringhold.server.wire.Responses.wrap;
 
 import io.ringhold.api.v1.BatchResponse;
 import io.ringhold.api.v1.DeleteResponse;
+import io.ringhold.api.v1.EditResponse;
 import io.ringhold.api.v1.GetResponse;
 import io.ringhold.api.v1.PutResponse;
 import io.ringhold.api.v1.ScanPage;
@@ -14,6 +15,7 @@ import io.ringhold.api.v1.SqlValue;
 import io.ringhold.api.v1.WatchResponse;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.request.Entry;
+import io.ringhold.server.request.RangeStep;
 import io.ringhold.server.request.Scan;
 import io.ringhold.server.request.Values;
 import io.ringhold.server.request.Watcher;
@@ -22,6 +24,7 @@ import io.ringhold.server.wire.HistoryPages;
 import io.ringhold.sql.Sql;
 import io.ringhold.sql.Value;
 import java.util.List;
+import java.util.function.LongUnaryOperator;
 
 /// From the results of the request layer to the responses of gRPC.
 public final class Answers {
@@ -43,15 +46,34 @@ public final class Answers {
   }
 
   public static BatchResponse batch(Write.Done done) {
-    var response = BatchResponse.newBuilder().addAllVersions(done.versions());
+    var response =
+        BatchResponse.newBuilder()
+            .addAllVersions(done.versions())
+            .addAllExisted(done.eachExisted());
     done.receipts().forEach(receipt -> response.addReceipts(receipt(receipt)));
     return response.build();
   }
 
-  public static GetResponse get(Entry.Found found) {
-    var response = GetResponse.newBuilder().setReceipt(receipt(found.receipt()));
-    return (found.entry() instanceof Entry entry ? response.setEntry(entry(entry)) : response)
+  public static EditResponse edit(Write.Done done) {
+    return EditResponse.newBuilder()
+        .setReceipt(receipt(done.receipts().getFirst()))
+        .setVersion(done.versions().getFirst())
+        .setNumber(done.number())
         .build();
+  }
+
+  static io.ringhold.api.v1.RangeStep step(RangeStep step) {
+    var response = io.ringhold.api.v1.RangeStep.newBuilder().setKeys(step.keys());
+    return (step.resume() instanceof Bytes resume ? response.setResume(wrap(resume)) : response)
+        .build();
+  }
+
+  public static GetResponse get(Entry.Found found, LongUnaryOperator ttlMsUntil) {
+    var response = GetResponse.newBuilder().setReceipt(receipt(found.receipt()));
+    if (found.entry() instanceof Entry entry) {
+      response.setEntry(entry(entry)).setTtlMs(ttlMsUntil.applyAsLong(entry.expiresAtMs()));
+    }
+    return response.build();
   }
 
   static Siblings siblings(Values values) {

@@ -7,14 +7,23 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.StreamObserver;
 import io.quarkus.grpc.GrpcService;
 import io.ringhold.api.v1.AcquireLeaseRequest;
+import io.ringhold.api.v1.BatchResponse;
+import io.ringhold.api.v1.CountRequest;
+import io.ringhold.api.v1.DeleteManyRequest;
+import io.ringhold.api.v1.DeleteRangeRequest;
 import io.ringhold.api.v1.DeleteRequest;
 import io.ringhold.api.v1.DeleteResponse;
+import io.ringhold.api.v1.EditRequest;
+import io.ringhold.api.v1.EditResponse;
+import io.ringhold.api.v1.GetManyRequest;
+import io.ringhold.api.v1.GetManyResponse;
 import io.ringhold.api.v1.GetRequest;
 import io.ringhold.api.v1.GetResponse;
 import io.ringhold.api.v1.GetSiblingsRequest;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.api.v1.PutRequest;
 import io.ringhold.api.v1.PutResponse;
+import io.ringhold.api.v1.RangeStep;
 import io.ringhold.api.v1.RenewLeaseRequest;
 import io.ringhold.api.v1.ScanPage;
 import io.ringhold.api.v1.ScanRequest;
@@ -67,6 +76,7 @@ public class KeyValueService implements BindableService, KvGrpc.AsyncService {
     return new Methods(KvGrpc.getServiceDescriptor(), nodes)
             .raw(KvGrpc.getPutMethod(), this::put)
             .raw(KvGrpc.getDeleteMethod(), this::delete)
+            .raw(KvGrpc.getEditMethod(), this::edit)
             .raw(
                 KvGrpc.getBatchMethod(),
                 (batch, answer) -> write(answer, () -> Questions.write(batch), Answers::batch))
@@ -76,6 +86,10 @@ public class KeyValueService implements BindableService, KvGrpc.AsyncService {
             .rawStream(
                 KvGrpc.getPipelineMethod(),
                 (requests, answer) -> new Pipeline(this, times, answer).run(requests))
+            .unary(KvGrpc.getGetManyMethod(), KeyValueService::getMany)
+            .unary(KvGrpc.getDeleteManyMethod(), KeyValueService::deleteMany)
+            .unary(KvGrpc.getCountMethod(), KeyValueService::count)
+            .unary(KvGrpc.getDeleteRangeMethod(), KeyValueService::deleteRange)
             .unary(KvGrpc.getAcquireLeaseMethod(), KeyValueService::acquire)
             .unary(KvGrpc.getRenewLeaseMethod(), KeyValueService::renew)
             .unary(KvGrpc.getSqlMethod(), KeyValueService::run)
@@ -96,6 +110,11 @@ public class KeyValueService implements BindableService, KvGrpc.AsyncService {
     write(answer, () -> Questions.write(request), Answers::delete);
   }
 
+  @Override
+  public void edit(EditRequest request, StreamObserver<EditResponse> answer) {
+    write(answer, () -> Questions.write(request), Answers::edit);
+  }
+
   private <T> void write(
       StreamObserver<T> answer, Supplier<Write> write, Function<Write.Done, T> response) {
     Calls.later(
@@ -108,12 +127,14 @@ public class KeyValueService implements BindableService, KvGrpc.AsyncService {
 
   @Override
   public void get(GetRequest get, StreamObserver<GetResponse> answer) {
-    Calls.unary(answer, () -> Answers.get(read(nodes.requests(), get).orThrow()));
+    Calls.unary(answer, () -> read(nodes.requests(), get));
   }
 
-  private static Result<Entry.Found> read(Requests requests, GetRequest get) {
+  private static GetResponse read(Requests requests, GetRequest get) {
     var level = RequestReader.askedLevel(get.getLevel());
-    return requests.get(Calls.caller(), get.getKeyspace(), bytes(get.getKey()), level);
+    Result<Entry.Found> found =
+        requests.get(Calls.caller(), get.getKeyspace(), bytes(get.getKey()), level);
+    return Answers.get(found.orThrow(), requests::ttlMsUntil);
   }
 
   @Override
@@ -134,6 +155,43 @@ public class KeyValueService implements BindableService, KvGrpc.AsyncService {
               nodes.requests().update(Calls.caller(), Questions.update(request));
           return Answers.siblings(values.orThrow());
         });
+  }
+
+  private static GetManyResponse getMany(ServingNode node, GetManyRequest get) {
+    Requests requests = node.requests();
+    var keys = get.getKeysList().stream().map(RequestReader::bytes).toList();
+    var level = RequestReader.askedLevel(get.getLevel());
+    var response = GetManyResponse.newBuilder();
+    for (var found : requests.getMany(Calls.caller(), get.getKeyspace(), keys, level).orThrow()) {
+      response.addAnswers(Answers.get(found, requests::ttlMsUntil));
+    }
+    return response.build();
+  }
+
+  private static BatchResponse deleteMany(ServingNode node, DeleteManyRequest delete) {
+    var keys = delete.getKeysList().stream().map(RequestReader::bytes).toList();
+    var condition = RequestReader.condition(delete);
+    var identity = RequestReader.identity(delete.hasIdentity(), delete.getIdentity());
+    var done =
+        node.requests().deleteMany(Calls.caller(), delete.getKeyspace(), keys, condition, identity);
+    return Answers.batch(done.orThrow());
+  }
+
+  private static RangeStep count(ServingNode node, CountRequest range) {
+    var start = bytes(range.getStart());
+    var end = bytes(range.getEnd());
+    var level = RequestReader.askedLevel(range.getLevel());
+    return Answers.step(
+        node.requests().count(Calls.caller(), range.getKeyspace(), start, end, level).orThrow());
+  }
+
+  private static RangeStep deleteRange(ServingNode node, DeleteRangeRequest range) {
+    var start = bytes(range.getStart());
+    var end = bytes(range.getEnd());
+    return Answers.step(
+        node.requests()
+            .deleteRange(Calls.caller(), range.getKeyspace(), start, end, range.getAll())
+            .orThrow());
   }
 
   private static PutResponse acquire(ServingNode node, AcquireLeaseRequest lease) {

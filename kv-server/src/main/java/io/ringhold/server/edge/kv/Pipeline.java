@@ -89,6 +89,7 @@ final class Pipeline {
       case GET -> service.get(one.getGet(), new Part<>("get", number, One.Builder::setGet));
       case DELETE ->
           service.delete(one.getDelete(), new Part<>("delete", number, One.Builder::setDelete));
+      case EDIT -> service.edit(one.getEdit(), new Part<>("edit", number, One.Builder::setEdit));
       case GET_SIBLINGS ->
           service.getSiblings(
               one.getGetSiblings(), new Part<>("getsiblings", number, One.Builder::setSiblings));

@@ -7,6 +7,7 @@ import static io.ringhold.server.wire.RequestReader.operation;
 import io.ringhold.api.v1.AcquireLeaseRequest;
 import io.ringhold.api.v1.BatchRequest;
 import io.ringhold.api.v1.DeleteRequest;
+import io.ringhold.api.v1.EditRequest;
 import io.ringhold.api.v1.PutRequest;
 import io.ringhold.api.v1.ScanRequest;
 import io.ringhold.api.v1.UpdateRequest;
@@ -37,6 +38,11 @@ public final class Questions {
         delete.getKeyspace(),
         operation(delete),
         identity(delete.hasIdentity(), delete.getIdentity()));
+  }
+
+  public static Write write(EditRequest edit) {
+    return new Write(
+        edit.getKeyspace(), operation(edit), identity(edit.hasIdentity(), edit.getIdentity()));
   }
 
   public static Write write(BatchRequest batch) {
@@ -77,7 +83,8 @@ public final class Questions {
         bytes(scan.getEnd()),
         scan.getReverse(),
         scan.getLimit(),
-        RequestReader.askedLevel(scan.getLevel()));
+        RequestReader.askedLevel(scan.getLevel()),
+        scan.getKeysOnly());
   }
 
   static Watcher.Options watch(WatchRequest watch) {

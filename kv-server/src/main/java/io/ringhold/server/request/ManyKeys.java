@@ -1,0 +1,122 @@
+package io.ringhold.server.request;
+
+import io.ringhold.available.Verb;
+import io.ringhold.bytes.Bytes;
+import io.ringhold.server.cluster.Keyspace;
+import io.ringhold.server.failure.Attempt;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.shard.Command;
+import io.ringhold.server.shard.Condition;
+import io.ringhold.server.shard.Operation;
+import io.ringhold.server.shard.ReadLevel;
+import io.ringhold.server.shard.RequestIdentity;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The verbs for lists and ranges of keys, made of gets, scans and batches (ADR 29).
+///
+/// @param name of the keyspace
+record ManyKeys(Requests requests, Caller caller, String name) {
+  private static final int ANSWER_BYTES = 2 << 20;
+  private static final int GETS_AT_FIRST = 4;
+  private static final int GETS_AT_ONCE_MAX = 64;
+  private static final int COUNTED_KEYS_MAX = 20_000;
+  private static final Duration COUNTING_MAX = Duration.ofMillis(500);
+
+  List<Entry.Found> get(List<Bytes> keys, @Nullable ReadLevel level) throws InterruptedException {
+    Keyspace keyspace = keyspace();
+    Limits.require("the request", keys.size(), Limits.BATCH_OPERATIONS_MAX, "keys");
+    List<Use> uses = keys.stream().map(key -> Use.read(Limits.storageKey(keyspace, key))).toList();
+    requests.gate().permit(caller.who(), uses);
+    requests.admit(caller);
+    List<Entry.Found> answers = new ArrayList<>();
+    long bytes = 0;
+    while (answers.size() < uses.size()) {
+      // More at once as the values prove small, so that little is read in vain.
+      int next = answers.size();
+      int end = Math.min(uses.size(), next + Math.clamp(next, GETS_AT_FIRST, GETS_AT_ONCE_MAX));
+      for (var result :
+          caller.sideBySide(uses.subList(next, end), use -> get(keyspace, use, level))) {
+        Entry.Found found = result.orThrow();
+        bytes += keys.get(answers.size()).length() + found.bytes();
+        answers.add(found);
+        if (bytes >= ANSWER_BYTES) {
+          return answers;
+        }
+      }
+    }
+    return answers;
+  }
+
+  private Result<Entry.Found> get(Keyspace keyspace, Use use, @Nullable ReadLevel level) {
+    Bytes key = Keyspace.userKey(use.key());
+    Attempt<Entry.Found> get = () -> requests.strong().get(caller, keyspace, key, level);
+    Attempt<Entry.Found> counted = Requests.withinMemory(caller, key, get, Entry.Found::bytes);
+    return Result.of(
+        () -> requests.gate().serve(caller.who(), use, key.length(), counted, Entry.Found::bytes));
+  }
+
+  Write.Done delete(List<Bytes> keys, Condition condition, @Nullable RequestIdentity identity)
+      throws InterruptedException {
+    Keyspace keyspace = keyspace();
+    requests.keyspaces().requireEdits();
+    var write = new Write(name, deletes(keys, condition), identity, Write.Scope.PER_SHARD);
+    Command.Write command = Limits.command(keyspace, write);
+    requests.enter(caller, keyspace, List.of(command));
+    return requests.writeByShard(caller, keyspace, command);
+  }
+
+  RangeStep count(Bytes start, Bytes end, @Nullable ReadLevel level) {
+    long beganAtNanos = requests.time().nanos();
+    Scan scan = keysOf(start, end, COUNTED_KEYS_MAX, level);
+    Scan.Page first = scan.next().orThrow();
+    var step = new RangeStep(first.entries().size(), first.resume());
+    // A later failure only ends the step. Else a user with a small quota would never get further.
+    while (scan.hasNext()
+        && requests.time().nanos() - beganAtNanos < COUNTING_MAX.toNanos()
+        && scan.next() instanceof Result.Done<Scan.Page>(var page)) {
+      step = new RangeStep(step.keys() + page.entries().size(), page.resume());
+    }
+    return step;
+  }
+
+  RangeStep deleteRange(Bytes start, Bytes end, boolean all) throws InterruptedException {
+    Keyspace keyspace = keyspace();
+    if (start.length() == 0 && end.length() == 0 && !all) {
+      throw Errors.invalid(
+          "INVALID_RANGE",
+          "this would delete every key of keyspace %s; nothing was deleted. Name a range, or set 'all' to true"
+              .formatted(keyspace.name()));
+    }
+    requests.keyspaces().requireEdits();
+    requests.gate().permit(caller.who(), List.of(Use.delete(Limits.range(keyspace, start, end))));
+    // The scan admits the whole step.
+    int limit = requests.operationsAtOnce(caller, Limits.BATCH_OPERATIONS_MAX);
+    Scan.Page page = keysOf(start, end, limit, null).next().orThrow();
+    if (page.entries().isEmpty()) {
+      return new RangeStep(0, null);
+    }
+    List<Bytes> keys =
+        page.entries().stream().map(entry -> keyspace.storageKey(entry.key())).toList();
+    var command = new Command.Write(null, deletes(keys, new Condition.None()));
+    Write.Done done = requests.writeByShard(caller, keyspace, command);
+    return new RangeStep(Collections.frequency(done.eachExisted(), true), page.resume());
+  }
+
+  private Keyspace keyspace() throws InterruptedException {
+    return requests.keyspaces().named(caller, name, Verb.CALL_FOR_MANY_KEYS);
+  }
+
+  private Scan keysOf(Bytes start, Bytes end, int limit, @Nullable ReadLevel level) {
+    return requests
+        .scan(caller, new Scan.Options(name, start, end, false, limit, level, true))
+        .orThrow();
+  }
+
+  private static List<Operation> deletes(List<Bytes> keys, Condition condition) {
+    return keys.stream().<Operation>map(key -> new Operation.Delete(key, condition)).toList();
+  }
+}

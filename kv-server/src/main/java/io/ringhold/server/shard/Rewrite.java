@@ -1,0 +1,78 @@
+package io.ringhold.server.shard;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.ringhold.bytes.Bytes;
+import io.ringhold.storage.Versioned;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// How an [Operation.Edit] makes the new state of a key from the old one. Every replica computes
+/// this, so other rules need another feature level.
+public sealed interface Rewrite {
+  /// @param current null when the key does not exist
+  Effect applyTo(@Nullable Versioned current, long nowMs);
+
+  sealed interface Effect {}
+
+  /// @param number the result of an increment; otherwise 0
+  record Stored(Bytes value, long expiresAtMs, long number) implements Effect {}
+
+  /// @param cause a constant of [Outcome.ConditionFailed]
+  record Impossible(long cause) implements Effect {}
+
+  /// @param ttlMs only for a key that this creates; 0 = for ever
+  record Increment(long by, long ttlMs) implements Rewrite {
+    /// Of the longest result.
+    public static final int BYTES_MAX = Long.toString(Long.MIN_VALUE).length();
+
+    /// A value like `007` is a code, whose zeros would get lost. A value from a file often ends
+    /// with a line break.
+    private static final Pattern NUMBER = Pattern.compile("\\s*+(0|-?[1-9][0-9]*+)\\s*+");
+
+    @Override
+    public Effect applyTo(@Nullable Versioned current, long nowMs) {
+      if (current == null) {
+        return stored(by, expiry(ttlMs, nowMs));
+      }
+      Matcher number = NUMBER.matcher(new String(current.value().array(), US_ASCII));
+      if (!number.matches()) {
+        return new Impossible(Outcome.ConditionFailed.NOT_A_NUMBER);
+      }
+      try {
+        return stored(Math.addExact(Long.parseLong(number.group(1)), by), current.expiresAtMs());
+      } catch (NumberFormatException | ArithmeticException _) {
+        return new Impossible(Outcome.ConditionFailed.OVERFLOW);
+      }
+    }
+
+    private static Stored stored(long number, long expiresAtMs) {
+      return new Stored(Bytes.utf8(Long.toString(number)), expiresAtMs, number);
+    }
+  }
+
+  /// Keeps the value.
+  ///
+  /// @param ttlMs 0 = for ever
+  record Ttl(long ttlMs) implements Rewrite {
+    @Override
+    public Effect applyTo(@Nullable Versioned current, long nowMs) {
+      return current == null
+          ? new Impossible(Outcome.ConditionFailed.NO_SUCH_KEY)
+          : new Stored(current.value(), expiry(ttlMs, nowMs), 0);
+    }
+  }
+
+  /// Keeps the expiry.
+  record Value(Bytes value) implements Rewrite {
+    @Override
+    public Effect applyTo(@Nullable Versioned current, long nowMs) {
+      return new Stored(value, current == null ? Versioned.NEVER : current.expiresAtMs(), 0);
+    }
+  }
+
+  private static long expiry(long ttlMs, long nowMs) {
+    return ttlMs == 0 ? Versioned.NEVER : nowMs + ttlMs;
+  }
+}
