@@ -85,7 +85,7 @@ final class Main implements Callable<Integer> {
       names = "--workloads",
       split = ",",
       defaultValue = "PUT,GET,SCAN,MIX",
-      description = "Default: ${DEFAULT-VALUE}.")
+      description = "Default: ${DEFAULT-VALUE}. INCREMENT needs --no-etcd.")
   private List<Workload> workloads = List.of();
 
   @Option(

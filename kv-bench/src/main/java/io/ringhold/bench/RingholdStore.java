@@ -55,6 +55,11 @@ final class RingholdStore implements Store {
   }
 
   @Override
+  public void increment(byte[] key) {
+    client.increment("", key, 1);
+  }
+
+  @Override
   public void close() {
     client.close();
   }

@@ -10,6 +10,10 @@ interface Store extends AutoCloseable {
   /// Reads this many entries in key order with the store's strongest guarantee.
   void scan(byte[] from, int entries);
 
+  default void increment(byte[] key) {
+    throw new UnsupportedOperationException("INCREMENT measures only a STRONG keyspace over gRPC");
+  }
+
   @Override
   void close();
 }

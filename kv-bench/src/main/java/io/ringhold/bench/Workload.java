@@ -1,5 +1,7 @@
 package io.ringhold.bench;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.util.Locale;
 import java.util.OptionalDouble;
 import java.util.random.RandomGenerator;
@@ -11,9 +13,12 @@ enum Workload {
   /// The next 100 entries from a key.
   SCAN,
   /// Puts and gets, as many of the one as of the other.
-  MIX;
+  MIX,
+  /// Adds 1 to the same key. Only for a STRONG keyspace over gRPC.
+  INCREMENT;
 
   private static final int SCAN_ENTRIES = 100;
+  private static final byte[] COUNTER = "counter".getBytes(UTF_8);
 
   void request(Store store, Records records, RandomGenerator random) {
     switch (this) {
@@ -21,6 +26,7 @@ enum Workload {
       case GET -> store.get(records.key(random.nextInt(records.count())));
       case SCAN ->
           store.scan(records.key(random.nextInt(records.count() - SCAN_ENTRIES)), SCAN_ENTRIES);
+      case INCREMENT -> store.increment(COUNTER);
       case MIX -> (random.nextBoolean() ? PUT : GET).request(store, records, random);
     }
   }
@@ -33,6 +39,7 @@ enum Workload {
           case GET -> outstanding >= 64 ? 2 : 1;
           case SCAN -> outstanding >= 64 ? 3 : 0;
           case MIX -> 1.8;
+          case INCREMENT -> 0;
         };
     return goal == 0 ? OptionalDouble.empty() : OptionalDouble.of(goal);
   }
