@@ -157,6 +157,32 @@ class ExpiryTest {
     assertThat(shard.stats().compactions()).isEqualTo(compactions);
   }
 
+  @Test
+  void aDeletedRangeIsMergedAtOnceThoughMostOfItsTableLives() {
+    assertThat(compactionsAfterDeletingEvery(1)).isOne();
+    assertThat(compactionsAfterDeletingEvery(2)).isZero();
+  }
+
+  private static long compactionsAfterDeletingEvery(int nth) {
+    var turns = new BackgroundInTurns(new Random(1));
+    try (var large =
+        Engine.open(
+            new MemoryFileSystem(),
+            Path.of("/data"),
+            EngineOptions.defaults(),
+            EngineListener.NONE,
+            () -> turns)) {
+      var batch = new WriteBatch();
+      IntStream.range(0, 5_000).forEach(i -> batch.put(key(i), Bytes.EMPTY));
+      IntStream.range(0, 1_000).forEach(i -> batch.delete(key(i * nth)));
+      Shard one = large.openShard("s");
+      one.write(batch);
+      one.flush(Bytes.EMPTY);
+      turns.runAll();
+      return one.stats().compactions();
+    }
+  }
+
   /// In tables.
   private long deletes() {
     Version version = shard.retainedVersion();

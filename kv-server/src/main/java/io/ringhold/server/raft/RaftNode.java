@@ -218,6 +218,7 @@ public final class RaftNode implements AutoCloseable {
     watching.every(timing().watchdogPeriod(), watchdog::look);
     balancing.every(timing().replicaPeriod(), () -> replicas().forEach(balancer::check));
     supervising.every(timing().replicaPeriod(), () -> replicas().forEach(supervisor::look));
+    supervising.every(timing().mendPeriod(), () -> replicas().forEach(this::flushDeletes));
   }
 
   private static Periodic periodic(String thread) {
@@ -408,6 +409,12 @@ public final class RaftNode implements AutoCloseable {
   void flush(Replica replica) {
     replica.requestFlush();
     takeSnapshot(replica);
+  }
+
+  private void flushDeletes(Replica replica) {
+    if (replica.stateMachine().requestFlushOfDeletes()) {
+      Thread.startVirtualThread(() -> takeSnapshot(replica));
+    }
   }
 
   private void takeSnapshot(Replica replica) {

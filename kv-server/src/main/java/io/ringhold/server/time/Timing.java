@@ -95,6 +95,7 @@ public record Timing(double scale) {
   }
 
   /// How often damaged replicas are tried again, and the mover looks for shards to mend or split.
+  /// Large deletes are flushed as often.
   public Duration mendPeriod() {
     return millis(10_000);
   }

@@ -43,8 +43,8 @@ public final class TableProperties {
   }
 
   /// From when on the table is worth a compaction, for half of its entries are deletes or have
-  /// expired, or the first of them is dead for long; in ms since 1970, 0 when they are deletes,
-  /// [Long#MAX_VALUE] = never.
+  /// expired, or the first of them is dead for long; in ms since 1970, 0 when they are deletes, or
+  /// when it deletes a range; [Long#MAX_VALUE] = never.
   public long mergeAtMs() {
     return mergeAtMs;
   }

@@ -20,6 +20,10 @@ public final class TableWriter implements Closeable {
   /// What is dead leaves its level within a week, though nothing else is written there.
   private static final long DEAD_MS_MAX = Duration.ofDays(7).toMillis();
 
+  /// So many deletes in a row are those of a range: they hide much, and every scan of it reads
+  /// them.
+  private static final int TOMBSTONE_RUN_MAX = 1_000;
+
   private final FileSystem files;
   private final Path path;
   private final AppendFile file;
@@ -42,6 +46,8 @@ public final class TableWriter implements Closeable {
   private long[] hashes = new long[1024];
   private int entries;
   private int tombstones;
+  private int tombstoneRun;
+  private boolean hasDeletedRange;
   private long[] expiries = new long[0];
   private int expiring;
   private long sequenceMin = Long.MAX_VALUE;
@@ -161,6 +167,8 @@ public final class TableWriter implements Closeable {
     }
     hashes[entries++] = hash;
     tombstones += entry.tombstone() ? 1 : 0;
+    tombstoneRun = entry.tombstone() ? tombstoneRun + 1 : 0;
+    hasDeletedRange |= tombstoneRun >= TOMBSTONE_RUN_MAX;
     long expiresAtMs = entry.expiresAtMs();
     if (expiresAtMs != Entry.NEVER) {
       if (expiring == expiries.length) {
@@ -172,10 +180,10 @@ public final class TableWriter implements Closeable {
     sequenceMax = Math.max(sequenceMax, entry.sequence());
   }
 
-  /// When half of it is dead, or some of it has been for long.
+  /// When half of it or a whole range is dead, or some of it has been for long.
   private long mergeAtMs(long nowMs) {
     int expired = (entries + 1) / 2 - tombstones;
-    if (expired <= 0) {
+    if (expired <= 0 || hasDeletedRange) {
       return 0;
     }
     Arrays.sort(expiries, 0, expiring);

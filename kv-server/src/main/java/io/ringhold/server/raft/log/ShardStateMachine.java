@@ -51,6 +51,10 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
   /// that the log stays short.
   private static final long APPLIED_LOG_BYTES_MAX = 24L * 1024 * 1024;
 
+  /// Deletes take little memory, so on a quiet shard they would wait for ever for the flush that
+  /// frees the disk.
+  private static final long DELETED_BYTES_MAX = 1024 * 1024;
+
   /// Entries that stay in front of the last one that all replicas are known to have. One is what
   /// the next is appended behind: without it Ratis wants to send a snapshot. The others are for a
   /// leader that died before its own disk had what the others had already committed.
@@ -70,6 +74,8 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
   private volatile @Nullable SnapshotInfo published;
   private long appliedLogBytes;
   private volatile boolean flushRequested;
+  private volatile boolean rotationRequested;
+  private volatile long flushedDeletedBytes;
   private volatile long appliedAtNanos = System.nanoTime();
   private final Map<RaftPeerId, Appender> appenders = new ConcurrentHashMap<>();
 
@@ -195,9 +201,27 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
 
   private void rotateWhenDue() {
     if (store.wantsRotation() || appliedLogBytes >= APPLIED_LOG_BYTES_MAX) {
-      store.rotate(machine.attachment());
-      appliedLogBytes = 0;
+      rotate();
     }
+  }
+
+  private void rotate() {
+    store.rotate(machine.attachment());
+    noteFlush();
+  }
+
+  private void noteFlush() {
+    appliedLogBytes = 0;
+    flushedDeletedBytes = machine.deletedBytes();
+  }
+
+  /// Makes the next [#takeSnapshot] begin a flush if much was deleted since the last one.
+  ///
+  /// @return whether it will
+  public boolean requestFlushOfDeletes() {
+    boolean isDue = machine.deletedBytes() - flushedDeletedBytes >= DELETED_BYTES_MAX;
+    rotationRequested = isDue;
+    return isDue;
   }
 
   @Override
@@ -260,7 +284,10 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
     if (flushRequested) {
       flushRequested = false;
       flushIfThereIsRoom();
+    } else if (rotationRequested && store.pressure() == 0) { // else it could block
+      rotate();
     }
+    rotationRequested = false;
     publishDurable();
     try {
       RaftServer.Division division = getServer().join().getDivision(getGroupId());
@@ -285,7 +312,7 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
   private void flushIfThereIsRoom() {
     try {
       store.flush(machine.attachment());
-      appliedLogBytes = 0;
+      noteFlush();
     } catch (StorageException.DiskFull e) {
       LOG.log(Level.DEBUG, "shard={0} not flushed: {1}", machine.shard(), e.getMessage());
     }
