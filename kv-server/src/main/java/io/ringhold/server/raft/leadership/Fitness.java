@@ -16,13 +16,13 @@ import org.apache.ratis.server.RaftServer;
 /// hangs.
 public final class Fitness {
   /// Not in [io.ringhold.server.time.Timing]: a disk is no quicker in a test.
-  private static final Duration STALL_MAX = Duration.ofSeconds(2);
+  private static final Duration LAG_MAX = Duration.ofSeconds(2);
 
   /// One look may meet the end of a pause of the whole process.
   private static final int LOOKS_UNTIL_STUCK = 2;
 
   private final BooleanSupplier servesClients;
-  private final Map<Integer, Stall> stalls = new ConcurrentHashMap<>();
+  private final Map<Integer, Lag> lags = new ConcurrentHashMap<>();
   private int looksWithoutServing;
 
   public Fitness(BooleanSupplier servesClients) {
@@ -33,8 +33,7 @@ public final class Fitness {
   void look(Iterable<Replica> replicas) {
     looksWithoutServing = servesClients.getAsBoolean() ? 0 : looksWithoutServing + 1;
     for (Replica replica : replicas) {
-      long applied = replica.appliedIndex();
-      stall(replica).look(applied, heldByOthers(replica) > applied, System.nanoTime());
+      lag(replica).look(replica.appliedIndex(), heldByOthers(replica), System.nanoTime());
     }
   }
 
@@ -50,14 +49,14 @@ public final class Fitness {
     }
   }
 
-  private Stall stall(Replica replica) {
-    return stalls.computeIfAbsent(replica.shard(), _ -> new Stall());
+  private Lag lag(Replica replica) {
+    return lags.computeIfAbsent(replica.shard(), _ -> new Lag());
   }
 
   boolean isFit(Replica replica, long lastIndex) {
     return servesClients.getAsBoolean()
         && lastIndex - replica.appliedIndex() <= Seat.NEAR
-        && stall(replica).lasts().isZero()
+        && lag(replica).lasts().isZero()
         && replica.pressure() < 1;
   }
 
@@ -70,8 +69,8 @@ public final class Fitness {
     if (unapplied > Seat.NEAR) {
       return Optional.of("has yet to apply %d entries".formatted(unapplied));
     }
-    return Optional.of(stall(replica).lasts())
-        .filter(lasts -> lasts.compareTo(STALL_MAX) >= 0)
-        .map(lasts -> "has applied nothing for %d ms".formatted(lasts.toMillis()));
+    return Optional.of(lag(replica).lasts())
+        .filter(lasts -> lasts.compareTo(LAG_MAX) >= 0)
+        .map(lasts -> "applies its log %d ms late".formatted(lasts.toMillis()));
   }
 }
