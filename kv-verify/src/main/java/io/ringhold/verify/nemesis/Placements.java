@@ -86,6 +86,12 @@ public final class Placements implements AutoCloseable {
             after.add(move.to());
           }
           possible.add(after);
+          if (move.phase() == Move.Phase.SWAPPING) {
+            // The new replica gets its vote before the old one loses it.
+            var both = new HashSet<>(after);
+            both.addAll(shard.nodes());
+            possible.add(both);
+          }
         }
       }
       voters.put(shard.shard(), possible);

@@ -3,6 +3,7 @@ package io.ringhold.verify.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringhold.client.Condition;
+import io.ringhold.client.Move;
 import io.ringhold.client.ReadLevel;
 import io.ringhold.client.Receipt;
 import io.ringhold.verify.history.Action;
@@ -10,6 +11,7 @@ import io.ringhold.verify.history.Operation;
 import io.ringhold.verify.history.Outcome;
 import io.ringhold.verify.nemesis.FaultLog.Spell;
 import io.ringhold.verify.nemesis.Outage;
+import io.ringhold.verify.nemesis.Placements;
 import io.ringhold.verify.nemesis.Placements.Placement;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,6 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class StandstillsTest {
   private static final long SECOND = 1_000_000_000;
@@ -186,5 +190,16 @@ class StandstillsTest {
     answerNobodyForTwentySeconds();
     put(8, 9, new Outcome.Failed("CONDITION_FAILED", 7));
     assertThat(longest()).isEqualTo(Duration.ofSeconds(11));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"COPYING, 20", "SWAPPING, 1"})
+  void twoOfFourAreNoMajorityWhileBothReplicasOfAMoveMayVote(Move.Phase phase, int seconds) {
+    var move = new Move(1, 0, "a", "d", phase, "", "", 0, 0, 0, 0);
+    var state = States.state(1, States.members(), List.copyOf(ABC), List.of(move));
+    placements.addAll(Placements.of(List.of(new Placements.Sight(state, 0, 0))));
+    answerNobodyForTwentySeconds();
+    harm(down("a", "d"), 1, 19);
+    assertThat(longest()).hasSeconds(seconds);
   }
 }
