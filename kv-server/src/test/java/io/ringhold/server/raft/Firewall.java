@@ -44,7 +44,7 @@ public final class Firewall implements AutoCloseable {
   }
 
   /// Cuts a node off from all others, both ways.
-  void isolate(String node) {
+  public void isolate(String node) {
     for (Map.Entry<Link, Forwarder> entry : forwarders.entrySet()) {
       if (entry.getKey().from().equals(node) || entry.getKey().to().equals(node)) {
         cut.add(entry.getKey());

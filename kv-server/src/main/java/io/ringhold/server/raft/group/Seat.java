@@ -15,6 +15,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 
 /// A replica's place in its Raft group: who leads, who votes, in which term. It asks nobody, and
@@ -125,12 +126,22 @@ public final class Seat implements Leader {
   /// Whether it is a follower that knows no leader, or has not heard it for so long.
   public boolean hearsNoLeader(Duration silence) {
     try {
-      RoleInfoProto role = division().getInfo().getRoleInfoProto();
-      long silentMs = role.getFollowerInfo().getLeaderInfo().getLastRpcElapsedTimeMs();
-      return role.hasFollowerInfo() && (leaderId() == null || silentMs >= silence.toMillis());
+      return hearsNoLeader(division().getInfo(), silence);
     } catch (IOException | RuntimeException _) {
       return false; // closed, now or while we looked
     }
+  }
+
+  public static boolean hearsNoLeader(DivisionInfo info, Duration silence) {
+    RoleInfoProto role = info.getRoleInfoProto();
+    long silentMs = role.getFollowerInfo().getLeaderInfo().getLastRpcElapsedTimeMs();
+    return role.hasFollowerInfo() && (info.getLeaderId() == null || silentMs >= silence.toMillis());
+  }
+
+  /// Of its log, or of its state while the log is empty.
+  public static @Nullable TermIndex lastEntry(RaftServer.Division division) {
+    TermIndex logged = division.getRaftLog().getLastEntryTermIndex();
+    return logged == null ? division.getStateMachine().getLastAppliedTermIndex() : logged;
   }
 
   /// Only for a leader that a majority has just confirmed.

@@ -2,6 +2,7 @@ package io.ringhold.server.raft.leadership;
 
 import io.ringhold.server.raft.group.Candidate;
 import io.ringhold.server.raft.group.Peers;
+import io.ringhold.server.raft.group.Seat;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.raft.ratis.Transport;
 import io.ringhold.server.raft.replica.Replica;
@@ -16,7 +17,6 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.jspecify.annotations.Nullable;
 
 /// When this node's replicas stand for election: at once when their leader is gone, and later than
 /// others while they could not serve. See ADR 26.
@@ -47,9 +47,8 @@ public final class Elections {
 
   /// @throws IOException when the replica is closed
   public Candidate candidate(Replica replica) throws IOException {
-    TermIndex last = lastEntry(replica);
+    TermIndex last = Seat.lastEntry(replica.seat().division());
     long index = last == null ? -1 : last.getIndex();
-
     return new Candidate(
         replica.seat().peerId(),
         last == null ? 0 : last.getTerm(),
@@ -58,7 +57,7 @@ public final class Elections {
         hasLostLeader(replica));
   }
 
-  /// Never true of a replica that stands for election itself: a rival would split the votes.
+  /// Silence does not count for a replica that stands itself: a rival would split the votes.
   private boolean hasLostLeader(Replica replica) {
     return (lostAtNanos.get(replica.shard()) instanceof Long lostAt
             && System.nanoTime() - lostAt < timing.electionMin().toNanos())
@@ -73,12 +72,6 @@ public final class Elections {
       all.add(candidate(replica));
     }
     return all;
-  }
-
-  private static @Nullable TermIndex lastEntry(Replica replica) throws IOException {
-    RaftServer.Division division = replica.seat().division();
-    TermIndex logged = division.getRaftLog().getLastEntryTermIndex();
-    return logged == null ? division.getStateMachine().getLastAppliedTermIndex() : logged;
   }
 
   /// Whether a replica whose election timeout has passed leaves the election to a fitter one. Not
@@ -146,8 +139,8 @@ public final class Elections {
 
   /// In the name of the leader, so that Ratis refuses once another term has begun.
   private static void stand(Replica replica, String leader) throws IOException {
-    TermIndex last = lastEntry(replica);
     RaftServer.Division division = replica.seat().division();
+    TermIndex last = Seat.lastEntry(division);
     if (last != null && Transport.orderElection(division, division.getId(), leader, last)) {
       LOG.log(
           Level.INFO,

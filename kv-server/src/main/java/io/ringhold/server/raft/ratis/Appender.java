@@ -138,6 +138,9 @@ public final class Appender extends GrpcLogAppender {
 
   @Override
   public long getWaitTimeMs() {
+    if (getFollower().getNextIndex() >= getRaftLog().getNextIndex()) {
+      heldBackSince = null; // it may have got the entries with a snapshot
+    }
     return heldBackSince == null ? super.getWaitTimeMs() : HELD_BACK_POLL_MS;
   }
 

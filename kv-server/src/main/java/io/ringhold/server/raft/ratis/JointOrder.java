@@ -35,7 +35,6 @@ record JointOrder(Set<String> before, Set<String> after, long index, Map<String,
     }
     boolean waits =
         next <= index && confirmedBy(Sets.difference(after, before)).anyMatch(last -> last < index);
-
     return waits ? index - 1 : Long.MAX_VALUE;
   }
 

@@ -55,8 +55,7 @@ public final class Transport implements RpcType {
   ///
   /// @param replica that gives the order, to itself or to its follower
   /// @param leader the candidate's leader, or anybody when it knows none
-  /// @param last must be of the current term, and in the name of its last leader, or else the
-  ///   candidate's log
+  /// @param last must be of the current term, and in the candidate's log
   /// @return whether the election has begun
   public static boolean orderElection(
       RaftServer.Division replica, RaftPeerId candidate, String leader, TermIndex last)
@@ -171,7 +170,7 @@ public final class Transport implements RpcType {
         case RequestVoteRequestProto vote -> {
           wake(vote.getServerRequest());
           yield vote.getPreVote()
-              ? server.requestVote(vote)
+              ? PreVote.answer(divisionOf(vote.getServerRequest()), vote, patience)
               : appendsOf(vote.getServerRequest()).between(() -> server.requestVote(vote));
         }
         case StartLeaderElectionRequestProto order ->

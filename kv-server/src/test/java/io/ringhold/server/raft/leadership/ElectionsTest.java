@@ -15,6 +15,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.server.RaftServer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -165,6 +167,36 @@ class ElectionsTest {
       assertThat(cluster.put(leader, "key", "value", TestCluster.TIMEOUT))
           .isInstanceOf(Outcome.Written.class);
       assertThat(cluster.replica(leader).term()).isEqualTo(term);
+    }
+  }
+
+  /// Here it is the old leader that asks, and never goes on to an election.
+  @Test
+  void aCandidateThatAsksAgainAndAgainKeepsNobodyFromStanding() throws Exception {
+    try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
+      String leader = settled(cluster);
+      List<String> others = TestCluster.othersThan(leader);
+      RaftServer.Division asked = cluster.replica(others.getFirst()).seat().division();
+      var vote =
+          RequestVoteRequestProto.newBuilder()
+              .setPreVote(true)
+              .setCandidateLastEntry(Seat.lastEntry(asked).toProto());
+      vote.getServerRequestBuilder()
+          .setRequestorId(cluster.server(leader).getId().toByteString())
+          .setReplyId(asked.getId().toByteString())
+          .getRaftGroupIdBuilder()
+          .setId(asked.getMemberId().getGroupId().toByteString());
+      var wire = cluster.server(others.getLast()).getServerRpc();
+      assertThat(wire.requestVote(vote.build()).getServerReply().getSuccess()).isTrue();
+
+      cluster.firewall().isolate(leader);
+
+      await()
+          .pollInterval(Duration.ofMillis(10))
+          .atMost(TestCluster.TIMEOUT)
+          .ignoreExceptions()
+          .until(() -> !wire.requestVote(vote.build()).getServerReply().getSuccess());
+      assertThat(cluster.awaitLeader(others)).isIn(others);
     }
   }
 

@@ -1,0 +1,51 @@
+package io.ringhold.server.raft.ratis;
+
+import io.ringhold.server.raft.group.Seat;
+import java.io.IOException;
+import java.time.Duration;
+import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.util.LifeCycle;
+
+/// Grants a follower's pre-vote by the rules of Ratis, but leaves its election timer alone.
+///
+/// Ratis 3.3.0 restarts that timer with each pre-vote that it grants. A candidate that cannot win
+/// asks again and again, and so keeps the one that could from standing. A pre-vote changes neither
+/// term nor vote, so no promise about data rests on it.
+final class PreVote {
+  private PreVote() {}
+
+  static RequestVoteReplyProto answer(
+      RaftServer.Division replica, RequestVoteRequestProto vote, Duration electionMin)
+      throws IOException {
+    RaftRpcRequestProto request = vote.getServerRequest();
+    RaftPeerId candidate = RaftPeerId.valueOf(request.getRequestorId());
+    DivisionInfo info = replica.getInfo();
+    boolean isFree =
+        info.getLifeCycleState() == LifeCycle.State.RUNNING
+            && replica.getRaftConf().getPeer(candidate) != null
+            && replica.getRaftConf().getPeer(replica.getId()) != null
+            && (candidate.equals(info.getLeaderId()) || Seat.hearsNoLeader(info, electionMin));
+    TermIndex last = isFree ? Seat.lastEntry(replica) : null;
+    if (last == null || last.compareTo(TermIndex.valueOf(vote.getCandidateLastEntry())) > 0) {
+      return replica.getRaftServer().requestVote(vote);
+    }
+    return RequestVoteReplyProto.newBuilder()
+        .setServerReply(
+            RaftRpcReplyProto.newBuilder()
+                .setRequestorId(request.getRequestorId())
+                .setReplyId(request.getReplyId())
+                .setRaftGroupId(request.getRaftGroupId())
+                .setCallId(request.getCallId())
+                .setSuccess(true))
+        .setTerm(info.getCurrentTerm())
+        .setLastEntry(last.toProto())
+        .build();
+  }
+}
