@@ -1,5 +1,7 @@
 package io.ringhold.server.raft.leadership;
 
+import java.util.Comparator;
+import java.util.List;
 import io.ringhold.server.raft.group.ReplicaReport;
 import io.ringhold.server.raft.group.Seat;
 import io.ringhold.server.raft.replica.Replica;
@@ -37,13 +39,17 @@ public final class Fitness {
     }
   }
 
-  /// A leader commits nothing that its own disk has not synced, whatever its followers have.
+  /// What is committed, or would be if this leader's own disk had synced it.
   private static long heldByOthers(Replica replica) {
     try {
       RaftServer.Division division = replica.seat().division();
-      return ReplicaReport.PeerProgress.of(division.getInfo()).stream()
-          .mapToLong(ReplicaReport.PeerProgress::matchIndex)
-          .reduce(division.getRaftLog().getLastCommittedIndex(), Math::max);
+      List<String> voters = replica.seat().voters();
+return ReplicaReport.PeerProgress.of(division.getInfo()).stream()
+.filter(follower -> voters.contains(follower.peerId()))
+.map(ReplicaReport.PeerProgress::matchIndex)
+.sorted(Comparator.reverseOrder())
+.skip(Math.max(0, voters.size() / 2 - 1))
+.reduce(division.getRaftLog().getLastCommittedIndex(), Math::max);
     } catch (IOException | RuntimeException _) {
       return -1; // closed, now or while we looked
     }

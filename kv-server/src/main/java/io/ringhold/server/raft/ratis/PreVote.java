@@ -1,5 +1,6 @@
 package io.ringhold.server.raft.ratis;
 
+import io.ringhold.server.raft.group.VotersOf;
 import io.ringhold.server.raft.group.Seat;
 import java.io.IOException;
 import java.time.Duration;
@@ -29,7 +30,7 @@ final class PreVote {
     DivisionInfo info = replica.getInfo();
     boolean isFree =
         info.getLifeCycleState() == LifeCycle.State.RUNNING
-            && replica.getRaftConf().getPeer(candidate) != null
+            && VotersOf.peerIds(replica.getRaftConf()).contains(candidate.toString())
             && replica.getRaftConf().getPeer(replica.getId()) != null
             && (candidate.equals(info.getLeaderId()) || Seat.hearsNoLeader(info, electionMin));
     TermIndex last = isFree ? Seat.lastEntry(replica) : null;
