@@ -16,8 +16,11 @@ record Deadline(long nanoTime) {
 
   /// The remaining time, but at most this long.
   Duration remaining(Duration most) {
-    Duration remaining = remaining();
-    return remaining.compareTo(most) < 0 ? remaining : most;
+    return shorter(remaining(), most);
+  }
+
+  static Duration shorter(Duration one, Duration other) {
+    return one.compareTo(other) < 0 ? one : other;
   }
 
   /// Sleeps, unless the deadline would pass meanwhile: then it returns false at once.

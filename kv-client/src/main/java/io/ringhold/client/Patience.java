@@ -47,15 +47,11 @@ final class Patience {
   Duration next(Duration left, boolean hasTimedOut) {
     Duration spare = left.minus(usual);
     return (hasTimedOut || wasSlowLately()) && spare.compareTo(usual) > 0
-        ? shorter(spare, usual.multipliedBy(TIMES_AS_LONG))
-        : shorter(left, usual);
+        ? Deadline.shorter(spare, usual.multipliedBy(TIMES_AS_LONG))
+        : Deadline.shorter(left, usual);
   }
 
   private boolean wasSlowLately() {
     return isSlow && (nanos.getAsLong() - timedOutAtNanos) / ATTEMPTS_REMEMBERED < usual.toNanos();
-  }
-
-  private static Duration shorter(Duration one, Duration other) {
-    return one.compareTo(other) < 0 ? one : other;
   }
 }
