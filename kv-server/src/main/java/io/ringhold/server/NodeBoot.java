@@ -186,7 +186,7 @@ final class NodeBoot {
   /// after that it is nobody's.
   private static void requireWelcome(ClusterState state, Member self, ReplicaManifest manifest)
       throws StartRefused {
-    if (state.store(self.storeId()).filter(me -> me.state() == Member.State.REMOVED).isPresent()) {
+    if (state.has(self.storeId(), Member.State.REMOVED)) {
       if (manifest.held().isEmpty()) {
         throw new StartRefused(Admission.removed(state, self));
       }

@@ -30,8 +30,8 @@ public class SharedSettings {
   @Produces
   @Singleton
   TokenIssuers issuers(ServerConfig config, Timing timing) {
-    return new TokenIssuers(
-        config.tlsDir().map(directory -> Path.of(directory, "issuers.json")), timing);
+    Optional<Path> file = config.tlsDir().map(directory -> Path.of(directory, "issuers.json"));
+    return new TokenIssuers(file, timing, System::currentTimeMillis);
   }
 
   @Produces

@@ -56,7 +56,10 @@ public class FuzzTest {
   private static final Keyspace KEYSPACE = STATE.keyspaces().getFirst();
   private static final Path RESOURCES = Path.of("src/test/resources");
   private static final TokenIssuers ISSUERS =
-      new TokenIssuers(Optional.of(RESOURCES.resolve("fuzz-issuers.json")), Timing.PRODUCTION);
+      new TokenIssuers(
+          Optional.of(RESOURCES.resolve("fuzz-issuers.json")),
+          Timing.PRODUCTION,
+          System::currentTimeMillis);
 
   @Test
   void theCorpusIsHandled() throws IOException {

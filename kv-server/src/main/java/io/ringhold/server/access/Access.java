@@ -52,7 +52,7 @@ public record Access(Map<String, List<Grant>> roles, Map<String, User> users) {
 
   /// One grant has to cover the whole range.
   public boolean permits(Identity caller, Permission wanted, String keyspace, KeyRange keys) {
-    return anyOf(caller, grant -> grant.covers(wanted, keyspace, keys.from(), keys.to()));
+    return anyOf(caller, grant -> grant.covers(wanted, keyspace, keys));
   }
 
   public boolean audits(Identity caller) {

@@ -2,7 +2,6 @@ package io.ringhold.server.access;
 
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
-import org.jspecify.annotations.Nullable;
 
 /// One permission of a role.
 ///
@@ -15,11 +14,10 @@ public record Grant(Permission permission, String keyspace, KeyRange keys) {
     return new Grant(permission, "", KeyRange.all());
   }
 
-  /// @param to null: to the end of the keyspace
-  boolean covers(Permission wanted, String inKeyspace, Bytes from, @Nullable Bytes to) {
+  boolean covers(Permission wanted, String inKeyspace, KeyRange other) {
     return isFor(wanted, inKeyspace)
-        && keys.from().compareTo(from) <= 0
-        && (keys.to() == null || (to != null && to.compareTo(keys.to()) <= 0));
+        && keys.from().compareTo(other.from()) <= 0
+        && (keys.to() == null || (other.to() != null && other.to().compareTo(keys.to()) <= 0));
   }
 
   boolean covers(Permission wanted, String inKeyspace, Bytes key) {

@@ -4,6 +4,7 @@ import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
 import io.ringhold.server.disk.ChecksummedFile;
 import io.ringhold.server.disk.StartRefused;
+import io.ringhold.server.disk.Trees;
 import io.ringhold.storage.Cursor;
 import io.ringhold.storage.Direction;
 import io.ringhold.storage.Durability;
@@ -32,7 +33,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The one store that holds all AVAILABLE replicas of this node. It opens when the first is needed.
@@ -108,8 +108,8 @@ final class Disk implements AutoCloseable {
   }
 
   private static boolean isEmpty(Path directory) {
-    try (Stream<Path> files = Files.list(directory)) {
-      return files.findAny().isEmpty();
+    try {
+      return Trees.children(directory).isEmpty();
     } catch (NoSuchFileException _) {
       return true;
     } catch (IOException e) {

@@ -1,5 +1,7 @@
 package io.ringhold.server.available;
 
+import com.google.common.primitives.Ints;
+import com.google.common.primitives.Longs;
 import io.ringhold.available.Actor;
 import io.ringhold.available.Codec;
 import io.ringhold.available.Range;
@@ -49,13 +51,7 @@ record Rows(Disk disk, Bytes prefix, LongConsumer sizes) implements Store {
   }
 
   private Bytes indexKey(int leaf, Bytes key) {
-    return key(
-        INDEX,
-        Bytes.wrap(
-            ByteBuffer.allocate(Integer.BYTES + key.length())
-                .putInt(leaf)
-                .put(key.array())
-                .array()));
+    return key(INDEX, Bytes.wrap(Ints.toByteArray(leaf)).concat(key));
   }
 
   private static Bytes tail(Bytes key, int from) {
@@ -108,15 +104,13 @@ record Rows(Disk disk, Bytes prefix, LongConsumer sizes) implements Store {
   @Override
   public long counter() {
     return disk.get(key(COUNTER, Bytes.EMPTY)) instanceof Bytes row
-        ? ByteBuffer.wrap(row.array()).getLong()
+        ? Longs.fromByteArray(row.array())
         : 0;
   }
 
   @Override
   public void saveCounter(long counter) {
-    disk.put(
-        key(COUNTER, Bytes.EMPTY),
-        Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(counter).array()));
+    disk.put(key(COUNTER, Bytes.EMPTY), Bytes.wrap(Longs.toByteArray(counter)));
   }
 
   @Override

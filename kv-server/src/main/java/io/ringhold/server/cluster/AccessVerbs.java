@@ -25,6 +25,7 @@ public final class AccessVerbs {
 
   private static final Pattern SHA256 = Pattern.compile("[0-9a-f]{64}");
   private static final int PASSWORDS_MAX = 2;
+  private static final Access.User NEW_USER = new Access.User(List.of(), List.of(), Quota.NONE);
 
   /// The document is one value of the meta group, which takes 1 MiB.
   private static final int DOCUMENT_CHARS_MAX = 768 * 1024;
@@ -97,16 +98,9 @@ public final class AccessVerbs {
         return refused("UNKNOWN_ROLE", "there is no role %s", role);
       }
     }
-    Access.User before = access.users().get(name);
-    return changed(
-        access.roles(),
-        with(
-            access.users(),
-            name,
-            new Access.User(
-                roles.stream().distinct().toList(),
-                before == null ? List.of() : before.passwords(),
-                before == null ? Quota.NONE : before.quota())));
+    Access.User before = access.users().getOrDefault(name, NEW_USER);
+    List<String> distinct = roles.stream().distinct().toList();
+    return withUser(name, new Access.User(distinct, before.passwords(), before.quota()));
   }
 
   /// @param hash as of [Access#hash]
@@ -133,9 +127,7 @@ public final class AccessVerbs {
           .limit(PASSWORDS_MAX - 1)
           .forEach(passwords::add);
     }
-    return changed(
-        access.roles(),
-        with(access.users(), user, new Access.User(before.roles(), passwords, before.quota())));
+    return withUser(user, new Access.User(before.roles(), passwords, before.quota()));
   }
 
   public Decision limitUser(String user, Quota quota) {
@@ -146,15 +138,17 @@ public final class AccessVerbs {
     if (quota.operationsPerSecond() < 0 || quota.bytesPerSecond() < 0) {
       return refused("LIMIT_EXCEEDED", "a limit cannot be negative; 0 means no limit");
     }
-    return changed(
-        access.roles(),
-        with(access.users(), user, new Access.User(before.roles(), before.passwords(), quota)));
+    return withUser(user, new Access.User(before.roles(), before.passwords(), quota));
   }
 
   public Decision dropUser(String name) {
     return access.users().containsKey(name)
         ? changed(access.roles(), without(access.users(), name))
         : unknownUser(name);
+  }
+
+  private Decision withUser(String name, Access.User user) {
+    return changed(access.roles(), with(access.users(), name, user));
   }
 
   private static Decision unknownUser(String name) {

@@ -49,7 +49,7 @@ public final class AvailablePlans {
   private static ReplicaSet withoutRemoved(ClusterState state, ReplicaSet set) {
     ReplicaSet rest = set;
     for (Actor actor : set.members()) {
-      if (state.store(actor.store()).filter(Member::belongs).isEmpty()) {
+      if (state.member(actor.store()).isEmpty()) {
         rest = rest.without(state.epoch(), actor.store());
       }
     }
@@ -88,8 +88,7 @@ public final class AvailablePlans {
     if (members.isEmpty()) {
       return before;
     }
-    List<Node> nodes =
-        members.stream().map(member -> new Node(member.storeId(), member.zone())).toList();
+    List<Node> nodes = members.stream().map(Member::asDisk).toList();
     return PlacementPlanner.replan(new Placement(0, before), nodes, Math.min(n, nodes.size()))
         .replicas();
   }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -68,6 +69,11 @@ public record ClusterState(
     return members.stream().filter(member -> member.storeId().equals(storeId)).findFirst();
   }
 
+  /// The member with this disk, unless it was removed or still waits.
+  public Optional<Member> member(String storeId) {
+    return store(storeId).filter(Member::belongs);
+  }
+
   /// Whether the cluster knows this disk, and has it in this state.
   public boolean has(String storeId, Member.State state) {
     return store(storeId).filter(member -> member.state() == state).isPresent();
@@ -94,13 +100,7 @@ public record ClusterState(
 
   /// All that a disk holds, the meta group included.
   public List<Integer> shardsOf(String storeId) {
-    List<Integer> held = new ArrayList<>();
-    for (int shard = META; shard < shards(); shard++) {
-      if (isPlaced(shard, storeId)) {
-        held.add(shard);
-      }
-    }
-    return held;
+    return IntStream.range(META, shards()).filter(at -> isPlaced(at, storeId)).boxed().toList();
   }
 
   public Optional<Keyspace> keyspace(String name) {

@@ -158,16 +158,17 @@ public final class ClusterStateCodec {
   }
 
   private static String line(Object... fields) {
-    String line = Arrays.stream(fields).map(String::valueOf).collect(Collectors.joining("\t"));
-    if (line.chars().filter(c -> c == '\t').count() >= fields.length || hasLineEnd(line)) {
+    List<String> texts = Arrays.stream(fields).map(String::valueOf).toList();
+    String line = String.join("\t", texts);
+    if (!texts.stream().allMatch(ClusterStateCodec::isOneField)) {
       // Nobody could read the document any more, and nobody could mend it.
       throw new IllegalArgumentException("a fact with a tab or a line end: " + line);
     }
     return line;
   }
 
-  private static boolean hasLineEnd(String text) {
-    return text.indexOf('\n') >= 0 || text.indexOf('\r') >= 0;
+  private static boolean isOneField(String text) {
+    return text.chars().noneMatch(c -> c == '\t' || c == '\n' || c == '\r');
   }
 
   /// Whether what a member says of itself fits into the document.
@@ -179,7 +180,7 @@ public final class ClusterStateCodec {
             member.raftAddress(),
             member.zone(),
             member.version())
-        .noneMatch(text -> text.indexOf('\t') >= 0 || hasLineEnd(text));
+        .allMatch(ClusterStateCodec::isOneField);
   }
 
   /// @throws IllegalArgumentException when it was written by a version that this one does not know
@@ -246,11 +247,9 @@ public final class ClusterStateCodec {
   }
 
   private static List<String> stores(String places, List<Member> members) {
-    return places.isEmpty()
-        ? List.of()
-        : Arrays.stream(places.split(","))
-            .map(place -> members.get(Integer.parseInt(place)).storeId())
-            .toList();
+    return names(places).stream()
+        .map(place -> members.get(Integer.parseInt(place)).storeId())
+        .toList();
   }
 
   private static List<Keyspace> keyspaces(List<String[]> lines, List<Member> members) {

@@ -40,11 +40,7 @@ public record Health(Level level, List<Shard> shards, List<String> advice) {
       List<String> voters,
       long committed,
       long applied,
-      String problem) {
-    boolean isSound() {
-      return problem.isEmpty();
-    }
-  }
+      String problem) {}
 
   /// @param leader store id; empty when no leader is known
   /// @param replicas of those disks that should hold the shard or vote in it
@@ -55,7 +51,12 @@ public record Health(Level level, List<Shard> shards, List<String> advice) {
   ///
   /// @param lag entries that the leader has committed and it has not applied; -1 when unknown
   public record ReplicaHealth(
-      String storeId, boolean voter, boolean answers, long lag, String problem) {}
+      String storeId, boolean voter, boolean answers, long lag, String problem) {
+
+    boolean serves() {
+      return answers && problem.isEmpty();
+    }
+  }
 
   /// @param reports of the disks that answered, by store id
   public static Health of(ClusterState state, Map<String, List<Replica>> reports) {
@@ -87,7 +88,7 @@ public record Health(Level level, List<Shard> shards, List<String> advice) {
             .map(store ->
                 health(store, voters, replicas.get(store), reports.containsKey(store), committed))
             .toList();
-    long sound = healths.stream().filter(s -> s.voter() && serves(s, replicas)).count();
+    long sound = healths.stream().filter(s -> s.voter() && s.serves()).count();
     boolean majority = sound * 2 > voters.size();
     if (leader.isPresent() && majority) {
       String why = shortcomings(state, shard, voters, healths);
@@ -107,18 +108,13 @@ public record Health(Level level, List<Shard> shards, List<String> advice) {
             : "its majority is gone: %s"
                 .formatted(
                     healths.stream()
-                        .filter(s -> s.voter() && !serves(s, replicas))
+                        .filter(s -> s.voter() && !s.serves())
                         .map(s ->
                             "node %s %s"
                                 .formatted(
                                     state.nameOf(s.storeId()),
                                     s.answers() ? s.problem() : "does not answer"))
                         .collect(Collectors.joining(", "))));
-  }
-
-  private static boolean serves(ReplicaHealth health, Map<String, Replica> replicas) {
-    Replica replica = replicas.get(health.storeId());
-    return replica != null && replica.isSound();
   }
 
   private static ReplicaHealth health(

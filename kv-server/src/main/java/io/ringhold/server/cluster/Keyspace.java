@@ -39,6 +39,13 @@ public record Keyspace(
     return new Keyspace(name, id, keyBytesMax, valueBytesMax, dropped, next, isFull, available);
   }
 
+  /// @param keyBytes 0 = as it is; the same for values
+  Keyspace withLimits(int keyBytes, int valueBytes) {
+    int keys = keyBytes == 0 ? keyBytesMax : keyBytes;
+    int values = valueBytes == 0 ? valueBytesMax : valueBytes;
+    return new Keyspace(name, id, keys, values, dropped, quota, full, available);
+  }
+
   Keyspace asDropped() {
     var gone = new Keyspace(name, id, keyBytesMax, valueBytesMax, true);
     return available == null ? gone : gone.with(available.withShards(List.of()));

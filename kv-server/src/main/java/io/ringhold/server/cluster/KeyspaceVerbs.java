@@ -44,13 +44,10 @@ public record KeyspaceVerbs(ClusterState state, Ceiling ceiling) {
           "a cluster has at most %d keyspaces, dropped ones included",
           KEYSPACES_MAX);
     }
+    int id = Math.toIntExact(state.nextId());
     Keyspace created =
-        new Keyspace(
-            name,
-            Math.toIntExact(state.nextId()),
-            keyBytesMax == 0 ? ceiling.keyBytes() : keyBytesMax,
-            valueBytesMax == 0 ? ceiling.valueBytes() : valueBytesMax,
-            false);
+        new Keyspace(name, id, ceiling.keyBytes(), ceiling.valueBytes(), false)
+            .withLimits(keyBytesMax, valueBytesMax);
     return within(created, add(created), state.nextId() + 1);
   }
 
@@ -153,16 +150,7 @@ public record KeyspaceVerbs(ClusterState state, Ceiling ceiling) {
     return ofKeyspace(
         name,
         old -> {
-          Keyspace limited =
-              new Keyspace(
-                  name,
-                  old.id(),
-                  keyBytesMax == 0 ? old.keyBytesMax() : keyBytesMax,
-                  valueBytesMax == 0 ? old.valueBytesMax() : valueBytesMax,
-                  false,
-                  old.quota(),
-                  old.full(),
-                  old.available());
+          Keyspace limited = old.withLimits(keyBytesMax, valueBytesMax);
           return within(limited, change(state, old, limited), state.nextId());
         });
   }
@@ -207,20 +195,16 @@ public record KeyspaceVerbs(ClusterState state, Ceiling ceiling) {
 
   private Decision within(Keyspace keyspace, List<Keyspace> all, long nextId) {
     if (keyspace.keyBytesMax() < 1 || keyspace.keyBytesMax() > ceiling.keyBytes()) {
-      return refused(
-          "LIMIT_EXCEEDED",
-          "keys of %d bytes: 1 to %d are possible",
-          keyspace.keyBytesMax(),
-          ceiling.keyBytes());
+      return outOfRange("keys", keyspace.keyBytesMax(), ceiling.keyBytes());
     }
     if (keyspace.valueBytesMax() < 1 || keyspace.valueBytesMax() > ceiling.valueBytes()) {
-      return refused(
-          "LIMIT_EXCEEDED",
-          "values of %d bytes: 1 to %d are possible",
-          keyspace.valueBytesMax(),
-          ceiling.valueBytes());
+      return outOfRange("values", keyspace.valueBytesMax(), ceiling.valueBytes());
     }
     return new Decision.Accepted(state.withKeyspaces(all, nextId));
+  }
+
+  private static Decision outOfRange(String what, int bytes, int max) {
+    return refused("LIMIT_EXCEEDED", "%s of %d bytes: 1 to %d are possible", what, bytes, max);
   }
 
   private List<Keyspace> add(Keyspace created) {

@@ -12,8 +12,7 @@ final class Leaders {
 
   /// Once all moves are through: the same replicas, with preferred leaders spread evenly.
   static ClusterState spread(ClusterState state) {
-    List<Node> nodes =
-        state.active().stream().map(member -> new Node(member.storeId(), member.zone())).toList();
+    List<Node> nodes = state.active().stream().map(Member::asDisk).toList();
     if (!state.moves().open().isEmpty() || nodes.isEmpty()) {
       return state;
     }

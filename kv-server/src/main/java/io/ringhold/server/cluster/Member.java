@@ -1,5 +1,7 @@
 package io.ringhold.server.cluster;
 
+import io.ringhold.ring.Node;
+
 /// One disk of the cluster and the node that runs on it. The disk is the identity; a node that
 /// comes back with another disk is another member.
 ///
@@ -33,6 +35,11 @@ public record Member(
 
   public boolean belongs() {
     return takesReplicas() || state == State.DRAINING;
+  }
+
+  /// For the planners, which then name it by its disk.
+  Node asDisk() {
+    return new Node(storeId, zone);
   }
 
   public Member in(State next) {

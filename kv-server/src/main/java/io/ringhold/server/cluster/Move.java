@@ -42,6 +42,10 @@ public record Move(
     return phase == Phase.COPYING || phase == Phase.SWAPPING;
   }
 
+  boolean touches(String storeId) {
+    return storeId.equals(from) || storeId.equals(to);
+  }
+
   /// Its group's configuration has not been touched.
   public boolean canBeCancelled() {
     return phase == Phase.PLANNED || phase == Phase.COPYING;

@@ -40,13 +40,11 @@ public record Moves(
 
   /// The same moves with one of them changed; one that has ended goes over to the others that have.
   Moves with(Move changed) {
-    List<Move> stillOpen = new ArrayList<>();
-    for (Move move : open) {
-      Move now = move.id() == changed.id() ? changed : move;
-      if (now.isOpen()) {
-        stillOpen.add(now);
-      }
-    }
+    List<Move> stillOpen =
+        open.stream()
+            .map(move -> move.id() == changed.id() ? changed : move)
+            .filter(Move::isOpen)
+            .toList();
     if (changed.isOpen()) {
       return withOpen(stillOpen);
     }

@@ -233,7 +233,7 @@ public sealed interface NextStep {
   private static NextStep swap(ClusterState state, Move move, Group.Led led, List<String> goal) {
     List<String> missing = missing(goal, led);
     if (!missing.isEmpty()) {
-      return order(state, move, led, withOne(state, goal, led, missing.getFirst()));
+      return order(state, move, led, stepTowardsAdding(state, goal, led, missing.getFirst()));
     }
     return goal.contains(led.leader())
         ? order(state, move, led, withoutOne(goal, led))
@@ -253,7 +253,7 @@ public sealed interface NextStep {
 
   /// A disk that was removed meanwhile will never catch up.
   private static boolean isGone(ClusterState state, @Nullable String storeId) {
-    return storeId != null && state.store(storeId).filter(Member::belongs).isEmpty();
+    return storeId != null && state.member(storeId).isEmpty();
   }
 
   private static NextStep order(ClusterState state, Move move, Group.Led led, List<String> after) {
@@ -312,13 +312,13 @@ public sealed interface NextStep {
     return missing.stream()
         .filter(store -> replicaOf.apply(store) instanceof Replica.Open)
         .findFirst()
-        .map(store -> order(shard, state.epoch(), led, withOne(state, goal, led, store)))
+        .map(store -> order(shard, state.epoch(), led, stepTowardsAdding(state, goal, led, store)))
         .orElseGet(() -> new Wait("a replica that should vote is not there"));
   }
 
   /// One voter comes or goes at a time: see ADR 7. Only a disk that is lost for good goes before
   /// the new one comes.
-  private static List<String> withOne(
+  private static List<String> stepTowardsAdding(
       ClusterState state, List<String> goal, Group.Led led, String comes) {
     return led.voters().stream()
         .filter(store -> !goal.contains(store) && led.lags(store) && isGone(state, store))

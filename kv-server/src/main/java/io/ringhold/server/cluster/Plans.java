@@ -28,8 +28,7 @@ final class Plans {
     List<List<String>> will = projected(state);
     List<List<String>> shall =
         withMeta(meta(state, will.getFirst()), replanned(state, will.subList(1, will.size())));
-    List<Node> there =
-        state.belonging().map(member -> new Node(member.storeId(), member.zone())).toList();
+    List<Node> there = state.belonging().map(Member::asDisk).toList();
     List<Move> moves = new ArrayList<>();
     for (var move : MovePlanner.moves(new Placement(0, will), new Placement(0, shall), there)) {
       int shard = move.shard() + ClusterState.META;

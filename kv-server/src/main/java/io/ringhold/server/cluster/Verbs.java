@@ -50,9 +50,7 @@ public record Verbs(ClusterState state, long nowMs) {
             return unsafe;
           }
           ClusterState draining = state.with(member.in(Member.State.DRAINING));
-          ClusterState sparing =
-              cancelled(
-                  draining, move -> member.storeId().equals(move.to()) && move.canBeCancelled());
+          ClusterState sparing = cancelled(draining, move -> member.storeId().equals(move.to()));
           return new Decision.Accepted(planned(sparing, "drain " + node));
         });
   }
@@ -107,8 +105,7 @@ public record Verbs(ClusterState state, long nowMs) {
           }
           ClusterState active = state.with(member.in(Member.State.ACTIVE));
           return new Decision.Accepted(
-              cancelled(
-                  active, move -> member.storeId().equals(move.from()) && move.canBeCancelled()));
+              cancelled(active, move -> member.storeId().equals(move.from())));
         });
   }
 
@@ -143,8 +140,7 @@ public record Verbs(ClusterState state, long nowMs) {
     return IntStream.range(0, state.shards())
         .filter(shard ->
             state.storesOf(shard).stream()
-                .flatMap(store -> state.store(store).stream())
-                .noneMatch(member -> member.state() == Member.State.ACTIVE))
+                .noneMatch(store -> state.has(store, Member.State.ACTIVE)))
         .boxed()
         .toList();
   }
@@ -158,10 +154,11 @@ public record Verbs(ClusterState state, long nowMs) {
                 : refused("NOT_IN_MAINTENANCE", "node %s is not in maintenance", node));
   }
 
+  /// Cancels those of the moves that can still be cancelled.
   private ClusterState cancelled(ClusterState from, Predicate<Move> which) {
     Moves moves = from.moves();
     for (Move move : moves.open()) {
-      if (which.test(move)) {
+      if (move.canBeCancelled() && which.test(move)) {
         moves = moves.with(move.ended(Move.Phase.CANCELLED, nowMs));
       }
     }
@@ -198,8 +195,7 @@ public record Verbs(ClusterState state, long nowMs) {
           }
           List<Long> open =
               state.moves().open().stream()
-                  .filter(move ->
-                      member.storeId().equals(move.from()) || member.storeId().equals(move.to()))
+                  .filter(move -> move.touches(member.storeId()))
                   .map(Move::id)
                   .toList();
           if (!open.isEmpty()) {
@@ -307,9 +303,7 @@ public record Verbs(ClusterState state, long nowMs) {
   private ClusterState freed(Member lost, Member next) {
     return cancelled(
         state.with(lost.in(Member.State.REMOVED)).with(next.in(Member.State.ACTIVE)),
-        move ->
-            move.canBeCancelled()
-                && (lost.storeId().equals(move.to()) || lost.storeId().equals(move.from())));
+        move -> move.touches(lost.storeId()));
   }
 
   /// The new disk takes what the lost one holds, or will hold once the moves are through that can
@@ -371,8 +365,7 @@ public record Verbs(ClusterState state, long nowMs) {
     for (Move move : moves.open()) {
       if (move.id() == id) {
         return move.canBeCancelled()
-            ? new Decision.Accepted(
-                state.withMoves(moves.with(move.ended(Move.Phase.CANCELLED, nowMs))))
+            ? new Decision.Accepted(cancelled(state, move::equals))
             : refused(
                 "TOO_LATE",
                 "move %d is changing the group of shard %s; it will be through in a moment",
@@ -434,8 +427,7 @@ public record Verbs(ClusterState state, long nowMs) {
   }
 
   private Decision ofMember(String node, Function<Member, Decision> decide) {
-    Member member = state.node(node).orElse(null);
-    return member == null ? unknownNode(node) : decide.apply(member);
+    return state.node(node).map(decide).orElseGet(() -> unknownNode(node));
   }
 
   private Decision unknownShard(int shard) {

@@ -1,12 +1,10 @@
 package io.ringhold.server.disk;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 
 /// A file that takes room only to give it up when nothing else is left.
 final class Ballast {
@@ -35,17 +33,10 @@ final class Ballast {
   /// Written out, since a file of holes takes no room.
   void fill() throws IOException {
     Path unfinished = file.resolveSibling(NAME + ".new");
-    try (FileChannel channel =
-        FileChannel.open(
-            unfinished,
-            StandardOpenOption.CREATE,
-            StandardOpenOption.TRUNCATE_EXISTING,
-            StandardOpenOption.WRITE)) {
+    byte[] zeros = new byte[PIECE_BYTES];
+    try (OutputStream out = Files.newOutputStream(unfinished)) {
       for (long written = 0; written < BYTES; written += PIECE_BYTES) {
-        ByteBuffer zeros = ByteBuffer.allocate(PIECE_BYTES);
-        while (zeros.hasRemaining()) {
-          channel.write(zeros);
-        }
+        out.write(zeros);
       }
     } catch (IOException e) {
       Files.deleteIfExists(unfinished);

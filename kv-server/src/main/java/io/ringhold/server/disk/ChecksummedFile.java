@@ -45,6 +45,17 @@ public final class ChecksummedFile {
     return all.substring(0, end).lines().toList();
   }
 
+  /// A file whose first line names its format.
+  public static List<String> read(Path file, String header, int linesMin)
+      throws IOException, StartRefused {
+    List<String> lines = read(file);
+    if (lines.size() < linesMin || !lines.getFirst().equals(header)) {
+      throw new StartRefused(
+          "%s was written by another version of Ringhold; start that version".formatted(file));
+    }
+    return lines;
+  }
+
   /// Of a line `name=value`.
   public static String value(String line) {
     return line.substring(line.indexOf('=') + 1);

@@ -18,7 +18,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The directory that holds everything a node keeps, opened by one process at a time.
@@ -118,19 +117,17 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   private static void requireEmpty(Path root) throws IOException, StartRefused {
-    try (Stream<Path> children = Files.list(root)) {
-      String foreign =
-          children
-              .map(child -> child.getFileName().toString())
-              .filter(name -> !HARMLESS.contains(name))
-              .sorted()
-              .limit(3)
-              .collect(Collectors.joining(", "));
-      if (!foreign.isEmpty()) {
-        throw new StartRefused(
-            "the data directory %s has no identity file but is not empty (%s ...). Nothing was touched: give the node an empty directory, or put the identity file back"
-                .formatted(root, foreign));
-      }
+    String foreign =
+        Trees.children(root).stream()
+            .map(child -> child.getFileName().toString())
+            .filter(name -> !HARMLESS.contains(name))
+            .sorted()
+            .limit(3)
+            .collect(Collectors.joining(", "));
+    if (!foreign.isEmpty()) {
+      throw new StartRefused(
+          "the data directory %s has no identity file but is not empty (%s ...). Nothing was touched: give the node an empty directory, or put the identity file back"
+              .formatted(root, foreign));
     }
   }
 

@@ -27,7 +27,7 @@ public record Admission(Member self, List<String> seeds, PeerCalls peerCalls) {
     for (long asked = 0; ; asked++) {
       switch (peerCalls.introduce(seeds.get((int) (asked % seeds.size())), self, "")) {
         case PeerCalls.Welcome.Heard(var state) -> {
-          if (state.store(self.storeId()).filter(Member::belongs).isPresent()) {
+          if (state.member(self.storeId()).isPresent()) {
             return state;
           }
           why = waitsFor(state);

@@ -1,6 +1,7 @@
 package io.ringhold.server.membership;
 
 import io.ringhold.server.disk.StartRefused;
+import io.ringhold.server.time.Deadline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -55,9 +56,9 @@ public record ClusterInfo(@Nullable Path directory) {
   /// The zone of a machine as soon as somebody names it; nothing when nobody does in time.
   public Optional<String> awaitZone(String machine, Duration timeout)
       throws IOException, InterruptedException {
-    long start = System.nanoTime();
+    Deadline end = Deadline.in(timeout);
     Optional<String> zone = zoneOf(machine);
-    while (directory != null && zone.isEmpty() && System.nanoTime() - start < timeout.toNanos()) {
+    while (directory != null && zone.isEmpty() && !end.isOver()) {
       Thread.sleep(LOOK_AGAIN);
       zone = zoneOf(machine);
     }

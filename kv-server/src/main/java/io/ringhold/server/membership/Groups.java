@@ -32,20 +32,19 @@ public final class Groups {
         idOf(state.clusterId(), child),
         split.border(),
         state.storesOf(split.shard()).stream()
-            .map(store -> peer(state.store(store).orElseThrow()))
+            .map(store -> peer(state, store))
             .map(voter -> new Command.Voter(voter.peerId(), voter.raftAddress()))
             .toList());
   }
 
-  public static ShardGroup.Member peer(Member member) {
-    return new ShardGroup.Member(member.name(), member.storeId(), member.raftAddress());
+  /// @throws IllegalStateException when the cluster never had that disk
+  public static ShardGroup.Member peer(ClusterState state, String storeId) {
+    Member member =
+        state.store(storeId).orElseThrow(() -> new IllegalStateException("no disk " + storeId));
+    return new ShardGroup.Member(member.name(), storeId, member.raftAddress());
   }
 
-  /// @throws IllegalStateException when the cluster never had that disk
   public static String peerId(ClusterState state, String storeId) {
-    return peer(state
-            .store(storeId)
-            .orElseThrow(() -> new IllegalStateException("no disk " + storeId)))
-        .peerId();
+    return peer(state, storeId).peerId();
   }
 }

@@ -175,7 +175,7 @@ public final class MetaGroup {
   private static Outcome write(
       Replica replica, ClusterState next, Condition condition, Deadline deadline)
       throws InterruptedException {
-    Bytes document = Bytes.wrap(ClusterStateCodec.encode(next).getBytes(StandardCharsets.UTF_8));
+    Bytes document = Bytes.utf8(ClusterStateCodec.encode(next));
     return replica.write(
         new Command.Write(null, List.of(new Operation.Put(KEY, document, condition))), deadline);
   }

@@ -10,7 +10,6 @@ import io.ringhold.server.cluster.NextStep;
 import io.ringhold.server.cluster.Rebuilding;
 import io.ringhold.server.cluster.Sizes;
 import io.ringhold.server.cluster.Split;
-import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Timing;
 import java.lang.System.Logger;
@@ -91,15 +90,9 @@ public final class Mover implements AutoCloseable {
     this.quotas = new KeyspaceQuotas(meta, peerCalls);
     this.threads =
         List.of(
-            Thread.ofVirtual()
-                .name("quotas")
-                .unstarted(() -> run(quotas::check, timing.quotaPeriod(), KeyspaceQuotas::areSet)),
-            Thread.ofVirtual()
-                .name("mover")
-                .unstarted(() -> run(this::move, timing.clusterPeriod(), Mover::isDue)),
-            Thread.ofVirtual()
-                .name("mender")
-                .unstarted(() -> run(this::mend, timing.mendPeriod(), _ -> true)));
+            thread("quotas", quotas::check, timing.quotaPeriod(), KeyspaceQuotas::areSet),
+            thread("mover", this::move, timing.clusterPeriod(), Mover::isDue),
+            thread("mender", this::mend, timing.mendPeriod(), _ -> true));
   }
 
   public void start() {
@@ -108,6 +101,10 @@ public final class Mover implements AutoCloseable {
 
   private interface Round {
     void on(ClusterState state) throws InterruptedException;
+  }
+
+  private Thread thread(String name, Round round, Duration period, Predicate<ClusterState> due) {
+    return Thread.ofVirtual().name(name).unstarted(() -> run(round, period, due));
   }
 
   /// @param due by what this node's own replica knows, so that an idle cluster has no calls
@@ -186,8 +183,7 @@ public final class Mover implements AutoCloseable {
               Stream.ofNullable(Rebuilding.goesElsewhere(move) ? move.from() : null))
           .forEach(store -> {
             takers.add(store);
-            member(state, store)
-                .ifPresent(at -> silences.askAside(at, move.shard(), state.epoch()));
+            state.member(store).ifPresent(at -> silences.askAside(at, move.shard(), state.epoch()));
           });
     }
     Set<String> silent = new HashSet<>(silences.among(takers));
@@ -292,7 +288,7 @@ public final class Mover implements AutoCloseable {
   }
 
   private boolean hasRoom(ClusterState state, String storeId, Sizes sizes, int shard) {
-    return member(state, storeId).map(peerCalls::freeBytes).orElse(0L) >= sizes.roomToSplit(shard);
+    return state.member(storeId).map(peerCalls::freeBytes).orElse(0L) >= sizes.roomToSplit(shard);
   }
 
   private NextStep.Group mend(ClusterState state, int at) {
@@ -356,7 +352,8 @@ public final class Mover implements AutoCloseable {
   }
 
   private void passLeadership(ClusterState state, NextStep.PassLeadership pass) {
-    member(state, pass.leader())
+    state
+        .member(pass.leader())
         .map(
             at -> peerCalls.passLeadership(at, pass.shard(), Groups.peerId(state, pass.to()), true))
         .ifPresent(problem ->
@@ -365,7 +362,7 @@ public final class Mover implements AutoCloseable {
 
   /// Blocks until the new replica has caught up, so not on the thread that looks after the others.
   private void swapAside(ClusterState state, NextStep.Swap swap, Consumer<String> onProblem) {
-    Member leader = member(state, swap.leader()).orElse(null);
+    Member leader = state.member(swap.leader()).orElse(null);
     Order order = new Order(swap.shard(), swap.leader());
     if (leader == null || !orders.add(order)) {
       return;
@@ -380,7 +377,7 @@ public final class Mover implements AutoCloseable {
                     swap.shard(),
                     swap.fence(),
                     swap.before().stream().map(id -> Groups.peerId(state, id)).toList(),
-                    swap.after().stream().map(id -> peer(state, id)).toList());
+                    swap.after().stream().map(id -> Groups.peer(state, id)).toList());
             if (problem != null) {
               onProblem.accept(problem);
             }
@@ -388,10 +385,6 @@ public final class Mover implements AutoCloseable {
             orders.remove(order);
           }
         });
-  }
-
-  private static ShardGroup.Member peer(ClusterState state, String storeId) {
-    return Groups.peer(state.store(storeId).orElseThrow());
   }
 
   private static String describe(ClusterState state, long id) {
@@ -431,7 +424,8 @@ public final class Mover implements AutoCloseable {
     if (storeId == null) {
       return new NextStep.Replica.Absent();
     }
-    return member(state, storeId)
+    return state
+        .member(storeId)
         .map(at -> silences.replica(at, shard, state.epoch()))
         .orElseGet(() -> new NextStep.Replica.Unknown("its disk is removed"));
   }
@@ -440,10 +434,6 @@ public final class Mover implements AutoCloseable {
     List<String> stores =
         Stream.concat(state.storesOf(move.shard()).stream(), Stream.ofNullable(move.to())).toList();
     return ShardLeader.among(stores, state, move.shard(), peerCalls);
-  }
-
-  private static Optional<Member> member(ClusterState state, String storeId) {
-    return state.store(storeId).filter(Member::belongs);
   }
 
   public KeyspaceQuotas quotas() {

@@ -20,10 +20,9 @@ public record NewestState(MetaGroup meta, ClusterView view, PeerCalls peerCalls)
             ? state.metaVoters()
             : state.node(leader).map(Member::storeId).map(List::of).orElse(state.metaVoters());
     for (String store : voters) {
-      Member at = state.store(store).orElse(null);
-      if (at != null
-          && at.belongs()
-          && peerCalls.group(at, ClusterState.META) instanceof GroupReport.Confirmed) {
+      Member at = state.member(store).orElse(null);
+      if (at != null && peerCalls.group(at, ClusterState.META) instanceof GroupReport.Confirmed) {
+
         peerCalls.newerState(at, state.epoch()).ifPresent(view::offer);
         return true;
       }

@@ -293,7 +293,7 @@ public final class NodeReconciler implements AutoCloseable {
       ShardGroup group = Groups.joined(state.clusterId(), shard);
       if (isToGo(state, shard) && isProvenVoteless(state, shard) && isGivenUp(group)) {
         try {
-          raft.dropShard(group);
+          raft.local(group).drop();
           manifest.drop(shard);
           LOG.log(
               Level.INFO,
@@ -319,7 +319,7 @@ public final class NodeReconciler implements AutoCloseable {
     for (int shard = ClusterState.META; shard < state.shards(); shard++) {
       try {
         if (!coming.contains(shard) && !manifest.held().containsKey(shard)) {
-          raft.dropPartialCopy(Groups.joined(state.clusterId(), shard));
+          raft.local(Groups.joined(state.clusterId(), shard)).dropPartialCopy();
         }
       } catch (IOException e) {
         LOG.log(Level.WARNING, "shard={0} partial copy not deleted, trying again: {1}", shard, e);
@@ -333,7 +333,7 @@ public final class NodeReconciler implements AutoCloseable {
     if (!isToGo(view.state(), group.shard())) {
       return false;
     }
-    raft.giveUp(group);
+    raft.local(group).giveUp();
     return true;
   }
 

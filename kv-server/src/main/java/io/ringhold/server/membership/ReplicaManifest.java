@@ -40,11 +40,7 @@ public final class ReplicaManifest {
     Path file = root.resolve(FILE);
     Map<Integer, Origin> held = new TreeMap<>();
     if (Files.exists(file)) {
-      List<String> lines = ChecksummedFile.read(file);
-      if (lines.isEmpty() || !lines.getFirst().equals(HEADER)) {
-        throw new StartRefused(
-            "%s was written by another version of Ringhold; start that version".formatted(file));
-      }
+      List<String> lines = ChecksummedFile.read(file, HEADER, 1);
       for (String line : lines.subList(1, lines.size())) {
         String[] words = line.split(" ", -1);
         held.put(Integer.parseInt(words[0]), Origin.valueOf(words[1]));

@@ -138,11 +138,7 @@ public record Roster(
     if (!Files.exists(file)) {
       return Optional.empty();
     }
-    List<String> lines = ChecksummedFile.read(file);
-    if (lines.size() < 6 || !lines.getFirst().equals(HEADER)) {
-      throw new StartRefused(
-          "%s was written by another version of Ringhold; start that version".formatted(file));
-    }
+    List<String> lines = ChecksummedFile.read(file, HEADER, 6);
     List<Entry> nodes =
         lines.stream()
             .skip(5)

@@ -26,8 +26,7 @@ public final class ShardLeader {
     var answers = new ExecutorCompletionService<NextStep.Group>(Thread::startVirtualThread);
     List<Future<NextStep.Group>> asked =
         stores.stream()
-            .flatMap(store -> state.store(store).stream())
-            .filter(Member::belongs)
+            .flatMap(store -> state.member(store).stream())
             .map(at -> answers.submit(() -> ask(at, shard, peerCalls)))
             .toList();
     try {

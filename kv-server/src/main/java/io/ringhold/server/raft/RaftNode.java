@@ -260,42 +260,30 @@ public final class RaftNode implements AutoCloseable {
     return elections.candidate(replica);
   }
 
-  /// Opens a shard's store and joins its group. A shard that cannot be opened is quarantined; the
-  /// others are served. Does nothing when the thread was interrupted: the node is about to stop.
+  /// See [LocalReplica#open].
   public void addShard(ShardGroup group) {
-    locals.of(group).open(group);
-  }
-
-  /// Whether this node holds a replica of the shard that can be opened with [#addShard], founded
-  /// here or copied to its end.
-  public boolean holds(ShardGroup group) throws IOException {
-    return work.isOnDisk(group);
+    local(group).open(group);
   }
 
   /// See [LocalReplica#copy].
   public void copyShard(ShardGroup group, Supplier<@Nullable String> source)
       throws IOException, InterruptedException {
-    locals.of(group).copy(group, source);
+    local(group).copy(group, source);
+  }
+
+  /// What this node has of a shard, which may be nothing yet.
+  public LocalReplica local(ShardGroup group) {
+    return locals.of(group);
+  }
+
+  /// Whether this node holds a replica that can be opened: founded here, or copied to its end.
+  public boolean holds(ShardGroup group) throws IOException {
+    return work.isOnDisk(group);
   }
 
   /// Interrupts whoever copies any other shard.
   public void copyOnly(Set<Integer> shards) {
     locals.copyOnly(shards);
-  }
-
-  /// See [LocalReplica#dropPartialCopy].
-  public void dropPartialCopy(ShardGroup group) throws IOException {
-    locals.of(group).dropPartialCopy();
-  }
-
-  /// See [LocalReplica#giveUp].
-  public void giveUp(ShardGroup group) {
-    locals.of(group).giveUp();
-  }
-
-  /// See [LocalReplica#drop].
-  public void dropShard(ShardGroup group) throws IOException {
-    locals.of(group).drop();
   }
 
   /// The group of a shard that this node leads, confirmed by a majority.
@@ -454,7 +442,7 @@ public final class RaftNode implements AutoCloseable {
   }
 
   /// Those of the quarantined shards whose replica here cannot be mended: it has to be replaced.
-  /// That is for the mover: as long as it is a voter, nobody may empty it (see [#dropShard]).
+  /// That is for the mover: as long as it is a voter, nobody may empty it ([LocalReplica#drop]).
   public Set<Integer> damaged() {
     return locals.damaged();
   }
@@ -476,7 +464,7 @@ public final class RaftNode implements AutoCloseable {
   public void handOverLeaderships() {
     watching.close();
     balancing.close();
-    leaderships.handOverAll(replicas());
+    giveLeadershipsAway();
   }
 
   public String storeId() {

@@ -23,8 +23,6 @@ import io.ringhold.api.peer.v1.AskReplicasResponse;
 import io.ringhold.api.peer.v1.CandidacyRequest;
 import io.ringhold.api.peer.v1.CandidacyResponse;
 import io.ringhold.api.peer.v1.ConfirmTermsRequest;
-import io.ringhold.api.peer.v1.HelloRequest;
-import io.ringhold.api.peer.v1.HelloResponse;
 import io.ringhold.api.peer.v1.PeerGrpc;
 import io.ringhold.api.peer.v1.ReadIndexRequest;
 import io.ringhold.api.peer.v1.ReadIndexResponse;
@@ -80,10 +78,6 @@ public final class PeerClients implements Peers, AutoCloseable {
     this.tls = certificates.filter(Certificates::connectsWithTls).map(Certificates::forNodes);
   }
 
-  private Channel channel(String address) {
-    return connections.computeIfAbsent(address, this::peerConnection).channel();
-  }
-
   private PeerConnection peerConnection(String target) {
     return new PeerConnection(() -> connection(target), System::nanoTime);
   }
@@ -130,18 +124,6 @@ public final class PeerClients implements Peers, AutoCloseable {
     return Status.UNAVAILABLE
         .withDescription("this node does not know where %s is".formatted(whom))
         .asRuntimeException();
-  }
-
-  /// Asks whoever answers at an address who it is.
-  public Optional<HelloResponse> hello(String address, HelloRequest request) {
-    try {
-      return Optional.of(
-          PeerGrpc.newBlockingStub(channel(address))
-              .withDeadlineAfter(CALL_TIMEOUT_MS, TimeUnit.MILLISECONDS)
-              .hello(request));
-    } catch (StatusRuntimeException _) {
-      return Optional.empty();
-    }
   }
 
   @Override
@@ -286,7 +268,8 @@ public final class PeerClients implements Peers, AutoCloseable {
   }
 
   private <S extends AbstractStub<S>> S stub(AddressBook.Entry to, Function<Channel, S> service) {
-    return addressed(service.apply(channel(to.address())), to);
+    Channel channel = connections.computeIfAbsent(to.address(), this::peerConnection).channel();
+    return addressed(service.apply(channel), to);
   }
 
   private static <A> CompletableFuture<A> completable(ListenableFuture<A> call) {

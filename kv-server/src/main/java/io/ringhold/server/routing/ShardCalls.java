@@ -159,24 +159,35 @@ public record ShardCalls(String self, Routes routes, Forwarding others, DiskGuar
     };
   }
 
-  /// Two nodes that take each other for the leader would pass a request to and fro for ever.
-  private static void requireFirst(Trip trip, String node) {
-    if (trip.endsHere()) {
+  /// Passes a request on, and learns from its end whom to ask next.
+  private <T> T ask(String node, int shard, boolean endsHere, There<T> there)
+      throws Forwarding.NoAnswer {
+    // Two nodes that take each other for the leader would pass a request to and fro for ever.
+    if (endsHere) {
       throw new IllegalStateException("forwarded twice, to " + node);
+    }
+    try {
+      T answer = there.on(others, node);
+      learnFrom(answer, shard, node);
+      return answer;
+    } catch (Failure failure) {
+      learnFrom(failure.facts().outcome(), shard, node);
+      throw failure;
+    } catch (Forwarding.NoAnswer e) {
+      routes.couldNotAnswer(shard, node);
+      throw e;
     }
   }
 
   private Outcome writeThere(
       String node, int shard, Keyspace keyspace, Command.Write write, Trip trip) {
-    requireFirst(trip, node);
     try {
-      Outcome outcome = others.write(node, keyspace, write, trip.deadline());
-      if (outcome instanceof Outcome.Refused(var refusal)) {
-        learn(shard, node, refusal);
-      }
-      return outcome;
+      return ask(
+          node,
+          shard,
+          trip.endsHere(),
+          (_, _) -> others.write(node, keyspace, write, trip.deadline()));
     } catch (Forwarding.NoAnswer e) {
-      routes.couldNotAnswer(shard, node);
       return e.neverSent()
           ? new Outcome.Refused(unreachable(shard, node))
           : new Outcome.Indeterminate(
@@ -186,15 +197,9 @@ public record ShardCalls(String self, Routes routes, Forwarding others, DiskGuar
   }
 
   private Answer readThere(String node, int shard, ReadLevel level, Trip trip, RemoteRead remote) {
-    requireFirst(trip, node);
     try {
-      Answer answer = remote.from(node, level);
-      if (answer instanceof Answer.Refused(var refusal)) {
-        learn(shard, node, refusal);
-      }
-      return answer;
+      return ask(node, shard, trip.endsHere(), (_, _) -> remote.from(node, level));
     } catch (Forwarding.NoAnswer _) {
-      routes.couldNotAnswer(shard, node);
       return new Answer.Refused(unreachable(shard, node));
     }
   }
@@ -215,14 +220,8 @@ public record ShardCalls(String self, Routes routes, Forwarding others, DiskGuar
       case Route.Refused(var refusal) -> throw Errors.refused(refusal);
       case Route.Remote(var node) -> {
         try {
-          yield there.on(others, node);
-        } catch (Failure failure) {
-          if (failure.facts().outcome() instanceof Outcome.Refused(var refusal)) {
-            learn(shard, node, refusal);
-          }
-          throw failure;
+          yield ask(node, shard, endsHere, there);
         } catch (Forwarding.NoAnswer e) {
-          routes.couldNotAnswer(shard, node);
           throw e.neverSent()
               ? Errors.refused(unreachable(shard, node))
               : Errors.indeterminate(
@@ -235,6 +234,14 @@ public record ShardCalls(String self, Routes routes, Forwarding others, DiskGuar
   /// Null while this node has room for writes.
   public @Nullable Refusal noRoom() {
     return disk.refusal(self);
+  }
+
+  private void learnFrom(@Nullable Object answer, int shard, String asked) {
+    switch (answer) {
+      case Outcome.Refused(var refusal) -> learn(shard, asked, refusal);
+      case Answer.Refused(var refusal) -> learn(shard, asked, refusal);
+      case null, default -> {}
+    }
   }
 
   /// Whom to ask next for the shard.

@@ -11,6 +11,7 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.ringhold.server.access.Identity;
 import io.ringhold.server.disk.StartRefused;
+import io.ringhold.server.time.Periodic;
 import io.ringhold.server.time.Timing;
 import io.ringhold.server.tls.Credentials.Unusable;
 import java.io.IOException;
@@ -23,9 +24,6 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -59,9 +57,8 @@ public final class Certificates {
   private final AdvancedTlsX509KeyManager own = new AdvancedTlsX509KeyManager();
   private final AdvancedTlsX509TrustManager anyone;
   private final AdvancedTlsX509TrustManager nodes;
-  private final ScheduledExecutorService rereading =
-      Executors.newSingleThreadScheduledExecutor(
-          Thread.ofPlatform().daemon().name("certificates").factory());
+  private final Periodic rereading =
+      new Periodic(Thread.ofPlatform().daemon().name("certificates"));
   private volatile Credentials current;
   private String complaint = "";
   private Runnable onChange = () -> {};
@@ -95,9 +92,7 @@ public final class Certificates {
           Level.WARNING,
           "callers without TLS can still read and change everything; remove ringhold.plaintext when all nodes and clients use TLS");
     }
-    long periodMs = timing.reloadPeriod().toMillis();
-    var _ =
-        rereading.scheduleWithFixedDelay(this::reread, periodMs, periodMs, TimeUnit.MILLISECONDS);
+    rereading.every(timing.reloadPeriod(), this::reread);
   }
 
   /// @throws StartRefused when the files cannot be used

@@ -46,11 +46,7 @@ public final class TokenIssuers {
   private volatile long lookedAtMs;
 
   /// @param file empty: nobody's tokens are believed
-  public TokenIssuers(Optional<Path> file, Timing timing) {
-    this(file, timing, System::currentTimeMillis);
-  }
-
-  TokenIssuers(Optional<Path> file, Timing timing, LongSupplier clockMs) {
+  public TokenIssuers(Optional<Path> file, Timing timing, LongSupplier clockMs) {
     this.lookAgainMs = timing.reloadPeriod().toMillis();
     this.file = file;
     this.clockMs = clockMs;

@@ -6,7 +6,6 @@ import io.ringhold.storage.LogPosition;
 import io.ringhold.storage.Shard;
 import io.ringhold.storage.io.DiskFileSystem;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -98,16 +97,13 @@ public record CheckpointFetch(CheckpointSource source, LongAdder bytesReceived) 
       requireRoom(staging.root(), file.bytes());
       staging.receive(
           file,
-          channel ->
+          out ->
               source.read(
                   node,
                   list.id(),
                   file.name(),
                   piece -> {
-                    ByteBuffer buffer = ByteBuffer.wrap(piece);
-                    while (buffer.hasRemaining()) {
-                      channel.write(buffer);
-                    }
+                    out.write(piece);
                     bytesReceived.add(piece.length);
                     done[0] += piece.length;
                     progress.at(Math.min(done[0], total), total);

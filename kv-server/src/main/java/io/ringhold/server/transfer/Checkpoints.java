@@ -3,7 +3,6 @@ package io.ringhold.server.transfer;
 import io.ringhold.server.disk.Trees;
 import io.ringhold.server.time.Periodic;
 import io.ringhold.storage.Checkpoint;
-import io.ringhold.storage.LogPosition;
 import io.ringhold.storage.Shard;
 import io.ringhold.storage.io.DiskFileSystem;
 import java.io.IOException;
@@ -15,7 +14,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
@@ -124,14 +122,6 @@ public final class Checkpoints implements AutoCloseable {
     Kept one = find(id);
     touch(one);
     return one.contents;
-  }
-
-  public LogPosition position(String id) throws IOException {
-    return find(id).contents.position();
-  }
-
-  public List<Checkpoint.File> files(String id) throws IOException {
-    return find(id).contents.files();
   }
 
   /// Reads the whole file, once.

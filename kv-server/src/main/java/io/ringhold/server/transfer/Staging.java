@@ -11,6 +11,8 @@ import io.ringhold.storage.LogPosition;
 import io.ringhold.storage.Shard;
 import io.ringhold.storage.io.DiskFileSystem;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -127,7 +129,7 @@ public final class Staging {
             StandardOpenOption.CREATE,
             StandardOpenOption.TRUNCATE_EXISTING,
             StandardOpenOption.WRITE)) {
-      incoming.into(channel);
+      incoming.into(Channels.newOutputStream(channel));
       channel.force(true);
     }
     if (!file.isWhole(part)) {
@@ -138,7 +140,7 @@ public final class Staging {
   }
 
   interface Incoming {
-    void into(FileChannel channel) throws IOException, InterruptedException;
+    void into(OutputStream file) throws IOException, InterruptedException;
   }
 
   /// Puts all files together as a store, durable, and checks that it is what was promised.

@@ -1,7 +1,8 @@
 package io.ringhold.server.transfer;
 
+import io.ringhold.server.time.Time;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 
 /// Bounds the bytes that all transfers of a node send together. Each piece is given a moment on one
@@ -11,25 +12,14 @@ public final class Throttle {
   private static final long BURST_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final LongSupplier bytesPerSecond;
-  private final LongSupplier nanoTime;
-  private final Sleeper sleeper;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final Time time;
   private long freeAt;
 
-  interface Sleeper {
-    void sleep(long nanos) throws InterruptedException;
-  }
-
   /// @param bytesPerSecond asked before each piece; 0 or less means no limit
-  public Throttle(LongSupplier bytesPerSecond) {
-    this(bytesPerSecond, System::nanoTime, TimeUnit.NANOSECONDS::sleep);
-  }
-
-  Throttle(LongSupplier bytesPerSecond, LongSupplier nanoTime, Sleeper sleeper) {
+  public Throttle(LongSupplier bytesPerSecond, Time time) {
     this.bytesPerSecond = bytesPerSecond;
-    this.nanoTime = nanoTime;
-    this.sleeper = sleeper;
-    this.freeAt = nanoTime.getAsLong() - BURST_NANOS;
+    this.time = time;
+    this.freeAt = time.nanos() - BURST_NANOS;
   }
 
   /// Waits until this many bytes may be sent.
@@ -38,20 +28,15 @@ public final class Throttle {
     if (rate > 0) {
       long wait = reserve(bytes, rate);
       if (wait > 0) {
-        sleeper.sleep(wait);
+        time.pass(Duration.ofNanos(wait));
       }
     }
   }
 
-  private long reserve(int bytes, long rate) {
-    lock.lock();
-    try {
-      long now = nanoTime.getAsLong();
-      long begin = Math.max(freeAt, now - BURST_NANOS);
-      freeAt = begin + (long) (bytes * 1e9 / rate);
-      return begin - now;
-    } finally {
-      lock.unlock();
-    }
+  private synchronized long reserve(int bytes, long rate) {
+    long now = time.nanos();
+    long begin = Math.max(freeAt, now - BURST_NANOS);
+    freeAt = begin + (long) (bytes * 1e9 / rate);
+    return begin - now;
   }
 }

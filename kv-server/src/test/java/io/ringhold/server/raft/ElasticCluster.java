@@ -223,7 +223,7 @@ final class ElasticCluster implements AutoCloseable {
         Groups.idOf(founding.clusterId(), shard),
         founding.members().stream()
             .filter(member -> founding.storesOf(shard).contains(member.storeId()))
-            .map(Groups::peer)
+            .map(one -> new ShardGroup.Member(one.name(), one.storeId(), one.raftAddress()))
             .toList());
   }
 

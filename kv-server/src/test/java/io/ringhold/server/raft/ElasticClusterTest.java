@@ -439,13 +439,11 @@ class ElasticClusterTest {
   }
 
   private static String peerId(ElasticCluster cluster, String name) {
-    return Groups.peer(cluster.up(name).self()).peerId();
+    return new ShardGroup.Member(name, cluster.up(name).self().storeId(), "").peerId();
   }
 
   private static List<ShardGroup.Member> peers(ClusterState state) {
-    return state.storesOf(SHARD).stream()
-        .map(store -> Groups.peer(state.store(store).orElseThrow()))
-        .toList();
+    return state.storesOf(SHARD).stream().map(store -> Groups.peer(state, store)).toList();
   }
 
   /// Copies the shard to a node to which the document does not assign it. The node's reconciler

@@ -220,10 +220,10 @@ final class InProcess {
       Checkpoints checkpoints = transfers.checkpoints();
       String id = transfers.open(shard, group, indexMin, self);
       List<CheckpointFile> files = new ArrayList<>();
-      for (Checkpoint.File file : checkpoints.files(id)) {
+      for (Checkpoint.File file : checkpoints.use(id).files()) {
         files.add(checkpoints.describe(id, file));
       }
-      return new CheckpointList(id, checkpoints.position(id), files);
+      return new CheckpointList(id, checkpoints.use(id).position(), files);
     }
 
     @Override

@@ -72,8 +72,8 @@ class JoinTest {
       cluster.vote(leader, voters);
       assertEqual(cluster, voters);
 
-      cluster.raft(leaving).dropShard(cluster.group());
-      cluster.raft(leaving).dropShard(cluster.group());
+      cluster.raft(leaving).local(cluster.group()).drop();
+      cluster.raft(leaving).local(cluster.group()).drop();
       assertThat(cluster.raft(leaving).replica(TestCluster.SHARD)).isNull();
       assertThat(cluster.raft(leaving).holds(cluster.group())).isFalse();
       assertThat(filesBelow(cluster.home(leaving).resolve("raft-parked")))
@@ -100,7 +100,7 @@ class JoinTest {
       String returning = TestCluster.othersThan(leader).getFirst();
       List<String> two = List.of(leader, TestCluster.othersThan(leader).getLast());
       cluster.vote(leader, two);
-      cluster.raft(returning).dropShard(cluster.group());
+      cluster.raft(returning).local(cluster.group()).drop();
       Path log = cluster.home(returning).resolve("raft-parked/" + cluster.group().id());
       Files.writeString(log.resolve("current/raft-meta"), "");
       cluster.raft(returning).copyShard(cluster.group(), () -> cluster.awaitLeader(two));
@@ -188,7 +188,7 @@ class JoinTest {
         while (!division.getInfo().getLifeCycleState().isClosingOrClosed()) {
           Thread.onSpinWait();
         }
-        cluster.raft(node).dropShard(cluster.group());
+        cluster.raft(node).local(cluster.group()).drop();
         assertThat(division.getInfo().getLifeCycleState()).isEqualTo(LifeCycle.State.CLOSED);
       }
     }

@@ -104,7 +104,7 @@ class SelfDefenceTest {
     try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
       String full = TestCluster.othersThan(cluster.awaitLeader()).getFirst();
       var _ = fallBehind(cluster, full);
-      cluster.raft(full).dropShard(cluster.founders(full));
+      cluster.raft(full).local(cluster.founders(full)).drop();
       assertThat(cluster.raft(full).replica(TestCluster.SHARD)).isNull();
     }
   }
@@ -116,7 +116,7 @@ class SelfDefenceTest {
       String full = TestCluster.othersThan(cluster.awaitLeader()).getFirst();
       Replica replica = fallBehind(cluster, full);
       RaftServer.Division division = replica.seat().division();
-      cluster.raft(full).giveUp(cluster.group());
+      cluster.raft(full).local(cluster.group()).giveUp();
       Thread closing = Thread.ofPlatform().start(division::close);
       await()
           .atMost(TestCluster.TIMEOUT)

@@ -2,6 +2,7 @@ package io.ringhold.server.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringhold.server.time.Time;
 import io.ringhold.storage.Engine;
 import io.ringhold.storage.EngineListener;
 import io.ringhold.storage.EngineOptions;
@@ -30,7 +31,7 @@ class CheckpointsTest {
         Checkpoints checkpoints =
             new Checkpoints(
                 root.resolve("checkpoints"),
-                new Throttle(() -> 0),
+                new Throttle(() -> 0, Time.SYSTEM),
                 () -> now,
                 Checkpoints.Maker.HONEST)) {
       Shard shard = engine.openShard("s");

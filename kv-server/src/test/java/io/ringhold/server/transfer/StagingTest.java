@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringhold.bytes.Bytes;
+import io.ringhold.server.time.Time;
 import io.ringhold.storage.Checkpoint;
 import io.ringhold.storage.Engine;
 import io.ringhold.storage.EngineListener;
@@ -48,7 +49,7 @@ class StagingTest {
     checkpoints =
         new Checkpoints(
             root.resolve("giver/checkpoints"),
-            new Throttle(() -> 0),
+            new Throttle(() -> 0, Time.SYSTEM),
             InstantSource.system(),
             Checkpoints.Maker.HONEST);
     shard = giver.openShard("s");
@@ -207,10 +208,10 @@ class StagingTest {
           id = checkpoints.open("s", shard, () -> {}, "taker");
         }
         List<CheckpointFile> files = new ArrayList<>();
-        for (Checkpoint.File file : checkpoints.files(id)) {
+        for (Checkpoint.File file : checkpoints.use(id).files()) {
           files.add(checkpoints.describe(id, file));
         }
-        return new CheckpointList(id, checkpoints.position(id), files);
+        return new CheckpointList(id, checkpoints.use(id).position(), files);
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }

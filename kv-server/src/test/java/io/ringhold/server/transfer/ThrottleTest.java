@@ -2,6 +2,8 @@ package io.ringhold.server.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringhold.server.time.Time;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -9,7 +11,19 @@ import org.junit.jupiter.api.Test;
 class ThrottleTest {
   private final AtomicLong rate = new AtomicLong();
   private final AtomicLong now = new AtomicLong();
-  private final Throttle throttle = new Throttle(rate::get, now::get, now::addAndGet);
+  private final Time time =
+      new Time() {
+        @Override
+        public long nanos() {
+          return now.get();
+        }
+
+        @Override
+        public void pass(Duration span) {
+          now.addAndGet(span.toNanos());
+        }
+      };
+  private final Throttle throttle = new Throttle(rate::get, time);
 
   @Test
   void allTransfersTogetherKeepTheRate() throws InterruptedException {

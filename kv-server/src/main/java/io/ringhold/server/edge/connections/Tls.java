@@ -36,13 +36,12 @@ public class Tls implements ServerBuilderCustomizer<VertxServerBuilder> {
       ProtocolNegotiator tls = InternalProtocolNegotiators.serverTls(ours.forClients());
       builder
           .nettyBuilder()
-          .protocolNegotiator(
-              new Counted(ours.acceptsPlaintext() ? new OptionalTls(tls) : tls, connections));
+          .protocolNegotiator(new Counted(tls, ours.acceptsPlaintext(), connections));
     });
   }
 
   /// gRPC's stable API shows a connection only after its handshake, and cannot close it.
-  private record Counted(ProtocolNegotiator tls, Connections connections)
+  private record Counted(ProtocolNegotiator tls, boolean isOptional, Connections connections)
       implements ProtocolNegotiator {
     @Override
     public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpc) {
@@ -50,7 +49,8 @@ public class Tls implements ServerBuilderCustomizer<VertxServerBuilder> {
         @Override
         public void handlerAdded(ChannelHandlerContext context) {
           connections.opened(context.channel(), BYTES_BEFORE_LOGIN);
-          context.pipeline().replace(this, null, tls.newHandler(grpc));
+          ChannelHandler next = isOptional ? new OptionalTls(tls, grpc) : tls.newHandler(grpc);
+          context.pipeline().replace(this, null, next);
         }
       };
     }

@@ -1,7 +1,6 @@
 package io.ringhold.server.edge.login;
 
 import io.ringhold.api.admin.v1.AdminGrpc;
-import io.ringhold.api.peer.v1.PeerGrpc;
 import io.ringhold.api.v1.KvGrpc;
 import java.util.Map;
 
@@ -89,10 +88,5 @@ public enum Need {
 
   public static Need of(String method) {
     return METHODS.getOrDefault(method, NODE);
-  }
-
-  /// Whether somebody has decided who may call a method.
-  static boolean isDecided(String method) {
-    return METHODS.containsKey(method) || method.startsWith(PeerGrpc.SERVICE_NAME + "/");
   }
 }

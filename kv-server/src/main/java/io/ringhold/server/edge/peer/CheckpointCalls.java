@@ -37,7 +37,8 @@ final class CheckpointCalls {
               request.getIndexMin(),
               request.getReader());
       Checkpoints checkpoints = transfers.checkpoints();
-      LogPosition position = checkpoints.position(id);
+      Checkpoint checkpoint = checkpoints.use(id);
+      LogPosition position = checkpoint.position();
       answer.send(
           OpenCheckpointResponse.newBuilder()
               .setPosition(
@@ -47,7 +48,7 @@ final class CheckpointCalls {
                       .setIndex(position.index())
                       .setWrittenAtMs(position.timestampMs()))
               .build());
-      for (Checkpoint.File file : checkpoints.files(id)) {
+      for (Checkpoint.File file : checkpoint.files()) {
         answer.send(
             OpenCheckpointResponse.newBuilder()
                 .setFile(write(checkpoints.describe(id, file)))

@@ -80,24 +80,16 @@ public record GrpcPeerCalls(String cluster, PeerClients peers) implements PeerCa
   @Override
   public void reportDamage(Member self, int shard) {
     var request = ReportDamageRequest.newBuilder().setStoreId(self.storeId()).setShard(shard);
-    try {
-      var _ = peer(self, LONGER).reportDamage(request.build());
-    } catch (StatusRuntimeException _) {
-      // Said again in a while.
-    }
+    // If nobody hears it, it is said again in a while.
+    var _ = answer(self, LONGER, peer -> peer.reportDamage(request.build()));
   }
 
   @Override
   public Optional<ClusterState> newerState(Member from, long knownEpoch) {
     var request = ReadStateRequest.newBuilder().setKnownEpoch(knownEpoch).build();
-    try {
-      ReadStateResponse response = peer(from, SHORT).readState(request);
-      return response.hasState()
-          ? Optional.of(ClusterStateCodec.decode(response.getState()))
-          : Optional.empty();
-    } catch (StatusRuntimeException _) {
-      return Optional.empty();
-    }
+    return answer(from, SHORT, peer -> peer.readState(request))
+        .filter(ReadStateResponse::hasState)
+        .map(response -> ClusterStateCodec.decode(response.getState()));
   }
 
   @Override
@@ -145,20 +137,23 @@ public record GrpcPeerCalls(String cluster, PeerClients peers) implements PeerCa
             .setArcEnd(arc.end())
             .setKeyspaceId(keyspaceId)
             .build();
-    try {
-      var size = peer(at, COUNTING).countKeyspace(request);
-      return Optional.of(new KeyspaceSize(size.getBytes(), size.getKeys()));
-    } catch (StatusRuntimeException _) {
-      return Optional.empty();
-    }
+    return answer(at, COUNTING, peer -> peer.countKeyspace(request))
+        .map(size -> new KeyspaceSize(size.getBytes(), size.getKeys()));
   }
 
   @Override
   public long freeBytes(Member at) {
+    var request = DescribeDiskRequest.getDefaultInstance();
+    return answer(at, SHORT, peer -> peer.describeDisk(request).getFreeBytes()).orElse(0L);
+  }
+
+  /// Empty when the call fails.
+  private <T> Optional<T> answer(
+      Member at, Duration time, Function<PeerGrpc.PeerBlockingStub, T> call) {
     try {
-      return peer(at, SHORT).describeDisk(DescribeDiskRequest.getDefaultInstance()).getFreeBytes();
+      return Optional.of(call.apply(peer(at, time)));
     } catch (StatusRuntimeException _) {
-      return 0;
+      return Optional.empty();
     }
   }
 

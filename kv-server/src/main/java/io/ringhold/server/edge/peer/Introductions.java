@@ -1,26 +1,31 @@
 package io.ringhold.server.edge.peer;
 
+import io.grpc.StatusRuntimeException;
 import io.ringhold.api.peer.v1.HelloRequest;
 import io.ringhold.api.peer.v1.HelloResponse;
 import io.ringhold.server.membership.ConfiguredMember;
 import io.ringhold.server.membership.Founding;
 import io.ringhold.server.membership.Roster;
 import io.ringhold.server.routing.PeerClients;
+import io.ringhold.server.time.Deadline;
+import java.time.Duration;
 import java.util.Optional;
 
 /// Hello, both ways: what this node says of itself, and what it reads from what others say.
-public final class Introductions implements Founding.Introductions {
-  private final PeerClients peers;
-  private final HelloRequest request;
+public record Introductions(PeerClients peers, String cluster, String self)
+    implements Founding.Introductions {
 
-  public Introductions(PeerClients peers, String cluster, String node) {
-    this.peers = peers;
-    this.request = HelloRequest.newBuilder().setCluster(cluster).setNode(node).build();
-  }
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   @Override
   public Optional<Founding.Introduction> ask(ConfiguredMember member) {
-    return peers.hello(member.grpcAddress(), request).map(Introductions::read);
+    var request = HelloRequest.newBuilder().setCluster(cluster).setNode(self).build();
+    try {
+      var peer = peers.peerAtAddress(member.grpcAddress(), Deadline.in(TIMEOUT));
+      return Optional.of(read(peer.hello(request)));
+    } catch (StatusRuntimeException _) {
+      return Optional.empty();
+    }
   }
 
   private static Founding.Introduction read(HelloResponse hello) {

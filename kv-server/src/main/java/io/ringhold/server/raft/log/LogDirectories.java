@@ -20,7 +20,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /// The directories of the shards' Raft logs.
 ///
@@ -130,10 +129,9 @@ public record LogDirectories(Path served, Path parked) {
   /// What was noted of a served log; -1 when nothing was, or nothing that can be read.
   private long synced(UUID group) throws IOException {
     try {
-      List<String> lines = ChecksummedFile.read(servedFiles(group).resolve(SYNCED));
-      return lines.getFirst().equals(SYNCED_HEADER)
-          ? Long.parseLong(lines.get(1).substring("index=".length()))
-          : -1;
+      List<String> lines =
+          ChecksummedFile.read(servedFiles(group).resolve(SYNCED), SYNCED_HEADER, 2);
+      return Long.parseLong(ChecksummedFile.value(lines.get(1)));
     } catch (NoSuchFileException | StartRefused _) {
       return -1;
     }
@@ -262,11 +260,9 @@ public record LogDirectories(Path served, Path parked) {
   }
 
   public void serve(UUID group) throws IOException {
-    if (Files.isDirectory(parked.resolve(group.toString()))) {
-      Files.move(
-          parked.resolve(group.toString()),
-          served.resolve(group.toString()),
-          StandardCopyOption.ATOMIC_MOVE);
+    Path log = parked.resolve(group.toString());
+    if (Files.isDirectory(log)) {
+      Files.move(log, served.resolve(group.toString()), StandardCopyOption.ATOMIC_MOVE);
     }
   }
 
@@ -281,8 +277,8 @@ public record LogDirectories(Path served, Path parked) {
 
   /// Bytes of a group's log on disk.
   public long bytes(UUID group) {
-    try (Stream<Path> files = Files.list(servedFiles(group))) {
-      return files.mapToLong(LogDirectories::size).sum();
+    try {
+      return Trees.children(servedFiles(group)).stream().mapToLong(LogDirectories::size).sum();
     } catch (IOException _) {
       return 0;
     }

@@ -13,7 +13,7 @@ import org.apache.ratis.thirdparty.io.netty.handler.codec.ByteToMessageDecoder;
 import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
 
 /// Accepts connections with and without TLS on the Raft port. The first byte tells which it is. The
-/// gRPC port has the same class: Ratis brings its own copies of gRPC and Netty.
+/// gRPC port has a class like it: Ratis brings its own copies of gRPC and Netty.
 record OptionalTls(ProtocolNegotiator tls) implements ProtocolNegotiator {
   @Override
   public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpc) {

@@ -9,6 +9,7 @@ import io.ringhold.server.raft.replica.ReplicaLife.Event;
 import io.ringhold.server.raft.replica.ReplicaLife.Next;
 import io.ringhold.server.raft.replica.ReplicaLife.Work;
 import io.ringhold.server.shard.Command;
+import io.ringhold.server.time.Deadline;
 import io.ringhold.storage.Shard;
 import io.ringhold.storage.StorageException;
 import java.io.IOException;
@@ -208,13 +209,10 @@ public final class LocalReplica {
   /// Ends early when something else becomes of the replica.
   private synchronized @Nullable Event pause() {
     int waiting = state.incarnation();
-    long pause = work.timing().mendPeriod().toNanos();
-    long end = System.nanoTime() + pause;
+    Deadline end = Deadline.in(work.timing().mendPeriod());
     try {
-      for (long left = pause;
-          left > 0 && state instanceof ReplicaState.Damaged;
-          left = end - System.nanoTime()) {
-        TimeUnit.NANOSECONDS.timedWait(this, left);
+      while (!end.isOver() && state instanceof ReplicaState.Damaged) {
+        TimeUnit.NANOSECONDS.timedWait(this, end.remainingNanos());
       }
       return new Event.Retry(waiting);
     } catch (InterruptedException _) {
@@ -223,7 +221,8 @@ public final class LocalReplica {
     }
   }
 
-  /// See `RaftNode.addShard`.
+  /// Opens the shard's store and joins its group. A shard that cannot be opened is quarantined; the
+  /// others are served. Does nothing when the thread was interrupted: the node is about to stop.
   public void open(ShardGroup held) {
     if (tell(new Event.Open(), held)) {
       var _ = doNext();

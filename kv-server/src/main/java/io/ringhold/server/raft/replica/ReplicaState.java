@@ -21,8 +21,13 @@ public sealed interface ReplicaState {
 
   record Open(int incarnation) implements ReplicaState {}
 
+  /// It serves nothing, for a reason.
+  sealed interface Closed extends ReplicaState {
+    String problem();
+  }
+
   /// Its Raft group and its store are being closed.
-  record Closing(int incarnation, String problem, Then then) implements ReplicaState {}
+  record Closing(int incarnation, String problem, Then then) implements Closed {}
 
   /// What comes when a replica is closed.
   enum Then {
@@ -34,13 +39,13 @@ public sealed interface ReplicaState {
   }
 
   /// Closed after a failure; waits until the disk has room, and is then opened again.
-  record Failed(int incarnation, String problem) implements ReplicaState {}
+  record Failed(int incarnation, String problem) implements Closed {}
 
   /// Its Raft group did not close, and still holds its files.
-  record Stuck(int incarnation, String problem) implements ReplicaState {}
+  record Stuck(int incarnation, String problem) implements Closed {}
 
   /// To be made anew from the others: it could not be opened, or fails again and again.
-  record Damaged(int incarnation, String problem) implements ReplicaState {}
+  record Damaged(int incarnation, String problem) implements Closed {}
 
   record Dropping(int incarnation) implements ReplicaState {}
 
@@ -50,9 +55,7 @@ public sealed interface ReplicaState {
       case Absent _, Copying _, Open _, Dropping _ -> null;
       case Opening(_, var quarantine, _) -> quarantine;
       case Closing(_, var problem, var then) -> then == Then.INSTALL ? null : problem;
-      case Failed(_, var problem) -> problem;
-      case Stuck(_, var problem) -> problem;
-      case Damaged(_, var problem) -> problem;
+      case Closed closed -> closed.problem();
     };
   }
 
@@ -64,10 +67,7 @@ public sealed interface ReplicaState {
     return switch (this) {
       case Copying _, Open _ -> null;
       case Opening(_, _, var failed) -> failed == null ? null : failed.problem();
-      case Closing(_, var problem, _) -> problem;
-      case Failed(_, var problem) -> problem;
-      case Stuck(_, var problem) -> problem;
-      case Damaged(_, var problem) -> problem;
+      case Closed closed -> closed.problem();
       case Absent _, Dropping _ -> "dropped";
     };
   }

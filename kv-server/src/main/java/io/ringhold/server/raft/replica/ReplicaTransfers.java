@@ -2,6 +2,7 @@ package io.ringhold.server.raft.replica;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.ringhold.server.raft.group.ShardGroup;
+import io.ringhold.server.time.Time;
 import io.ringhold.server.time.Timing;
 import io.ringhold.server.transfer.CheckpointFetch;
 import io.ringhold.server.transfer.CheckpointSource;
@@ -42,11 +43,7 @@ public final class ReplicaTransfers implements AutoCloseable {
   /// @param root the node's data directory
   /// @param source how other nodes are asked
   /// @param bytesPerSecond what this node may send, all transfers together; 0 means no limit
-  public record Options(Path root, CheckpointSource source, LongSupplier bytesPerSecond) {
-    Staging staging(String storeName) {
-      return new Staging(root.resolve("transfers").resolve(storeName));
-    }
-  }
+  public record Options(Path root, CheckpointSource source, LongSupplier bytesPerSecond) {}
 
   private final Options options;
   private final IntFunction<@Nullable Replica> replicas;
@@ -75,13 +72,13 @@ public final class ReplicaTransfers implements AutoCloseable {
     this.checkpoints =
         new Checkpoints(
             options.root().resolve("checkpoints"),
-            new Throttle(options.bytesPerSecond()),
+            new Throttle(options.bytesPerSecond(), Time.SYSTEM),
             clock,
             maker);
   }
 
   Staging staging(int shard) {
-    return options.staging(ShardGroup.storeName(shard));
+    return new Staging(options.root().resolve("transfers").resolve(ShardGroup.storeName(shard)));
   }
 
   /// What is kept for other nodes, for the service that they ask.

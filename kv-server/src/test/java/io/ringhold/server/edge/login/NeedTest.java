@@ -21,12 +21,12 @@ class NeedTest {
                 .flatMap(service -> service.getMethods().stream())
                 .map(MethodDescriptor::getFullMethodName))
         .isNotEmpty()
-        .allMatch(Need::isDecided);
+        .allMatch(method ->
+            Need.of(method) != Need.NODE || method.startsWith(PeerGrpc.SERVICE_NAME + "/"));
   }
 
   @Test
   void aMethodThatNobodyDecidedOnIsClosed() {
-    assertThat(Need.isDecided("ringhold.v1.Kv/New")).isFalse();
     assertThat(Need.of("ringhold.v1.Kv/New")).isEqualTo(Need.NODE);
   }
 }

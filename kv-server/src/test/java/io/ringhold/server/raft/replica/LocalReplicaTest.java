@@ -157,7 +157,7 @@ class LocalReplicaTest {
     ShardStateMachine machine =
         Objects.requireNonNull(raft.replica(TestCluster.SHARD)).stateMachine();
     raft.storeFailed("shard-000", new IOException("on purpose"));
-    raft.dropShard(cluster.group());
+    raft.local(cluster.group()).drop();
     assertThat(raft.state(TestCluster.SHARD)).isInstanceOf(ReplicaState.Absent.class);
     return new WeakReference<>(machine);
   }
