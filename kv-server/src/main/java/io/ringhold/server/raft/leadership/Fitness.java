@@ -1,12 +1,12 @@
 package io.ringhold.server.raft.leadership;
 
-import java.util.Comparator;
-import java.util.List;
 import io.ringhold.server.raft.group.ReplicaReport;
 import io.ringhold.server.raft.group.Seat;
 import io.ringhold.server.raft.replica.Replica;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -44,12 +44,12 @@ public final class Fitness {
     try {
       RaftServer.Division division = replica.seat().division();
       List<String> voters = replica.seat().voters();
-return ReplicaReport.PeerProgress.of(division.getInfo()).stream()
-.filter(follower -> voters.contains(follower.peerId()))
-.map(ReplicaReport.PeerProgress::matchIndex)
-.sorted(Comparator.reverseOrder())
-.skip(Math.max(0, voters.size() / 2 - 1))
-.reduce(division.getRaftLog().getLastCommittedIndex(), Math::max);
+      return ReplicaReport.PeerProgress.of(division.getInfo()).stream()
+          .filter(follower -> voters.contains(follower.peerId()))
+          .map(ReplicaReport.PeerProgress::matchIndex)
+          .sorted(Comparator.reverseOrder())
+          .skip(Math.max(0, voters.size() / 2 - 1))
+          .reduce(division.getRaftLog().getLastCommittedIndex(), Math::max);
     } catch (IOException | RuntimeException _) {
       return -1; // closed, now or while we looked
     }

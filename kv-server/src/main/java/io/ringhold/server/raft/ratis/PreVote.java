@@ -1,7 +1,7 @@
 package io.ringhold.server.raft.ratis;
 
-import io.ringhold.server.raft.group.VotersOf;
 import io.ringhold.server.raft.group.Seat;
+import io.ringhold.server.raft.group.VotersOf;
 import java.io.IOException;
 import java.time.Duration;
 import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;

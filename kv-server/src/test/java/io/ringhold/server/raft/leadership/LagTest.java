@@ -41,11 +41,11 @@ class LagTest {
     assertThat(lag.lasts()).isZero();
   }
 
-@Test
-void reachingOneGoalDoesNotHideTheNext() {
-lag.look(7, 9, 0);
-lag.look(8, 10, 1_000);
-lag.look(9, 11, 2_000);
-assertThat(lag.lasts()).hasNanos(1_000);
-}
+  @Test
+  void reachingOneGoalDoesNotHideTheNext() {
+    lag.look(7, 9, 0);
+    lag.look(8, 10, 1_000);
+    lag.look(9, 11, 2_000);
+    assertThat(lag.lasts()).hasNanos(1_000);
+  }
 }
