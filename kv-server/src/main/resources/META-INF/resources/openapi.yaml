@@ -155,7 +155,7 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
   /sql:
     post:
-      summary: Runs a statement. If the result has a cursor, send the statement again with it.
+      summary: Runs a statement. Until the result is complete, send the request again with its cursor.
       requestBody:
         required: true
         content:
@@ -351,6 +351,7 @@ components:
       example: {statement: SELECT * FROM default LIMIT 10}
       properties:
         statement: {type: string}
+        parameters: {type: array, items: {}, description: "One JSON value for each ? in the statement."}
         cursor: {type: string}
     Result:
       type: object
@@ -360,4 +361,6 @@ components:
         rows: {type: array, items: {type: array, items: {}}}
         read: {type: integer}
         changed: {type: integer}
+        complete: {type: boolean, description: "If false, the statement has done only a part of its work."}
+        notices: {type: array, items: {type: string}, description: "Likely mistakes, such as a column that no row has."}
         cursor: {type: string}

@@ -64,6 +64,7 @@ final class FakeServer implements AutoCloseable {
 
   /// The pages of the answer to any statement.
   volatile List<SqlResponse> sqlPages = List.of();
+  volatile SqlRequest lastSql = SqlRequest.getDefaultInstance();
 
   final FakeMeta meta = new FakeMeta(NODES);
 
@@ -219,6 +220,7 @@ final class FakeServer implements AutoCloseable {
 
     @Override
     public void sql(SqlRequest request, StreamObserver<SqlResponse> observer) {
+      lastSql = request;
       int page = request.getCursor().length();
       String cursor = page + 1 < sqlPages.size() ? request.getCursor() + "+" : "";
       answer(observer, sqlPages.get(page).toBuilder().setCursor(cursor).build());

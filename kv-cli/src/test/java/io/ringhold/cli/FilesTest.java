@@ -118,6 +118,18 @@ class FilesTest {
   }
 
   @Test
+  void parametersKeepTheirOrderAndNoticesStayOutOfTheTable() {
+    server.sqlPages = List.of(page("a", "b").toBuilder().addNotices("no row has x").build());
+    Recording run = kv("", "sql --text 007 SELECT --number -1.50 --text=-a,'b --text= --format csv");
+    assertThat(server.lastSql.getParametersList())
+        .extracting(one -> one.getText() + "|" + one.getDecimal())
+        .containsExactly("007|", "|-1.50", "-a,'b|", "|");
+    assertThat(run.out()).hasLineCount(2);
+    assertThat(run.err()).contains("no row has x");
+    assertThat(kv("", "sql SELECT --number 1,5").err()).contains("such as 1000");
+  }
+
+  @Test
   void rowsAreCutOnlyForATerminal() {
     String note = "x".repeat(600);
     server.sqlPages = List.of(page("a", note));

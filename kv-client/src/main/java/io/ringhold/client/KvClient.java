@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 
@@ -321,6 +322,16 @@ public final class KvClient implements AutoCloseable {
     return new AvailableKeyspace(anyNode, keyspace, 0, 0);
   }
 
+  /// Runs an SQL statement to its end. If it fails after it has changed rows, the failure is
+  /// [KvException.Kind#INDETERMINATE].
+  ///
+  /// @param parameters one for each `?`: null, a String, Number, Boolean, byte[] or
+  ///   [SqlResult.Json]
+  /// @param pages gets the result of each call, with numbers as from [#sqlExact]
+  public SqlSummary execute(String statement, List<?> parameters, Consumer<SqlResult> pages) {
+    return new SqlRun(this::sqlResponse).of(statement, parameters, pages);
+  }
+
   /// Runs an SQL statement, or continues one. Call it again with the cursor of the result, until
   /// that is complete. A statement that may have written is never retried.
   ///
@@ -338,10 +349,13 @@ public final class KvClient implements AutoCloseable {
   }
 
   private SqlResponse sqlResponse(String statement, String cursor) {
+    return sqlResponse(SqlRequest.newBuilder().setStatement(statement).setCursor(cursor).build());
+  }
+
+  private SqlResponse sqlResponse(SqlRequest request) {
     if (!guard.equals(Wire.Guard.NONE)) {
       throw new IllegalStateException("a fence cannot protect SQL; use put, delete or batch");
     }
-    var request = SqlRequest.newBuilder().setStatement(statement).setCursor(cursor).build();
     // A node works on a call for about 2 s, longer than other attempts may take.
     var anyNode =
         new MetaCalls(
@@ -349,7 +363,7 @@ public final class KvClient implements AutoCloseable {
             mapCache,
             options.deadline(),
             options.deadline().multipliedBy(3).dividedBy(4));
-    boolean onlyReads = statement.matches("(?is)\\s*(select|explain)\\b.*");
+    boolean onlyReads = request.getStatement().matches("(?is)\\s*(select|explain)\\b.*");
     return onlyReads
         ? anyNode.read(KvGrpc.getSqlMethod(), request)
         : anyNode.changeOnce(KvGrpc.getSqlMethod(), request);

@@ -17,13 +17,14 @@ import java.util.List;
 ///
 /// @param returned rows so far, for LIMIT
 /// @param kept the groups or sorted rows so far
-record Cursor(Bytes position, long returned, List<List<Value>> kept) {
-  private static final Cursor START = new Cursor(Bytes.EMPTY, 0, List.of());
+/// @param missing see [MissingMembers#bits]
+record Cursor(Bytes position, long returned, List<List<Value>> kept, long missing) {
+  private static final Cursor START = new Cursor(Bytes.EMPTY, 0, List.of(), MissingMembers.ALL);
 
-  String encode(String statement) {
+  String encode(Sql.Call call) {
     var bytes = new ByteArrayOutputStream();
     try (var out = new DataOutputStream(bytes)) {
-      out.writeInt(statement.hashCode());
+      out.writeInt(fingerprint(call));
       write(position, out);
       out.writeLong(returned);
       out.writeInt(kept.size());
@@ -34,10 +35,19 @@ record Cursor(Bytes position, long returned, List<List<Value>> kept) {
           write(value instanceof Value.Text(var text) ? text : value.json().bytes(), out);
         }
       }
+      out.writeLong(missing);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
     return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.toByteArray());
+  }
+
+  private static int fingerprint(Sql.Call call) {
+    int hash = call.statement().hashCode();
+    for (Value parameter : call.parameters()) {
+      hash = 31 * hash + parameter.json().toString().hashCode();
+    }
+    return hash;
   }
 
   private static void write(Bytes bytes, DataOutputStream out) throws IOException {
@@ -45,16 +55,18 @@ record Cursor(Bytes position, long returned, List<List<Value>> kept) {
     out.write(bytes.array());
   }
 
-  static Cursor decode(String cursor, String statement) {
+  static Cursor decode(Sql.Call call) {
+    String cursor = call.cursor();
     if (cursor.isEmpty()) {
       return START;
     }
     try (var in =
         new DataInputStream(new ByteArrayInputStream(Base64.getUrlDecoder().decode(cursor)))) {
-      if (in.readInt() != statement.hashCode()) {
+      if (in.readInt() != fingerprint(call)) {
         throw foreign();
       }
-      return new Cursor(read(in), in.readLong(), rows(in));
+      // The cursor of an older node ends after the rows.
+      return new Cursor(read(in), in.readLong(), rows(in), in.available() > 0 ? in.readLong() : 0);
     } catch (IOException | IllegalArgumentException | JsonText.InvalidException _) {
       throw foreign();
     }
@@ -89,6 +101,6 @@ record Cursor(Bytes position, long returned, List<List<Value>> kept) {
 
   private static SqlException foreign() {
     return SqlException.invalid(
-        "the cursor does not belong to this statement. Send it unchanged, with exactly the same statement");
+        "the cursor does not belong to this statement. Send it unchanged, with exactly the same statement and parameters");
   }
 }

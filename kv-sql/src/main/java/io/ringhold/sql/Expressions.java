@@ -13,11 +13,13 @@ import net.sf.jsqlparser.expression.DoubleValue;
 import net.sf.jsqlparser.expression.Expression;
 import net.sf.jsqlparser.expression.Function;
 import net.sf.jsqlparser.expression.HexValue;
+import net.sf.jsqlparser.expression.JdbcParameter;
 import net.sf.jsqlparser.expression.LongValue;
 import net.sf.jsqlparser.expression.NotExpression;
 import net.sf.jsqlparser.expression.NullValue;
 import net.sf.jsqlparser.expression.SignedExpression;
 import net.sf.jsqlparser.expression.StringValue;
+import net.sf.jsqlparser.expression.operators.arithmetic.Concat;
 import net.sf.jsqlparser.expression.operators.conditional.AndExpression;
 import net.sf.jsqlparser.expression.operators.conditional.OrExpression;
 import net.sf.jsqlparser.expression.operators.relational.Between;
@@ -38,6 +40,7 @@ final class Expressions {
   private static final int BYTES_PER_NODE = 100;
 
   private final long nowMs;
+  private final List<Value> parameters;
   private String keyspace = "";
   private int nodes;
   private int depth;
@@ -46,8 +49,9 @@ final class Expressions {
   private List<String> titles = List.of();
   private List<Expression> titled = List.of();
 
-  Expressions(long nowMs) {
+  Expressions(long nowMs, List<Value> parameters) {
     this.nowMs = nowMs;
+    this.parameters = parameters;
   }
 
   /// From now on aggregates are allowed. They are added to the returned list.
@@ -79,6 +83,8 @@ final class Expressions {
     // IN and titles repeat an expression, so long texts count as many nodes.
     nodes +=
         switch (translated) {
+          case Expr.Constant _ when expression instanceof Concat -> 0; // its parts have counted
+          case Expr.Constant(Value.Json(var json)) -> json.bytes().length() / BYTES_PER_NODE;
           case Expr.Constant(Value.Text(var text)) -> text.length() / BYTES_PER_NODE;
           case Expr.Constant(Value.Decimal(var text)) -> text.length() / BYTES_PER_NODE;
           case Expr.Member(var path) ->
@@ -92,6 +98,7 @@ final class Expressions {
   private Expr translate(Expression expression) {
     return switch (expression) {
       case NullValue _ -> new Expr.Constant(new Value.Null());
+      case JdbcParameter place -> new Expr.Constant(parameters.get(place.getIndex() - 1));
       case BooleanValue flag -> new Expr.Constant(Value.of(flag.getValue()));
       case LongValue _, DoubleValue _ -> number("", expression);
       case SignedExpression signed
@@ -185,7 +192,7 @@ final class Expressions {
     Operator mirrored = operator.mirrored();
     if (left instanceof Expr.Constant(var a)
         && right instanceof Expr.Constant(var b)
-        && a.isNumber()) {
+        && (a.isNumber() || operator == Operator.CONCAT)) {
       return new Expr.Constant(operator.apply(a, b));
     }
     if (left instanceof Expr.Constant && right == Expr.Column.KEY && mirrored != null) {

@@ -24,23 +24,40 @@ import org.jspecify.annotations.Nullable;
 /// Turns text into a [Statement].
 final class Parser {
   private static final Set<String> VERBS = Set.of("SELECT", "INSERT", "UPSERT", "UPDATE", "DELETE");
+  private static final int PARAMETER_BYTES_MAX = 256 << 10;
 
   private final Expressions expressions;
+  private final List<Value> parameters;
   private final Budget budget;
 
-  Parser(long nowMs, Budget budget) {
-    this.expressions = new Expressions(nowMs);
+  Parser(long nowMs, List<Value> parameters, Budget budget) {
+    this.expressions = new Expressions(nowMs, parameters);
+    this.parameters = parameters;
     this.budget = budget;
   }
 
   Statement parse(String text) {
     List<String> tokens = Tokens.of(text);
+    checkParameters(tokens.stream().filter(token -> token.startsWith("?")).count());
     try {
       return tokens.indexOf("EXPLAIN") == 0
           ? new Statement.Explain(statement(tokens.subList(1, tokens.size())))
           : statement(tokens);
     } catch (StackOverflowError _) {
       throw Expressions.tooLarge();
+    }
+  }
+
+  private void checkParameters(long places) {
+    if (places != parameters.size()) {
+      throw SqlException.invalid(
+          "each ? outside of quotes needs one parameter: the statement has %d, and got %d"
+              .formatted(places, parameters.size()));
+    }
+    if (parameters.stream().mapToLong(one -> one.bytes().length()).sum() > PARAMETER_BYTES_MAX) {
+      throw SqlException.limit(
+          "the parameters can have %d KiB together. Store large values with put"
+              .formatted(PARAMETER_BYTES_MAX >> 10));
     }
   }
 

@@ -13,6 +13,7 @@ final class Reader {
   private final Expr where;
   private final boolean reverse;
   private final Budget budget;
+  private final MissingMembers missing;
   private final Deque<KeyRange> ranges;
   private final Deque<Store.Entry> page = new ArrayDeque<>();
   private Store.@Nullable Pages pages;
@@ -21,12 +22,13 @@ final class Reader {
   private boolean hasAdvanced;
 
   /// @param position from an earlier reader; empty at the beginning
-  Reader(Store store, Expr where, boolean reverse, Bytes position, Budget budget) {
+  Reader(Store store, Expr where, boolean reverse, Bytes position, Budget budget, MissingMembers missing) {
     this.store = store;
     this.where = where;
     this.reverse = reverse;
     this.position = position;
     this.budget = budget;
+    this.missing = missing;
     List<KeyRange> rest =
         KeyRanges.intersection(
             KeyRanges.of(where),
@@ -47,6 +49,7 @@ final class Reader {
       lastKey = entry.key();
       advanceTo(reverse ? entry.key() : entry.key().next());
       Row row = new Row(entry, budget);
+      missing.lookIn(row);
       if (row.compute(where).isTrue()) {
         return row;
       }
@@ -87,8 +90,8 @@ final class Reader {
     return ranges.isEmpty() && page.isEmpty();
   }
 
-  /// The border between the keys that were read and the others.
-  Bytes position() {
-    return position;
+  /// Points at the border between the keys that were read and the others.
+  Cursor cursor(long returned, List<List<Value>> kept) {
+    return new Cursor(position, returned, kept, missing.bits());
   }
 }

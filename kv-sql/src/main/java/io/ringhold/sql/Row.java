@@ -51,7 +51,8 @@ final class Row {
     return switch (expression) {
       case Expr.Constant(var value) -> value;
       case Expr.Column column -> column(column);
-      case Expr.Member(var path) -> member(path);
+      case Expr.Member(var path) ->
+          member(path) instanceof JsonText found ? Value.of(found) : new Value.Null();
       case Expr.Binary(var operator, var left, var right) ->
           operator.apply(compute(left), compute(right));
       case Expr.Like(var text, var pattern, var escape) ->
@@ -78,7 +79,16 @@ final class Row {
     };
   }
 
-  private Value member(List<String> path) {
+  /// Also true for a member that is `null`, and for JSON that is too large to look into.
+  boolean mayHave(Expr.Member member) {
+    try {
+      return member(member.path()) != null;
+    } catch (JsonText.InvalidException _) {
+      return true;
+    }
+  }
+
+  private @Nullable JsonText member(List<String> path) {
     if (members == null) {
       members = JsonText.membersOf(entry().value());
     }
@@ -87,7 +97,7 @@ final class Row {
       Map<String, JsonText> inner = found.members();
       found = inner.get(spelling(inner, path.get(i)));
     }
-    return found == null ? new Value.Null() : Value.of(found);
+    return found;
   }
 
   /// Names ignore case, unless an object has a member with exactly this name.

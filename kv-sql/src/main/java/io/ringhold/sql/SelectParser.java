@@ -120,9 +120,11 @@ final class SelectParser {
     if (limit == null) {
       return Long.MAX_VALUE;
     }
-    if (!limit.toString().strip().matches("LIMIT \\d{1,18}")) {
-      throw SqlException.invalid("LIMIT takes one whole number");
+    if (limit.toString().strip().matches("LIMIT \\??\\d+")
+        && expressions.of(limit.getRowCount()) instanceof Expr.Constant(Value.Int(var rows))
+        && rows >= 0) {
+      return rows;
     }
-    return Long.parseLong(limit.getRowCount().toString());
+    throw SqlException.invalid("LIMIT takes one whole number");
   }
 }

@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Runs a SELECT.
-record Selecting(Statement.Select select, Cursor cursor, Budget budget) {
+record Selecting(Statement.Select select, Cursor cursor, Budget budget, MissingMembers missing) {
   Step run(Store store) throws InterruptedException {
-    var reader = new Reader(store, select.where(), select.isReverse(), cursor.position(), budget);
+    var reader = new Reader(store, select.where(), select.isReverse(), cursor.position(), budget, missing);
     if (select.streams()) {
       return stream(reader);
     }
@@ -31,7 +31,7 @@ record Selecting(Statement.Select select, Cursor cursor, Budget budget) {
             select.titles(),
             rows,
             0,
-            new Cursor(reader.position(), cursor.returned() + rows.size(), List.of()));
+            reader.cursor(cursor.returned() + rows.size(), List.of()));
   }
 
   private Step sort(Reader reader) throws InterruptedException {
@@ -65,6 +65,6 @@ record Selecting(Statement.Select select, Cursor cursor, Budget budget) {
 
   /// Without rows: nobody must take a part of a sum for the whole.
   private Step unfinished(Reader reader, List<List<Value>> kept) {
-    return new Step(select.titles(), List.of(), 0, new Cursor(reader.position(), 0, kept));
+    return new Step(select.titles(), List.of(), 0, reader.cursor(0, kept));
   }
 }

@@ -7,33 +7,38 @@ import java.util.function.Function;
 /// Runs statements. Call it again with the cursor of a result, until that is empty.
 ///
 /// ```
-/// Sql.run("SELECT section, COUNT(*) FROM default GROUP BY section", "", keyspace -> store)
+/// Sql.run(new Sql.Call("SELECT * FROM default WHERE age > ?", List.of(age), ""), _ -> store)
 /// ```
 public final class Sql {
+  /// @param parameters one for each `?`
+  /// @param cursor empty for the first call
+  public record Call(String statement, List<Value> parameters, String cursor) {}
+
   /// @param columns empty for a statement that writes
   /// @param cursor empty when the statement is complete
+  /// @param notices about likely mistakes; only the last result has them
   public record Result(
-      List<String> columns, List<List<Value>> rows, long read, long changed, String cursor) {}
+      List<String> columns, List<List<Value>> rows, long read, long changed, String cursor, List<String> notices) {}
 
   private Sql() {}
 
-  /// @param cursor empty for the first call
   /// @throws SqlException also after some rows were changed; only the store knows how many
-  public static Result run(String statement, String cursor, Function<String, Store> keyspaces)
+  public static Result run(Call call, Function<String, Store> keyspaces)
       throws InterruptedException {
-    return run(statement, cursor, keyspaces, new Budget(Budget.ROWS_READ_MAX));
+    return run(call, keyspaces, new Budget(Budget.ROWS_READ_MAX));
   }
 
-  static Result run(String text, String from, Function<String, Store> keyspaces, Budget budget)
+  static Result run(Call call, Function<String, Store> keyspaces, Budget budget)
       throws InterruptedException {
-    Statement statement = new Parser(System.currentTimeMillis(), budget).parse(text);
-    Cursor cursor = Cursor.decode(from, text);
+    Statement statement = new Parser(System.currentTimeMillis(), call.parameters(), budget).parse(call.statement());
+    Cursor cursor = Cursor.decode(call);
     Store store = keyspaces.apply(statement.keyspace());
-    var writing = new Writing(store, cursor, budget);
+    var missing = new MissingMembers(statement, cursor.missing());
+    var writing = new Writing(store, cursor, budget, missing);
     try {
       Step step =
           switch (statement) {
-            case Statement.Select select -> new Selecting(select, cursor, budget).run(store);
+            case Statement.Select select -> new Selecting(select, cursor, budget, missing).run(store);
             case Statement.Insert insert -> writing.insert(insert);
             case Statement.Update update -> writing.update(update);
             case Statement.Delete delete -> writing.delete(delete);
@@ -46,12 +51,14 @@ public final class Sql {
                     0,
                     null);
           };
+      boolean hasRead = budget.rowsRead() > 0 || !call.cursor().isEmpty();
       return new Result(
           step.columns(),
           step.rows(),
           budget.rowsRead(),
           step.changed(),
-          step.next() instanceof Cursor next ? next.encode(text) : "");
+          step.next() instanceof Cursor next ? next.encode(call) : "",
+          step.next() == null && hasRead ? missing.notices() : List.of());
     } catch (JsonText.InvalidException e) {
       throw SqlException.invalid(String.valueOf(e.getMessage()));
     }

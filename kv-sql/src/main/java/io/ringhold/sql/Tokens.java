@@ -30,6 +30,7 @@ final class Tokens {
           | "[^"\\\\\\r\\n]+"
           | (?<word> [\\p{L}_][\\p{L}\\d_]* )
           | \\d+(?:\\.\\d+)?(?:[eE][-+]?\\d+)?
+          | \\?(?!\\d)
           | <= | >= | <> | != | \\|\\| | [-+*/%=<>(),.]
           """,
           Pattern.COMMENTS);
@@ -48,6 +49,7 @@ final class Tokens {
     List<String> tokens = new ArrayList<>();
     Matcher token = TOKEN.matcher(statement);
     int depth = 0;
+    int parameters = 0;
     for (int at = 0; at < statement.length(); at = token.end()) {
       if (!token.region(at, statement.length()).lookingAt()) {
         throw unexpected(statement, at);
@@ -66,6 +68,9 @@ final class Tokens {
       } else if (token.group("text") != null && text.contains("\\")) {
         // A backslash escapes a quote in some dialects, so the parser must not see it.
         tokens.add("x'" + HexFormat.of().formatHex(unquoted(text).getBytes(UTF_8)) + "'");
+      } else if (text.equals("?")) {
+        // Numbered here, because clauses are not translated in the order of the text.
+        tokens.add("?" + ++parameters);
       } else if (text.startsWith("\"")) {
         tokens.add(text.replace('.', DOT_IN_NAME));
       } else if (token.group("space") == null) {
@@ -113,6 +118,9 @@ final class Tokens {
         switch (statement.charAt(at)) {
           case ';' -> "send one statement at a time: there is more after the semicolon";
           case '\'', '"' -> "the quote at character %d is not closed".formatted(at + 1);
+          case '?', '$', ':', '@' ->
+              "character %d, '%s', has no meaning here. A parameter is a ? without a name or number, and a text needs single quotes"
+                  .formatted(at + 1, statement.charAt(at));
           default ->
               "character %d, '%s', has no meaning here"
                   .formatted(at + 1, Character.toString(statement.codePointAt(at)));

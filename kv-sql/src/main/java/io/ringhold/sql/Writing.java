@@ -15,7 +15,7 @@ import java.util.stream.Gatherers;
 
 /// Runs INSERT, UPSERT, UPDATE and DELETE. A row is changed only if it still has the version that
 /// was read. Otherwise it is read again, so no update is lost.
-record Writing(Store store, Cursor cursor, Budget budget) {
+record Writing(Store store, Cursor cursor, Budget budget, MissingMembers missing) {
 
   private static final Bytes EMPTY_OBJECT = Bytes.utf8("{}");
 
@@ -67,7 +67,7 @@ record Writing(Store store, Cursor cursor, Budget budget) {
   }
 
   private Step change(Expr where, Function<Row, Store.Change> change) throws InterruptedException {
-    var reader = new Reader(store, where, false, cursor.position(), budget);
+    var reader = new Reader(store, where, false, cursor.position(), budget, missing);
     long changed = 0;
     for (var some = next(reader, change); !some.isEmpty(); some = next(reader, change)) {
       changed += some.size();
@@ -81,7 +81,7 @@ record Writing(Store store, Cursor cursor, Budget budget) {
         List.of(),
         List.of(),
         changed,
-        reader.isAtEnd() ? null : new Cursor(reader.position(), 0, List.of()));
+        reader.isAtEnd() ? null : reader.cursor(0, List.of()));
   }
 
   private List<Store.Change> next(Reader reader, Function<Row, Store.Change> change)

@@ -18,6 +18,7 @@ class MemoryStore implements Store {
   final NavigableMap<Bytes, Entry> entries = new TreeMap<>();
   private long version;
   long rowsRead;
+  final List<String> notices = new ArrayList<>();
 
   void put(String key, String value) {
     entries.put(Bytes.utf8(key), new Entry(Bytes.utf8(key), Bytes.utf8(value), ++version, 0));
@@ -67,14 +68,17 @@ class MemoryStore implements Store {
   }
 
   /// Follows the cursors to the end. A statement that writes gives the number of changed rows.
-  List<List<Value>> run(String statement, int rowsPerCall) throws InterruptedException {
+  List<List<Value>> run(String statement, int rowsPerCall, Value... parameters) throws InterruptedException {
     List<List<Value>> rows = new ArrayList<>();
     long changed = 0;
     rowsRead = 0;
+    notices.clear();
     for (String cursor = ""; ; ) {
-      Sql.Result result = Sql.run(statement, cursor, _ -> this, new Budget(rowsPerCall));
+      var call = new Sql.Call(statement, List.of(parameters), cursor);
+      Sql.Result result = Sql.run(call, _ -> this, new Budget(rowsPerCall));
       assertThat(result.read()).isLessThanOrEqualTo(rowsPerCall);
       rows.addAll(result.rows());
+      notices.addAll(result.notices());
       changed += result.changed();
       rowsRead += result.read();
       cursor = result.cursor();
@@ -84,8 +88,8 @@ class MemoryStore implements Store {
     }
   }
 
-  String run(String statement) throws InterruptedException {
-    return run(statement, Budget.ROWS_READ_MAX).stream()
+  String run(String statement, Value... parameters) throws InterruptedException {
+    return run(statement, Budget.ROWS_READ_MAX, parameters).stream()
         .map(row ->
             row.stream()
                 .map(value -> new String(value.bytes().array(), UTF_8))

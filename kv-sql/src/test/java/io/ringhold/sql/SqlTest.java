@@ -138,7 +138,7 @@ class SqlTest {
     for (int i = 0; i < 11_000; i++) {
       store.put("k" + i, "v".repeat(2_000));
     }
-    assertThat(Sql.run("SELECT * FROM t", "", _ -> store).rows()).hasSizeLessThan(600);
+    assertThat(Sql.run(new Sql.Call("SELECT * FROM t", List.of(), ""), _ -> store).rows()).hasSizeLessThan(600);
     assertThat(store.run("SELECT key FROM t ORDER BY version DESC LIMIT 1")).isEqualTo("k10999");
     for (String greedy :
         List.of(
@@ -158,9 +158,9 @@ class SqlTest {
   @Test
   void aCursorWorksOnlyWithItsStatement() throws Exception {
     store.run("INSERT INTO t VALUES (1, 1), (2, 2)");
-    Sql.Result first = Sql.run("SELECT COUNT(*) FROM t", "", _ -> store, new Budget(1));
+    Sql.Result first = Sql.run(new Sql.Call("SELECT COUNT(*) FROM t", List.of(), ""), _ -> store, new Budget(1));
     assertThat(first.rows()).isEmpty();
-    assertThatThrownBy(() -> Sql.run("SELECT SUM(key) FROM t", first.cursor(), _ -> store))
+    assertThatThrownBy(() -> Sql.run(new Sql.Call("SELECT SUM(key) FROM t", List.of(), first.cursor()), _ -> store))
         .hasMessageContaining("does not belong");
   }
 
@@ -179,5 +179,14 @@ class SqlTest {
         assertThat(thrown).as(statement).isInstanceOf(SqlException.class);
       }
     }
+  }
+
+  @Test
+  void theAdviceForAValueThatIsANumberWorks() throws Exception {
+    store.put("n", "5");
+    assertThatThrownBy(() -> store.run("UPDATE t SET value = value + 1 WHERE TRUE"))
+        .hasMessageContaining("JSON(value) + 1");
+    store.run("UPDATE t SET value = JSON(value) + 1 WHERE TRUE");
+    assertThat(store.run("SELECT value FROM t")).isEqualTo("6");
   }
 }

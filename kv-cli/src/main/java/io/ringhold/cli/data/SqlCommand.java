@@ -7,6 +7,7 @@ import io.ringhold.cli.display.Width;
 import io.ringhold.cli.options.Connection;
 import io.ringhold.client.KvException;
 import io.ringhold.client.SqlResult;
+import io.ringhold.client.SqlSummary;
 import io.ringhold.tooling.console.Console;
 import io.ringhold.tooling.console.ExitCode;
 import io.ringhold.tooling.console.Failure;
@@ -14,6 +15,8 @@ import io.ringhold.tooling.console.Units;
 import io.ringhold.tooling.console.Utf8;
 import io.ringhold.tooling.json.Json;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -21,6 +24,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -32,16 +36,39 @@ import picocli.CommandLine.Parameters;
     description = {
       "A keyspace is a table. Its columns are key, value, version, expires_at, and the members of",
       "JSON values. A change is atomic for each row, not for the whole statement.",
-      "  kv sql \"SELECT section, COUNT(*) FROM default GROUP BY section\""
+      "  kv sql \"SELECT section, COUNT(*) FROM default GROUP BY section\"",
+      "  kv sql 'SELECT * FROM default WHERE name = ? AND age > ?' --text \"$name\" --number 30"
     })
 public final class SqlCommand implements Callable<Integer> {
   private final Console console;
   private boolean hasCut;
+  private long read;
+  private long changed;
+  private long rows;
 
   @Parameters(
       paramLabel = "STATEMENT",
       description = "SELECT, INSERT, UPSERT, UPDATE, DELETE or EXPLAIN.")
   private String statement = "";
+
+  @ArgGroup(multiplicity = "0..*")
+  private List<Parameter> parameters = new ArrayList<>();
+
+  static final class Parameter {
+    @Option(names = "--text", paramLabel = "TEXT", description = "A text for the next ?.")
+    private String text = "";
+
+    @Option(names = "--number", paramLabel = "NUMBER", description = "A number for the next ?.")
+    private @Nullable String number;
+
+    Object value() {
+      try {
+        return number == null ? text : new BigDecimal(number);
+      } catch (NumberFormatException _) {
+        throw Failure.usage("--number takes a number such as 1000 or -2.5, not '" + number + "'");
+      }
+    }
+  }
 
   @Option(names = "--wide", description = "Do not cut cells to the width of the terminal.")
   private boolean wide;
@@ -61,39 +88,20 @@ public final class SqlCommand implements Callable<Integer> {
     if (csv != null && connection.json()) {
       throw Failure.usage("give either --format or --json");
     }
-    long changed = 0;
-    long read = 0;
-    long rows = 0;
-    SqlResult page = null;
+    List<Object> values = parameters.stream().map(Parameter::value).toList();
+    SqlSummary summary;
     try (var client = connection.open();
         var _ =
             Interruption.then(() ->
                 console.say("kv: interrupted; rows that the statement has changed stay changed"))) {
-      do {
-        page = client.sqlExact(statement, page == null ? "" : page.cursor());
-        changed += page.changed();
-        read += page.read();
-        rows += page.rows().size();
-        if (csv != null && !page.columns().isEmpty()) {
-          csv.write(page);
-        } else if (!page.rows().isEmpty()) {
-          print(page);
-        }
-        if (page.rows().isEmpty() && !page.isComplete() && !connection.json()) {
-          console.say(
-              "sql: %s rows read, %s changed".formatted(Units.count(read), Units.count(changed)));
-        }
-      } while (!page.isComplete());
+      summary = client.execute(statement, values, page -> show(page, csv));
     } catch (KvException e) {
       if (changed > 0) {
-        throw Failure.of(
-            ExitCode.INDETERMINATE,
-            "the statement failed after it had changed at least %s rows, which stay changed: %s"
-                .formatted(Units.count(changed), e.getMessage()));
+        throw Failure.of(ExitCode.INDETERMINATE, String.valueOf(e.getMessage()));
       }
       throw e.reason().equals("INVALID_SQL") ? Failure.usage(String.valueOf(e.getMessage())) : e;
     }
-    if (page.columns().isEmpty()) {
+    if (summary.columns().isEmpty()) {
       console.line(
           connection.json()
               ? Json.object().with("changed", changed).toString()
@@ -102,7 +110,26 @@ public final class SqlCommand implements Callable<Integer> {
       String cut = hasCut ? "; cells with … are cut: select one column, or use kv sql --wide" : "";
       console.line("(%s; %s read%s)".formatted(rows(rows), Units.count(read), cut));
     }
+    summary.notices().forEach(notice -> console.say("kv: " + notice));
     return ExitCode.OK;
+  }
+
+  private void show(SqlResult page, @Nullable SqlCsv csv) {
+    changed += page.changed();
+    read += page.read();
+    rows += page.rows().size();
+    if (csv != null && !page.columns().isEmpty()) {
+      try {
+        csv.write(page);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    } else if (!page.rows().isEmpty()) {
+      print(page);
+    }
+    if (page.rows().isEmpty() && !page.isComplete() && !connection.json()) {
+      console.say("sql: %s rows read, %s changed".formatted(Units.count(read), Units.count(changed)));
+    }
   }
 
   private static String rows(long count) {

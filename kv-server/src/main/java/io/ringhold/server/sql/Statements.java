@@ -9,6 +9,7 @@ import io.ringhold.sql.SqlException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 /// Runs SQL statements on this node.
 public final class Statements {
@@ -21,8 +22,9 @@ public final class Statements {
     this.requests = requests;
   }
 
+  /// @param call is asked for here, because SQL can refuse a parameter while it is read
   /// @throws Failure when it has not run to its end
-  public Sql.Result run(Caller caller, String statement, String cursor)
+  public Sql.Result run(Caller caller, Supplier<Sql.Call> call)
       throws InterruptedException {
     requests.admit(caller);
     if (!running.tryAcquire(
@@ -35,8 +37,7 @@ public final class Statements {
     try {
       caller.line().memory().requireRoom();
       return Sql.run(
-          statement,
-          cursor,
+          call.get(),
           keyspace -> new StatementStore(requests, caller.anywhere(), keyspace, changed));
     } catch (RuntimeException e) {
       Failure failure = e instanceof SqlException sql ? refusal(sql) : Errors.of(e);

@@ -31,8 +31,17 @@ record Fields(Map<String, JsonText> members) {
     return Optional.ofNullable(member);
   }
 
+  List<JsonText> list(String name) {
+    return get(name, JsonText.Kind.ARRAY).map(JsonText::elements).orElse(List.of());
+  }
+
   String text(String name) {
-    String text = get(name, JsonText.Kind.STRING).map(JsonText::string).orElse("");
+    return get(name, JsonText.Kind.STRING).map(string -> unicode(string, name)).orElse("");
+  }
+
+  /// JSON can escape half of a surrogate pair, which UTF-8 would turn into a question mark.
+  static String unicode(JsonText string, String name) {
+    String text = string.string();
     if (!UTF_8.newEncoder().canEncode(text)) {
       throw Problems.invalid("'%s' is not valid Unicode".formatted(name));
     }

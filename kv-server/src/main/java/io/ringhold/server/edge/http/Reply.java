@@ -27,6 +27,18 @@ record Reply(int status, Map<String, String> headers, Bytes body, @Nullable Part
     return of(200, JSON, line(new TreeMap<>(members)));
   }
 
+  /// The answer to one call of a request that can need several.
+  ///
+  /// @param cursor empty if this is the last one
+  static Reply page(Map<String, ?> members, String cursor) {
+    Map<String, Object> page = new HashMap<>(members);
+    page.put("complete", cursor.isEmpty());
+    if (!cursor.isEmpty()) {
+      page.put("cursor", cursor);
+    }
+    return json(page);
+  }
+
   static Bytes line(Object json) {
     return JsonText.of(json).bytes().concat(Bytes.utf8("\n"));
   }

@@ -5,6 +5,7 @@ import io.ringhold.server.node.NodeHolder;
 import io.ringhold.sql.Sql;
 import io.ringhold.sql.Value;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /// One call of a statement.
@@ -16,19 +17,29 @@ record SqlEndpoint(NodeHolder nodes) implements Endpoint.Handler {
         "Idempotency-Key",
         "If-Match",
         "If-None-Match");
-    var body = Fields.of(JsonText.parse(request.body()), "the body", "statement", "cursor");
+    var body = Fields.of(JsonText.parse(request.body()), "the body", "statement", "parameters", "cursor");
+    List<JsonText> parameters = body.list("parameters");
     var statements = nodes.serving().statements();
     Sql.Result result =
-        statements.run(request.caller(), body.text("statement"), body.text("cursor"));
+        statements.run(request.caller(), () -> call(body, parameters));
     Map<String, Object> json =
         new HashMap<>(
             Map.of(
                 "columns", result.columns(), "read", result.read(), "changed", result.changed()));
     json.put(
         "rows", result.rows().stream().map(row -> row.stream().map(Value::json).toList()).toList());
-    if (!result.cursor().isEmpty()) {
-      json.put("cursor", result.cursor());
-    }
-    return Reply.json(json);
+    json.put("notices", result.notices());
+    return Reply.page(json, result.cursor());
+  }
+
+  private static Sql.Call call(Fields body, List<JsonText> parameters) {
+    List<Value> values = parameters.stream().map(SqlEndpoint::value).toList();
+    return new Sql.Call(body.text("statement"), values, body.text("cursor"));
+  }
+
+  private static Value value(JsonText parameter) {
+    return parameter.kind() == JsonText.Kind.STRING
+        ? Value.of(Fields.unicode(parameter, "parameters"))
+        : Value.of(parameter);
   }
 }

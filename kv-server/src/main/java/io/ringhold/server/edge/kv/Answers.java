@@ -114,6 +114,7 @@ public final class Answers {
             .addAllColumns(result.columns())
             .setRead(result.read())
             .setChanged(result.changed())
+            .addAllNotices(result.notices())
             .setCursor(result.cursor());
     for (List<Value> row : result.rows()) {
       SqlResponse.Row.Builder wire = response.addRowsBuilder();
