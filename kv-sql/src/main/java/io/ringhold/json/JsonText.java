@@ -81,7 +81,7 @@ public final class JsonText {
 
   private static InvalidException tooLarge() {
     return new InvalidException(
-        "the JSON is nested more than %d deep, or has a very long name or number"
+        "the JSON is nested more than %d deep, or has a name of more than 1,024 bytes or a number of more than 1,000 digits"
             .formatted(DEPTH_MAX));
   }
 

@@ -3,12 +3,18 @@ package io.ringhold.server.protocols;
 import static io.ringhold.server.protocols.Node.INSIDE;
 import static io.ringhold.server.protocols.Node.await;
 import static io.ringhold.server.protocols.Node.sql;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quarkus.test.junit.QuarkusTest;
 import io.ringhold.client.KvException;
+import io.ringhold.client.SqlResult;
+import io.vertx.core.json.JsonObject;
+import java.math.BigDecimal;
+import java.nio.charset.Charset;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.concurrent.Callable;
@@ -17,6 +23,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The HTTP API, and SQL over it.
 @QuarkusTest
@@ -25,6 +34,7 @@ class HttpTest extends OnSecureNode {
       IntStream.range(0, 1 << 20)
           .mapToObj(i -> Character.toString(i % 256))
           .collect(Collectors.joining());
+  private static final String HOST = "Host: localhost";
   private static final List<String> PREFIXES = List.of(INSIDE, "stock:");
 
   @AfterEach
@@ -295,5 +305,98 @@ class HttpTest extends OnSecureNode {
       }
       assertThat(letIn).as(line).hasToString(users);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"{till}a", "x|y", "q[1]^`<>", "Ärger€à"})
+  void aKeyNeedsNoEscapesInPathOrQuery(String key) throws Exception {
+    assertThat(node.sendAsTyped("PUT /api/v1/kv/" + key, HOST)).contains("200 OK");
+    assertThat(node.sendAsTyped("GET /api/v1/kv/range?prefix=" + key, HOST))
+        .contains("\"key\":\"" + key + "\"");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "PUT /api/v1/kv/50%, 400, %25",
+    "PUT /api/v1/kv/50%-0, 400, %25",
+    "GET /api/v1/kv/range?prefix=50%off, 400, %25",
+    "PUT /api/v1/kv/two words, 400, %20",
+    "GET /api/v1/{none}, 404, /api.html",
+    "PUT /kv/a, 404, /api/v1/",
+    "GET /api/v2/kv/a, 404, /api/v1/",
+    "GET /50%, 404, /api/v1/"
+  })
+  void aWrongUrlGetsAProblem(String line, int status, String advice) throws Exception {
+    assertProblem(node.sendAsTyped(line, HOST), status, advice);
+  }
+
+  @Test
+  void aWrongHeadGetsAProblemBeforeAnyBodyIsSent() throws Exception {
+    String put = "PUT /api/v1/kv/k";
+    assertProblem(node.sendAsTyped(put, "Accept: */*"), 400, "Host");
+    assertProblem(node.sendAsTyped(put + "k".repeat(40_000), HOST), 414, "40000 bytes");
+    assertProblem(node.sendAsTyped(put, HOST, "Cookie: " + "c".repeat(21_000)), 431, "20480 bytes");
+    assertProblem(node.sendAsTyped(put, HOST, "Content-Length: many"), 400, "header");
+    assertProblem(
+        node.sendAsTyped(put, HOST, "Content-Length: 9000000000", "Expect: 100-continue"), 413, "5242880");
+  }
+
+  private static void assertProblem(String answer, int status, String advice) {
+    assertThat(answer).contains(" " + status + " ", "application/problem+json", "\"status\":" + status, advice);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE"})
+  void jsonMayBeSavedWithAMarkAndOtherValuesStayAsTheyAre(String charset) throws Exception {
+    String value = saved("{\"a\": \"é\"}", charset);
+    expect(200, "PUT kv/saved " + value);
+    assertThat(expect(200, "GET kv/saved")).isEqualTo(value);
+
+    expect(200, "POST kv/batch " + saved("{\"operations\":[{\"delete\":{\"key\":\"saved\"}}]}", charset));
+    expect(200, "PUT kv/saved " + value, "Content-Type", "application/json", "If-None-Match", "*");
+    expect(200, "PATCH kv/saved " + saved("{\"b\": 2}", charset));
+    String select = "{\"statement\": \"SELECT a = x'c3a9', b FROM default WHERE key = 'saved'\"}";
+    assertThat(expect(200, "POST sql " + saved(select, charset))).contains("[[true,2]]");
+  }
+
+  private static String saved(String json, String charset) {
+    return new String(("\ufeff" + json + "\r\n").getBytes(Charset.forName(charset)), ISO_8859_1);
+  }
+
+  @Test
+  void aRefusedBodyGetsItsCause() throws Exception {
+    assertThat(expect(400, sql("SELECT 'René' FROM default"))).contains("not UTF-8");
+    assertThat(expect(400, "POST sql " + "[".repeat(100_000))).contains("more than 100 deep");
+    assertThat(expect(400, "POST sql {\"query\": 1}")).contains("has 'query'");
+    assertThat(expect(400, "POST kv/batch []")).contains("is a JSON array");
+    assertThat(expect(400, "POST sql {\"parameters\": [\"\\ud800\"]}")).contains("Unicode");
+    assertThat(expect(413, "POST sql {\"parameters\": [1e9999999999]}")).contains("exponent");
+  }
+
+  @Test
+  void aStatementSaysWhetherItIsCompleteAndEndsWithItsNotices() throws Exception {
+    fill("unfinished");
+    var body = JsonObject.of("statement", "SELECT ?, nme FROM unfinished", "parameters", List.of("it's"));
+
+    String first = expect(200, "POST sql " + body);
+    String last = expect(200, "POST sql " + body.put("cursor", new JsonObject(first).getString("cursor")));
+
+    assertThat(first).contains("\"complete\":false", "\"notices\":[]");
+    assertThat(last).contains("\"complete\":true", "[\"it's\",null]", "member \\\"nme");
+  }
+
+  @Test
+  void theJavaClientSendsEveryKindOfParameter() throws Exception {
+    expect(200, "PUT kv/kinds {}");
+    List<?> sent =
+        Arrays.asList("'", 7L, new BigDecimal("1.10"), true, null, new byte[] {-1}, new SqlResult.Json("[1]"));
+    String select = "SELECT ?, ?, ?, ?, ?, ?, ? FROM default WHERE key = 'kinds' AND nme IS NULL";
+    List<SqlResult> pages = new ArrayList<>();
+
+    assertThat(node.admin.execute(select, sent, pages::add).notices()).hasSize(1);
+
+    assertThat(pages.getFirst().rows().getFirst().toArray()).isEqualTo(sent.toArray());
+    assertThatThrownBy(() -> node.admin.execute("SELECT ? FROM default", List.of(Double.NaN), _ -> {}))
+        .hasMessageContaining("finite number");
   }
 }

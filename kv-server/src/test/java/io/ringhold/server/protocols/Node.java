@@ -21,7 +21,10 @@ import io.ringhold.client.Login;
 import io.ringhold.client.ScanRange;
 import io.ringhold.client.TlsFiles;
 import io.ringhold.fixtures.AccessMatrix;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.InetAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -207,6 +210,21 @@ final class Node implements AutoCloseable {
       request.headers(headers);
     }
     return http.send(request.build(), body);
+  }
+
+  /// Sends what Java's client refuses to, as `boss`.
+  ///
+  /// @param line the method and the whole path
+  /// @return the head of the answer, and the first line of its body
+  String sendAsTyped(String line, String... headers) throws IOException {
+    int port = Integer.parseInt(setting("quarkus.http.test-ssl-port"));
+    try (var socket = http.sslContext().getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), port)) {
+      socket.setSoTimeout((int) PATIENCE.toMillis());
+      String login = " HTTP/1.1\r\nAuthorization: Basic " + basic("boss") + "\r\n";
+      socket.getOutputStream().write(bytes(line + login + String.join("\r\n", headers) + "\r\n\r\n"));
+      var answer = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
+      return answer.lines().takeWhile(one -> !one.isEmpty()).toList() + answer.readLine();
+    }
   }
 
   /// The line for [#send] that runs a statement.

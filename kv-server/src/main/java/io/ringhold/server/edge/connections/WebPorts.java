@@ -3,7 +3,6 @@ package io.ringhold.server.edge.connections;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ServerChannel;
 import io.netty.channel.SingleThreadEventLoop;
 import io.quarkus.runtime.StartupEvent;
 import io.quarkus.tls.CertificateUpdatedEvent;
@@ -15,11 +14,9 @@ import io.vertx.core.impl.VertxInternal;
 import jakarta.enterprise.event.Event;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Singleton;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
 /// Puts the HTTP and management ports of a node with certificates under the limits of
@@ -31,8 +28,6 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 class WebPorts {
   /// Room for a handshake and the longest request line, or for loading the console.
   private static final int BYTES_BEFORE_LOGIN = 64 * 1024;
-
-  private static final int RETRY_MS = 20;
 
   /// The name under which `WebTls` gives Quarkus the certificates.
   private static final String TLS = "node";
@@ -47,7 +42,7 @@ class WebPorts {
     this.updates = updates;
     this.connections = connections;
     this.vertx = (VertxInternal) vertx;
-    acceptor = (SingleThreadEventLoop) this.vertx.getAcceptorEventLoopGroup().next();
+    acceptor = ListeningSockets.acceptor(vertx);
   }
 
   void start(
@@ -57,24 +52,15 @@ class WebPorts {
       @ConfigProperty(name = "quarkus.http.port") int http,
       @ConfigProperty(name = "quarkus.management.port") int management) {
     if (certificates.isPresent()) {
-      acceptor.execute(() -> limit(http));
-      acceptor.execute(() -> limit(management));
+      ListeningSockets.whenOpen(vertx, http, this::limit);
+      ListeningSockets.whenOpen(vertx, management, this::limit);
       certificates.get().onChange(() -> reload(registry.get(TLS).orElseThrow()));
     }
   }
 
-  /// Retries until Quarkus has opened the port.
-  private void limit(int port) {
-    for (var sockets = acceptor.registeredChannelsIterator(); sockets.hasNext(); ) {
-      if (sockets.next() instanceof ServerChannel socket
-          && socket.localAddress() instanceof InetSocketAddress address
-          && address.getPort() == port) {
-        socket.pipeline().addFirst(new Counting());
-        listening.add(socket);
-        return;
-      }
-    }
-    var _ = acceptor.schedule(() -> limit(port), RETRY_MS, TimeUnit.MILLISECONDS);
+  private void limit(Channel socket) {
+    socket.pipeline().addFirst(new Counting());
+    listening.add(socket);
   }
 
   /// Vert.x 4.5 drops the connections that it accepts while it loads certificates. So they wait in

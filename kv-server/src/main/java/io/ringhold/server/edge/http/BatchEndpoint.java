@@ -27,18 +27,16 @@ record BatchEndpoint(NodeHolder nodes) implements Endpoint.Handler {
   }
 
   static Write batch(Request request, long nowMs) {
-    var body = Fields.of(JsonText.parse(request.body()), "the body", "operations", "scope");
+    var body = Fields.of(request.json(), "the body", "operations", "scope");
     Write.Scope scope =
         switch (body.text("scope")) {
           case "", "ATOMIC" -> Write.Scope.ATOMIC;
           case "PER_SHARD" -> Write.Scope.PER_SHARD;
           default -> throw Problems.invalid("scope must be ATOMIC or PER_SHARD");
         };
-    List<JsonText> operations =
-        body.get("operations", JsonText.Kind.ARRAY).map(JsonText::elements).orElse(List.of());
     return new Write(
         request.keyspace(),
-        operations.stream().map(BatchEndpoint::operation).toList(),
+        body.list("operations").stream().map(BatchEndpoint::operation).toList(),
         request.identity(nowMs),
         scope);
   }

@@ -1,6 +1,7 @@
 package io.ringhold.server.edge.http;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import io.ringhold.bytes.Bytes;
 import io.ringhold.json.JsonText;
@@ -45,6 +46,11 @@ final class Exchange {
     this.endpoint = endpoint;
     this.call = call;
     response.closeHandler(_ -> call.close());
+    // Netty has checked that it is a number.
+    long announced = Long.parseLong(requireNonNullElse(http.getHeader("Content-Length"), "0"));
+    if (announced > BODY_BYTES_MAX) {
+      throw Errors.limit("the body", announced, BODY_BYTES_MAX, "bytes");
+    }
     if ("100-continue".equalsIgnoreCase(http.getHeader("Expect"))) {
       response.writeContinue();
     }
@@ -100,7 +106,7 @@ final class Exchange {
       var request = new Request(http, endpoint.parameters(), whole, Calls.caller());
       send(endpoint.handler().answer(request));
     } catch (JsonText.InvalidException e) {
-      throw Errors.invalid("INVALID_JSON", e.getMessage() + "; nothing was changed");
+      throw Problems.invalidJson(e.getMessage());
     }
   }
 

@@ -14,10 +14,14 @@ import java.util.Optional;
 record Fields(Map<String, JsonText> members) {
   static Fields of(JsonText json, String what, String... known) {
     Map<String, JsonText> members = json.members();
-    if (json.kind() != JsonText.Kind.OBJECT || !List.of(known).containsAll(members.keySet())) {
+    Optional<String> unknown =
+        members.keySet().stream().filter(name -> !List.of(known).contains(name)).findFirst();
+    if (json.kind() != JsonText.Kind.OBJECT || unknown.isPresent()) {
+      String found =
+          unknown.map("has '%.40s'"::formatted).orElse("is a JSON " + json.kind().name().toLowerCase(Locale.ROOT));
       throw Problems.invalid(
-          "%s must be an object with no other members than %s"
-              .formatted(what, String.join(", ", known)));
+          "%s must be an object with no other members than %s, but %s"
+              .formatted(what, String.join(", ", known), found));
     }
     return new Fields(members);
   }

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
 /// The table of all endpoints.
@@ -34,6 +35,9 @@ class HttpApi {
 
   /// Before Quarkus' limit on bodies, which refuses without saying why.
   private static final int ORDER = -10;
+
+  /// Quarkus checks no URL ([MalformedRequests]), so only plain paths may reach its files.
+  private static final Pattern FILE = Pattern.compile("[\\w./-]+");
 
   private final HttpCalls calls;
   private final HostNames names;
@@ -95,12 +99,32 @@ class HttpApi {
         .handler(context -> {
           Browsers.protect(context.response());
           // The raw path: `a//b` and `a/../b` are keys like any other.
-          if (requireNonNullElse(context.request().path(), "").startsWith(ROOT)) {
+          String path = requireNonNullElse(context.request().path(), "");
+          if (path.startsWith(ROOT)) {
             serve(context.request());
-          } else {
+          } else if (FILE.matcher(path).matches()) {
             context.next();
+          } else {
+            context.fail(404);
           }
-        });
+        })
+        .failureHandler(HttpApi::explain);
+    router.route().last().handler(context -> context.fail(404));
+  }
+
+  /// Quarkus would answer with a page, or with nothing.
+  private static void explain(RoutingContext context) {
+    int status = context.statusCode();
+    if (status / 100 != 4 || context.response().headWritten()) {
+      context.next();
+      return;
+    }
+    Failure why =
+        status == 404
+            ? Problems.unknownPath()
+            : Problems.invalid("the URL or a header is wrong, or the header Host is missing; nothing was done");
+    Problems.send(context.response(), status, why);
+    context.request().resume();
   }
 
   void guard(@Observes ManagementInterface management) {
@@ -136,8 +160,7 @@ class HttpApi {
     Map<String, Endpoint> methods =
         endpoints.getOrDefault(path, endpoints.get(path.substring(0, path.indexOf('/') + 1) + "*"));
     if (methods == null) {
-      throw Errors.invalid(
-          Problems.UNKNOWN_PATH, "there is no such path; /api.html lists all of them");
+      throw Problems.unknownPath();
     }
     Endpoint endpoint =
         methods.get(http.method().equals(HttpMethod.HEAD) ? "GET" : http.method().name());

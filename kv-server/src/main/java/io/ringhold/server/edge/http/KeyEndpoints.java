@@ -77,20 +77,22 @@ record KeyEndpoints(NodeHolder nodes, SiblingEndpoints siblings) {
         .orElseThrow(() ->
             Errors.invalid(
                 Problems.NOT_JSON,
-                "the stored value is not JSON, so it can only be read and written as a whole"));
+                "the stored value is not JSON in UTF-8 without a byte order mark, so it can only be read and written as a whole"));
   }
 
   Reply put(Request request) throws InterruptedException {
+    Bytes value = request.body();
     if (request.header("Content-Type").startsWith(Reply.JSON)) {
-      var _ = JsonText.parse(request.body());
+      value = JsonBody.inUtf8(value);
+      var _ = JsonText.parse(value);
     }
     request.refuse(
         "Send the whole value as it shall be stored", "Content-Encoding", "Content-Range");
     if (siblings.takes(request)) {
-      return siblings.put(request);
+      return siblings.put(request, value);
     }
     var put =
-        new Operation.Put(request.key(), request.body(), request.condition(), request.ttlMs());
+        new Operation.Put(request.key(), value, request.condition(), request.ttlMs());
     return written(write(request, put).orThrow());
   }
 
@@ -128,7 +130,7 @@ record KeyEndpoints(NodeHolder nodes, SiblingEndpoints siblings) {
   /// As a merge patch, a JSON Patch (RFC 6902) would replace the value with its list of operations.
   /// The type alone does not tell: curl sends both as a form, or as plain JSON.
   private static JsonText mergePatch(Request request) {
-    JsonText patch = JsonText.parse(request.body());
+    JsonText patch = request.json();
     if (request.header("Content-Type").toLowerCase(Locale.ROOT).contains("json-patch")
         || (patch.kind() == JsonText.Kind.ARRAY
             && patch.elements().stream().allMatch(one -> one.members().containsKey("op")))) {

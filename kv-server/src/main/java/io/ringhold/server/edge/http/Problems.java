@@ -2,9 +2,13 @@ package io.ringhold.server.edge.http;
 
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerResponse;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Errors as `application/problem+json` (RFC 9457), with the same reasons as in gRPC.
 final class Problems {
@@ -20,9 +24,27 @@ final class Problems {
     return Errors.invalid("INVALID_REQUEST", message);
   }
 
+  static Failure invalidJson(@Nullable String why) {
+    return Errors.invalid("INVALID_JSON", why + "; nothing was changed");
+  }
+
+  static Failure unknownPath() {
+    return Errors.invalid(
+        UNKNOWN_PATH, "there is no such path. Those of the API begin with /api/v1/, and /api.html lists them");
+  }
+
+  /// For a request that reaches no endpoint.
+  static Future<Void> send(HttpServerResponse response, int status, Failure failure) {
+    Reply reply = of(status, failure.facts());
+    reply.headers().forEach(response::putHeader);
+    return response.setStatusCode(status).end(Buffer.buffer(reply.body().array()));
+  }
+
   static Reply of(Failure failure) {
-    Failure.Facts facts = failure.facts();
-    int status = status(facts.reason(), facts.kind());
+    return of(status(failure.facts().reason(), failure.facts().kind()), failure.facts());
+  }
+
+  private static Reply of(int status, Failure.Facts facts) {
     Map<String, Object> problem = new LinkedHashMap<>();
     problem.put("status", status);
     problem.put("reason", facts.reason());

@@ -7,6 +7,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import com.google.common.hash.Hashing;
 import io.ringhold.bytes.Bytes;
+import io.ringhold.json.JsonText;
 import io.ringhold.server.request.Caller;
 import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.ReadLevel;
@@ -77,7 +78,11 @@ final class Request {
     return body;
   }
 
-  /// The path after `kv/`, `keyspaces/` or `drains/`.
+  JsonText json() {
+    return JsonText.parse(JsonBody.inUtf8(body));
+  }
+
+  /// The rest of the path, after a beginning such as `kv/`.
   Bytes name() {
     String path = requireNonNull(http.path());
     return decode(path.substring(path.indexOf('/', HttpApi.ROOT.length()) + 1).replace("+", "%2B"));

@@ -4,6 +4,7 @@ import io.ringhold.available.Change;
 import io.ringhold.available.Mode;
 import io.ringhold.available.Policy;
 import io.ringhold.available.VersionVector;
+import io.ringhold.bytes.Bytes;
 import io.ringhold.server.cluster.Available;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.failure.Errors;
@@ -58,8 +59,8 @@ record SiblingEndpoints(NodeHolder nodes) {
         : KeyEndpoints.whole(found.all().getFirst()).with(CONTEXT, found.context());
   }
 
-  Reply put(Request request) {
-    return update(request, new Change.Put(request.body(), VersionVector.EMPTY));
+  Reply put(Request request, Bytes value) {
+    return update(request, new Change.Put(value, VersionVector.EMPTY));
   }
 
   Reply delete(Request request) {

@@ -17,7 +17,7 @@ record SqlEndpoint(NodeHolder nodes) implements Endpoint.Handler {
         "Idempotency-Key",
         "If-Match",
         "If-None-Match");
-    var body = Fields.of(JsonText.parse(request.body()), "the body", "statement", "parameters", "cursor");
+    var body = Fields.of(request.json(), "the body", "statement", "parameters", "cursor");
     List<JsonText> parameters = body.list("parameters");
     var statements = nodes.serving().statements();
     Sql.Result result =
