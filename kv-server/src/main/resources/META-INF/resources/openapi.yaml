@@ -28,7 +28,7 @@ paths:
         "304": {description: The value has the version in If-None-Match.}
         default: {$ref: "#/components/responses/Problem"}
     put:
-      summary: Stores the body as it is.
+      summary: Stores the body as it is. With the type application/json it is checked, and stored in UTF-8.
       parameters:
       - $ref: "#/components/parameters/key"
       - $ref: "#/components/parameters/keyspace"
@@ -37,6 +37,7 @@ paths:
       - $ref: "#/components/parameters/Ringhold-Context"
       - {name: replace, in: query, schema: {type: boolean}, description: "In an AVAILABLE keyspace: supersede all values that the node finds."}
       - $ref: "#/components/parameters/fence"
+      - {name: attach, in: query, schema: {type: boolean}, description: "Delete the key when the lease of the fence ends."}
       - $ref: "#/components/parameters/If-Match"
       - $ref: "#/components/parameters/If-None-Match"
       - $ref: "#/components/parameters/Idempotency-Key"
@@ -104,6 +105,7 @@ paths:
     post:
       summary: Applies up to 1,000 puts and deletes.
       parameters:
+      - $ref: "#/components/parameters/fence"
       - $ref: "#/components/parameters/keyspace"
       - $ref: "#/components/parameters/Idempotency-Key"
       requestBody:
@@ -144,14 +146,58 @@ paths:
       - $ref: "#/components/parameters/prefix"
       - $ref: "#/components/parameters/from"
       - $ref: "#/components/parameters/to"
+      - {name: key, in: query, schema: {type: string}, description: "Only this key, instead of prefix, from and to."}
       - {name: position, in: query, schema: {type: string}, description: The id of the last event that you got.}
-      - {name: after, in: query, schema: {type: integer, minimum: 0}, description: "Without a position: begin after this version. Needs a prefix with a whole {tag}."}
+      - {name: after, in: query, schema: {type: integer, minimum: 0}, description: "Without a position: begin after this version. Needs a key, or a prefix with a whole {tag}."}
       - {name: old_values, in: query, schema: {type: boolean}}
       responses:
         "200":
           description: The data of each event is a JSON list of changes.
           content:
             text/event-stream: {schema: {type: string}}
+        default: {$ref: "#/components/responses/Problem"}
+  /leases/{key}:
+    post:
+      summary: Acquires a lease, which is also a lock. The status is 412 while somebody holds it.
+      parameters:
+      - $ref: "#/components/parameters/key"
+      - $ref: "#/components/parameters/keyspace"
+      - {name: ttl, in: query, required: true, schema: {type: string}, example: 15s, description: From 1s to 1d.}
+      - {name: wait, in: query, schema: {type: string}, description: How long to wait for the holder. The node waits at most 5s.}
+      - $ref: "#/components/parameters/Idempotency-Key"
+      requestBody:
+        content:
+          text/plain: {schema: {type: string, description: "The value of the key, such as the name of the holder."}}
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Lease"}}
+        default: {$ref: "#/components/responses/Problem"}
+    put:
+      summary: Renews a lease for its time to live.
+      parameters:
+      - $ref: "#/components/parameters/key"
+      - $ref: "#/components/parameters/keyspace"
+      - $ref: "#/components/parameters/token"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Lease"}}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      summary: Releases a lease, and deletes the keys that are attached to it.
+      parameters:
+      - $ref: "#/components/parameters/key"
+      - $ref: "#/components/parameters/keyspace"
+      - $ref: "#/components/parameters/token"
+      - $ref: "#/components/parameters/Idempotency-Key"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Lease"}}
         default: {$ref: "#/components/responses/Problem"}
   /sql:
     post:
@@ -255,6 +301,7 @@ components:
     level: {name: level, in: query, schema: {type: string}, description: "In a STRONG keyspace: linearizable (the default), stale, bounded:MILLISECONDS or session:RECEIPT."}
     pointer: {name: pointer, in: query, schema: {type: string}, description: "Only this part of a JSON value, such as /address/city."}
     fence: {name: fence, in: query, schema: {type: string}, description: "LEASE:TOKEN. Writes only while this lease is held."}
+    token: {name: token, in: query, required: true, schema: {type: integer, minimum: 1}, description: "From the answer that gave you the lease."}
     ttl: {name: ttl, in: query, schema: {type: string}, description: "Seconds, or a duration such as 500ms, 2m, 3h or 4d."}
     prefix: {name: prefix, in: query, schema: {type: string}, description: "Only keys that begin like this."}
     from: {name: from, in: query, schema: {type: string}, description: "The first key."}
@@ -290,6 +337,12 @@ components:
         version: {type: integer}
         receipt: {type: string}
         existed: {type: boolean, description: Only for a delete.}
+    Lease:
+      type: object
+      required: [token, receipt]
+      properties:
+        token: {type: integer}
+        receipt: {type: string}
     Siblings:
       type: object
       required: [values, context]

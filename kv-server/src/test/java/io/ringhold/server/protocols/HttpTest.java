@@ -399,4 +399,42 @@ class HttpTest extends OnSecureNode {
     assertThatThrownBy(() -> node.admin.execute("SELECT ? FROM default", List.of(Double.NaN), _ -> {}))
         .hasMessageContaining("finite number");
   }
+
+  @Test
+  void aLeaseHasOneHolderAndFencesTheOneBefore() throws Exception {
+    String acquire = "POST leases/turn?ttl=1h ada";
+    String acquired = expect(200, acquire, "Idempotency-Key", "mine");
+    long token = new JsonObject(acquired).getLong("token");
+    List<String> ofTheHolder =
+        List.of(
+            "PUT leases/turn?token=" + token,
+            "PUT kv/%7Bturn%7Da?attach=true&fence=turn:" + token,
+            "POST kv/batch?fence=turn:%d {\"operations\":[{\"delete\":{\"key\":\"{turn}b\"}}]}".formatted(token),
+            "DELETE leases/turn?token=" + token);
+
+    assertThat(expect(200, acquire, "Idempotency-Key", "mine")).isEqualTo(acquired);
+    assertThat(expect(412, "POST leases/turn?ttl=1h&wait=10ms alan")).contains("somebody holds");
+    for (String line : ofTheHolder) {
+      expect(200, line);
+    }
+    expect(404, "GET kv/%7Bturn%7Da");
+    expect(200, "POST leases/turn?ttl=1h alan");
+    for (String line : ofTheHolder) {
+      assertThat(expect(412, line)).contains("FENCED");
+    }
+    assertThat(expect(200, "GET kv/turn")).isEqualTo("alan");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "POST leases/k",
+        "DELETE leases/k",
+        "PUT kv/k?attach=true x",
+        "GET watch?key=",
+        "GET watch?key=k&prefix=k"
+      })
+  void aRequestThatLeavesOpenWhatItMeansIsRefused(String line) throws Exception {
+    assertRefused("k", 400, line);
+  }
 }

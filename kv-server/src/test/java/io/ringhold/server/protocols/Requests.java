@@ -183,6 +183,11 @@ final class Requests {
         new Verb(STRONG, WRITES, VALUE, "put"));
     http("/kv/range", "GET kv/range" + range, new Verb(BOTH, READS, RANGE, "scan"));
     http("/watch", "GET watch" + range, new Verb(STRONG, READS, RANGE, "watch"));
+    String lease = " leases/$KEY?keyspace=$SPACE";
+    String held = lease + "&token=$TOKEN";
+    http("/leases/{key}", "POST" + lease + "&ttl=1h", new Verb(STRONG, READS_AND_WRITES, NEW_KEY, "put"));
+    http("/leases/{key}", "PUT" + held, new Verb(STRONG, RENEWS, LEASE, "put"));
+    http("/leases/{key}", "DELETE" + held, new Verb(STRONG, READS_AND_WRITES, LEASE, "delete"));
   }
 
   private void inSql() {

@@ -10,6 +10,7 @@ import io.ringhold.client.Condition;
 import io.ringhold.client.KvException;
 import io.ringhold.client.ScanRange;
 import io.ringhold.client.Watch;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -85,6 +86,21 @@ class WatchTest extends OnSecureNode {
     try (Watch whole = node.admin.watch("", ScanRange.all(), Watch.FROM_NOW, false);
         Watch damaged = node.admin.watch("", ScanRange.all(), "B" + whole.position(), false)) {
       assertThatThrownBy(damaged::next).hasMessageContaining("position is damaged");
+    }
+  }
+
+  @Test
+  void overHttpAWatchOfOneKeyLeavesLongerKeysOut() throws Exception {
+    startRecording();
+    long first = put("{f}1");
+    put("{f}12");
+    long second = put("{f}1");
+
+    String watch = "GET watch?key=%7Bf%7D1&after=" + first;
+    try (var lines = node.send("boss", watch, BodyHandlers.ofLines()).body()) {
+      assertThat(lines.limit(100).filter(line -> line.contains("\"key\"")).findFirst().orElseThrow())
+          .contains("\"version\":" + second)
+          .doesNotContain("{f}12");
     }
   }
 

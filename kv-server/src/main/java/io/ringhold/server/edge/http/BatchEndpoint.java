@@ -36,21 +36,21 @@ record BatchEndpoint(NodeHolder nodes) implements Endpoint.Handler {
         };
     return new Write(
         request.keyspace(),
-        body.list("operations").stream().map(BatchEndpoint::operation).toList(),
+        body.list("operations").stream().map(json -> operation(json, request)).toList(),
         request.identity(nowMs),
         scope);
   }
 
-  private static Operation operation(JsonText json) {
+  private static Operation operation(JsonText json, Request request) {
     Map<String, JsonText> members = json.members();
     if (members.size() == 1 && members.get("put") instanceof JsonText inner) {
       var put = Fields.of(inner, "a put", PUT_MEMBERS);
       return new Operation.Put(
-          put.bytes("key"), value(put), condition(put), put.positive("ttl_ms"));
+          put.bytes("key"), value(put), request.fenced(condition(put)), put.positive("ttl_ms"));
     }
     if (members.size() == 1 && members.get("delete") instanceof JsonText inner) {
       var delete = Fields.of(inner, "a delete", "key", "key_base64", "if_version");
-      return new Operation.Delete(delete.bytes("key"), condition(delete));
+      return new Operation.Delete(delete.bytes("key"), request.fenced(condition(delete)));
     }
     throw Problems.invalid("an operation must be an object with one member, put or delete");
   }

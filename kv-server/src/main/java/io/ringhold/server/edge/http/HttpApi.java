@@ -58,21 +58,25 @@ class HttpApi {
     this.names = new HostNames(host, listed.orElse(List.of()), kubernetes.isPresent());
     var siblings = new SiblingEndpoints(nodes);
     var keys = new KeyEndpoints(nodes, siblings);
+    var leases = new LeaseEndpoints(nodes);
     var cluster = new ClusterEndpoints(nodes);
     add("GET kv/*?key&keyspace&level&pointer&r", KvGrpc.getGetMethod(), keys::get);
-    add("PUT kv/*?key&keyspace&ttl&fence&w&replace", KvGrpc.getPutMethod(), keys::put);
+    add("PUT kv/*?key&keyspace&ttl&fence&attach&w&replace", KvGrpc.getPutMethod(), keys::put);
     add("POST kv/*?key&keyspace&w&increment&add&remove", KvGrpc.getUpdateMethod(), siblings::post);
     add("PATCH kv/*?key&keyspace", KvGrpc.getPutMethod(), keys::patch);
     add("DELETE kv/*?key&keyspace&fence&w", KvGrpc.getDeleteMethod(), keys::delete);
-    add("POST kv/batch?keyspace", KvGrpc.getBatchMethod(), new BatchEndpoint(nodes));
+    add("POST kv/batch?keyspace&fence", KvGrpc.getBatchMethod(), new BatchEndpoint(nodes));
     add(
         "GET kv/range?keyspace&level&prefix&from&to&reverse&limit&cursor&keys_only",
         KvGrpc.getScanMethod(),
         new RangeEndpoint(nodes));
     add(
-        "GET watch?keyspace&prefix&from&to&position&after&old_values",
+        "GET watch?keyspace&key&prefix&from&to&position&after&old_values",
         KvGrpc.getWatchMethod(),
         new WatchEndpoint(nodes));
+    add("POST leases/*?key&keyspace&ttl&wait", KvGrpc.getAcquireLeaseMethod(), leases::acquire);
+    add("PUT leases/*?key&keyspace&token", KvGrpc.getRenewLeaseMethod(), leases::renew);
+    add("DELETE leases/*?key&keyspace&token", KvGrpc.getDeleteMethod(), leases::release);
     add("POST sql", KvGrpc.getSqlMethod(), new SqlEndpoint(nodes));
     add("GET stats", AdminGrpc.getStatusMethod(), _ -> cluster.stats());
     add("GET health", AdminGrpc.getHealthMethod(), _ -> cluster.health());

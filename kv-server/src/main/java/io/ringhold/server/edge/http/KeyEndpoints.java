@@ -92,7 +92,7 @@ record KeyEndpoints(NodeHolder nodes, SiblingEndpoints siblings) {
       return siblings.put(request, value);
     }
     var put =
-        new Operation.Put(request.key(), value, request.condition(), request.ttlMs());
+        new Operation.Put(request.key(), value, request.condition(), request.millis("ttl"));
     return written(write(request, put).orThrow());
   }
 

@@ -130,26 +130,27 @@ final class Request {
     return String.join(", ", http.headers().getAll(name));
   }
 
-  long ttlMs() {
-    if (!parameters.containsKey("ttl")) {
+  /// 0 if it is not given.
+  long millis(String parameter) {
+    if (!isGiven(parameter)) {
       return 0;
     }
-    Matcher ttl = DURATION.matcher(text("ttl"));
-    if (!ttl.matches()) {
+    Matcher duration = DURATION.matcher(text(parameter));
+    if (!duration.matches()) {
       throw Problems.invalid(
-          "ttl must be seconds above 0, or a duration such as 500ms, 10s, 2m, 3h or 4d");
+          parameter + " must be seconds above 0, or a duration such as 500ms, 10s, 2m, 3h or 4d");
     }
-    if (ttl.group(3) != null) {
-      return Long.parseLong(ttl.group(3));
+    if (duration.group(3) != null) {
+      return Long.parseLong(duration.group(3));
     }
     TimeUnit unit =
-        switch (ttl.group(2)) {
+        switch (duration.group(2)) {
           case "m" -> TimeUnit.MINUTES;
           case "h" -> TimeUnit.HOURS;
           case "d" -> TimeUnit.DAYS;
           case null, default -> TimeUnit.SECONDS;
         };
-    return unit.toMillis(Long.parseLong(ttl.group(1)));
+    return unit.toMillis(Long.parseLong(duration.group(1)));
   }
 
   /// Null when it names none.
@@ -173,15 +174,20 @@ final class Request {
   }
 
   Condition condition() {
-    if (!parameters.containsKey("fence")) {
-      return versionCondition();
+    return fenced(versionCondition());
+  }
+
+  /// Adds the fence of the request, if it has one.
+  Condition fenced(Condition also) {
+    if (!isGiven("fence") && !flag("attach")) {
+      return also;
     }
     Matcher fence = FENCE.matcher(new String(bytes("fence").array(), ISO_8859_1));
     if (!fence.matches()) {
       throw Problems.invalid("fence must be a lease and its token, such as jobs:17");
     }
     Bytes lease = Bytes.wrap(fence.group(1).getBytes(ISO_8859_1));
-    return new Condition.IfHeld(lease, Long.parseLong(fence.group(2)), false, versionCondition());
+    return new Condition.IfHeld(lease, Long.parseLong(fence.group(2)), flag("attach"), also);
   }
 
   private Condition versionCondition() {

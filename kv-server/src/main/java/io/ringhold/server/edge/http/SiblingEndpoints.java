@@ -22,7 +22,7 @@ record SiblingEndpoints(NodeHolder nodes) {
   /// Whether a request is meant for this class. One that asks for what only STRONG keyspaces have
   /// is not: the calls of [KeyEndpoints] refuse it and say why.
   boolean takes(Request request) throws InterruptedException {
-    if (Stream.of("ttl", "fence", "level", "pointer").anyMatch(request::isGiven)
+    if (Stream.of("ttl", "fence", "attach", "level", "pointer").anyMatch(request::isGiven)
         || Stream.of("If-Match", "If-None-Match", "Idempotency-Key").anyMatch(request::has)) {
       if (asksForSiblings(request)) {
         throw Errors.wrongMode(

@@ -12,6 +12,7 @@ import io.ringhold.server.shard.Change;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /// Changes as server-sent events. An event has a list of changes, and its id is the position after
 /// them.
@@ -38,14 +39,19 @@ record WatchEndpoint(NodeHolder nodes) implements Endpoint.Handler {
 
   private static Watcher.Options options(Request request) {
     Scan.Options range = RangeEndpoint.options(request, 0);
+    Bytes key = request.bytes("key");
+    boolean isOneKey = request.isGiven("key");
+    if (isOneKey && (key.length() == 0 || Stream.of("prefix", "from", "to").anyMatch(request::isGiven))) {
+      throw Problems.invalid("key must not be empty, and does not go with prefix, from or to");
+    }
     String after = request.text("after");
     if (request.isGiven("after") && !after.matches("\\d{1,18}")) {
       throw Problems.invalid("after must be a version, such as 42");
     }
     return new Watcher.Options(
         request.keyspace(),
-        range.start(),
-        range.end(),
+        isOneKey ? key : range.start(),
+        isOneKey ? key.next() : range.end(),
         request.flag("old_values"),
         request.has("Last-Event-ID") ? request.header("Last-Event-ID") : request.text("position"),
         after.isEmpty() ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(after)));

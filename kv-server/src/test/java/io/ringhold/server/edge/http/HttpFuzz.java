@@ -49,7 +49,7 @@ public final class HttpFuzz {
             Bytes.wrap(parts[3].getBytes(ISO_8859_1)),
             new Caller(Identity.NODE, false, new PatientLine()));
     var _ = request.key();
-    var _ = request.ttlMs();
+    var _ = request.millis("ttl");
     var _ = request.level();
     var _ = request.condition();
     var _ = RangeEndpoint.options(request, 0);
