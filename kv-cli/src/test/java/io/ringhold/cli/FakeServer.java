@@ -64,6 +64,7 @@ final class FakeServer implements AutoCloseable {
 
   /// The pages of the answer to any statement.
   volatile List<SqlResponse> sqlPages = List.of();
+
   volatile SqlRequest lastSql = SqlRequest.getDefaultInstance();
 
   final FakeMeta meta = new FakeMeta(NODES);

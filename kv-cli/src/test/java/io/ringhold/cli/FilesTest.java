@@ -120,7 +120,8 @@ class FilesTest {
   @Test
   void parametersKeepTheirOrderAndNoticesStayOutOfTheTable() {
     server.sqlPages = List.of(page("a", "b").toBuilder().addNotices("no row has x").build());
-    Recording run = kv("", "sql --text 007 SELECT --number -1.50 --text=-a,'b --text= --format csv");
+    Recording run =
+        kv("", "sql --text 007 SELECT --number -1.50 --text=-a,'b --text= --format csv");
     assertThat(server.lastSql.getParametersList())
         .extracting(one -> one.getText() + "|" + one.getDecimal())
         .containsExactly("007|", "|-1.50", "-a,'b|", "|");

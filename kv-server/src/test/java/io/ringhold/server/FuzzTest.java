@@ -145,7 +145,9 @@ public class FuzzTest {
 
   /// A statement, and perhaps a cursor.
   private static void sql(String[] lines) throws InterruptedException {
-    var _ = Sql.run(new Sql.Call(lines[0], List.of(), lines.length > 1 ? lines[1] : ""), _ -> new OneRow());
+    var _ =
+        Sql.run(
+            new Sql.Call(lines[0], List.of(), lines.length > 1 ? lines[1] : ""), _ -> new OneRow());
   }
 
   private record OneRow() implements Store {

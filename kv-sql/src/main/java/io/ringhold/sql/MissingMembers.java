@@ -33,7 +33,8 @@ final class MissingMembers {
   private static Stream<Expr> ofEachRow(Statement.Select select) {
     return select.grouping() instanceof Statement.Grouping(var by, var aggregates, _)
         ? Stream.concat(by.stream(), aggregates.stream().map(Aggregate::argument))
-        : Stream.concat(select.columns().stream(), select.order().stream().map(Statement.Order::by));
+        : Stream.concat(
+            select.columns().stream(), select.order().stream().map(Statement.Order::by));
   }
 
   private static Stream<Expr.Member> within(Expr expression) {

@@ -22,7 +22,13 @@ final class Reader {
   private boolean hasAdvanced;
 
   /// @param position from an earlier reader; empty at the beginning
-  Reader(Store store, Expr where, boolean reverse, Bytes position, Budget budget, MissingMembers missing) {
+  Reader(
+      Store store,
+      Expr where,
+      boolean reverse,
+      Bytes position,
+      Budget budget,
+      MissingMembers missing) {
     this.store = store;
     this.where = where;
     this.reverse = reverse;

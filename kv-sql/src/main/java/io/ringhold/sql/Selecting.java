@@ -6,7 +6,8 @@ import java.util.List;
 /// Runs a SELECT.
 record Selecting(Statement.Select select, Cursor cursor, Budget budget, MissingMembers missing) {
   Step run(Store store) throws InterruptedException {
-    var reader = new Reader(store, select.where(), select.isReverse(), cursor.position(), budget, missing);
+    var reader =
+        new Reader(store, select.where(), select.isReverse(), cursor.position(), budget, missing);
     if (select.streams()) {
       return stream(reader);
     }
@@ -28,10 +29,7 @@ record Selecting(Statement.Select select, Cursor cursor, Budget budget, MissingM
     return reader.isAtEnd() || rows.size() >= wanted
         ? complete(rows)
         : new Step(
-            select.titles(),
-            rows,
-            0,
-            reader.cursor(cursor.returned() + rows.size(), List.of()));
+            select.titles(), rows, 0, reader.cursor(cursor.returned() + rows.size(), List.of()));
   }
 
   private Step sort(Reader reader) throws InterruptedException {

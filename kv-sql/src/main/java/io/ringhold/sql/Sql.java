@@ -18,7 +18,12 @@ public final class Sql {
   /// @param cursor empty when the statement is complete
   /// @param notices about likely mistakes; only the last result has them
   public record Result(
-      List<String> columns, List<List<Value>> rows, long read, long changed, String cursor, List<String> notices) {}
+      List<String> columns,
+      List<List<Value>> rows,
+      long read,
+      long changed,
+      String cursor,
+      List<String> notices) {}
 
   private Sql() {}
 
@@ -30,7 +35,8 @@ public final class Sql {
 
   static Result run(Call call, Function<String, Store> keyspaces, Budget budget)
       throws InterruptedException {
-    Statement statement = new Parser(System.currentTimeMillis(), call.parameters(), budget).parse(call.statement());
+    Statement statement =
+        new Parser(System.currentTimeMillis(), call.parameters(), budget).parse(call.statement());
     Cursor cursor = Cursor.decode(call);
     Store store = keyspaces.apply(statement.keyspace());
     var missing = new MissingMembers(statement, cursor.missing());
@@ -38,7 +44,8 @@ public final class Sql {
     try {
       Step step =
           switch (statement) {
-            case Statement.Select select -> new Selecting(select, cursor, budget, missing).run(store);
+            case Statement.Select select ->
+                new Selecting(select, cursor, budget, missing).run(store);
             case Statement.Insert insert -> writing.insert(insert);
             case Statement.Update update -> writing.update(update);
             case Statement.Delete delete -> writing.delete(delete);

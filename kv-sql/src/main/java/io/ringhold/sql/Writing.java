@@ -78,10 +78,7 @@ record Writing(Store store, Cursor cursor, Budget budget, MissingMembers missing
       }
     }
     return new Step(
-        List.of(),
-        List.of(),
-        changed,
-        reader.isAtEnd() ? null : reader.cursor(0, List.of()));
+        List.of(), List.of(), changed, reader.isAtEnd() ? null : reader.cursor(0, List.of()));
   }
 
   private List<Store.Change> next(Reader reader, Function<Row, Store.Change> change)

@@ -68,7 +68,8 @@ class MemoryStore implements Store {
   }
 
   /// Follows the cursors to the end. A statement that writes gives the number of changed rows.
-  List<List<Value>> run(String statement, int rowsPerCall, Value... parameters) throws InterruptedException {
+  List<List<Value>> run(String statement, int rowsPerCall, Value... parameters)
+      throws InterruptedException {
     List<List<Value>> rows = new ArrayList<>();
     long changed = 0;
     rowsRead = 0;

@@ -54,7 +54,8 @@ class MissingMembersTest {
     String count = "SELECT COUNT(*) FROM t WHERE first IS NULL";
     String ours = Sql.run(new Sql.Call(count, List.of(), ""), _ -> store, new Budget(1)).cursor();
     byte[] bytes = Base64.getUrlDecoder().decode(ours);
-    String older = Base64.getUrlEncoder().encodeToString(Arrays.copyOf(bytes, bytes.length - Long.BYTES));
+    String older =
+        Base64.getUrlEncoder().encodeToString(Arrays.copyOf(bytes, bytes.length - Long.BYTES));
 
     Sql.Result rest = Sql.run(new Sql.Call(count, List.of(), older), _ -> store);
 

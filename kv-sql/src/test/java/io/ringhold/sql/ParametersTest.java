@@ -97,6 +97,8 @@ class ParametersTest {
   }
 
   private static Value[] values(String json) {
-    return JsonText.parse(Bytes.utf8(json)).elements().stream().map(Value::of).toArray(Value[]::new);
+    return JsonText.parse(Bytes.utf8(json)).elements().stream()
+        .map(Value::of)
+        .toArray(Value[]::new);
   }
 }

@@ -138,7 +138,8 @@ class SqlTest {
     for (int i = 0; i < 11_000; i++) {
       store.put("k" + i, "v".repeat(2_000));
     }
-    assertThat(Sql.run(new Sql.Call("SELECT * FROM t", List.of(), ""), _ -> store).rows()).hasSizeLessThan(600);
+    assertThat(Sql.run(new Sql.Call("SELECT * FROM t", List.of(), ""), _ -> store).rows())
+        .hasSizeLessThan(600);
     assertThat(store.run("SELECT key FROM t ORDER BY version DESC LIMIT 1")).isEqualTo("k10999");
     for (String greedy :
         List.of(
@@ -158,9 +159,11 @@ class SqlTest {
   @Test
   void aCursorWorksOnlyWithItsStatement() throws Exception {
     store.run("INSERT INTO t VALUES (1, 1), (2, 2)");
-    Sql.Result first = Sql.run(new Sql.Call("SELECT COUNT(*) FROM t", List.of(), ""), _ -> store, new Budget(1));
+    Sql.Result first =
+        Sql.run(new Sql.Call("SELECT COUNT(*) FROM t", List.of(), ""), _ -> store, new Budget(1));
     assertThat(first.rows()).isEmpty();
-    assertThatThrownBy(() -> Sql.run(new Sql.Call("SELECT SUM(key) FROM t", List.of(), first.cursor()), _ -> store))
+    assertThatThrownBy(() ->
+            Sql.run(new Sql.Call("SELECT SUM(key) FROM t", List.of(), first.cursor()), _ -> store))
         .hasMessageContaining("does not belong");
   }
 

@@ -128,7 +128,8 @@ public final class SqlCommand implements Callable<Integer> {
       print(page);
     }
     if (page.rows().isEmpty() && !page.isComplete() && !connection.json()) {
-      console.say("sql: %s rows read, %s changed".formatted(Units.count(read), Units.count(changed)));
+      console.say(
+          "sql: %s rows read, %s changed".formatted(Units.count(read), Units.count(changed)));
     }
   }
 

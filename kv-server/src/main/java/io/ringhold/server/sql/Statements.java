@@ -24,8 +24,7 @@ public final class Statements {
 
   /// @param call is asked for here, because SQL can refuse a parameter while it is read
   /// @throws Failure when it has not run to its end
-  public Sql.Result run(Caller caller, Supplier<Sql.Call> call)
-      throws InterruptedException {
+  public Sql.Result run(Caller caller, Supplier<Sql.Call> call) throws InterruptedException {
     requests.admit(caller);
     if (!running.tryAcquire(
         requests.time().until(caller.line().deadline()) / 2, TimeUnit.NANOSECONDS)) {

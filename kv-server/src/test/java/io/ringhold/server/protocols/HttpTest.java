@@ -338,11 +338,14 @@ class HttpTest extends OnSecureNode {
     assertProblem(node.sendAsTyped(put, HOST, "Cookie: " + "c".repeat(21_000)), 431, "20480 bytes");
     assertProblem(node.sendAsTyped(put, HOST, "Content-Length: many"), 400, "header");
     assertProblem(
-        node.sendAsTyped(put, HOST, "Content-Length: 9000000000", "Expect: 100-continue"), 413, "5242880");
+        node.sendAsTyped(put, HOST, "Content-Length: 9000000000", "Expect: 100-continue"),
+        413,
+        "5242880");
   }
 
   private static void assertProblem(String answer, int status, String advice) {
-    assertThat(answer).contains(" " + status + " ", "application/problem+json", "\"status\":" + status, advice);
+    assertThat(answer)
+        .contains(" " + status + " ", "application/problem+json", "\"status\":" + status, advice);
   }
 
   @ParameterizedTest
@@ -352,7 +355,9 @@ class HttpTest extends OnSecureNode {
     expect(200, "PUT kv/saved " + value);
     assertThat(expect(200, "GET kv/saved")).isEqualTo(value);
 
-    expect(200, "POST kv/batch " + saved("{\"operations\":[{\"delete\":{\"key\":\"saved\"}}]}", charset));
+    expect(
+        200,
+        "POST kv/batch " + saved("{\"operations\":[{\"delete\":{\"key\":\"saved\"}}]}", charset));
     expect(200, "PUT kv/saved " + value, "Content-Type", "application/json", "If-None-Match", "*");
     expect(200, "PATCH kv/saved " + saved("{\"b\": 2}", charset));
     String select = "{\"statement\": \"SELECT a = x'c3a9', b FROM default WHERE key = 'saved'\"}";
@@ -376,10 +381,12 @@ class HttpTest extends OnSecureNode {
   @Test
   void aStatementSaysWhetherItIsCompleteAndEndsWithItsNotices() throws Exception {
     fill("unfinished");
-    var body = JsonObject.of("statement", "SELECT ?, nme FROM unfinished", "parameters", List.of("it's"));
+    var body =
+        JsonObject.of("statement", "SELECT ?, nme FROM unfinished", "parameters", List.of("it's"));
 
     String first = expect(200, "POST sql " + body);
-    String last = expect(200, "POST sql " + body.put("cursor", new JsonObject(first).getString("cursor")));
+    String last =
+        expect(200, "POST sql " + body.put("cursor", new JsonObject(first).getString("cursor")));
 
     assertThat(first).contains("\"complete\":false", "\"notices\":[]");
     assertThat(last).contains("\"complete\":true", "[\"it's\",null]", "member \\\"nme");
@@ -389,14 +396,22 @@ class HttpTest extends OnSecureNode {
   void theJavaClientSendsEveryKindOfParameter() throws Exception {
     expect(200, "PUT kv/kinds {}");
     List<?> sent =
-        Arrays.asList("'", 7L, new BigDecimal("1.10"), true, null, new byte[] {-1}, new SqlResult.Json("[1]"));
+        Arrays.asList(
+            "'",
+            7L,
+            new BigDecimal("1.10"),
+            true,
+            null,
+            new byte[] {-1},
+            new SqlResult.Json("[1]"));
     String select = "SELECT ?, ?, ?, ?, ?, ?, ? FROM default WHERE key = 'kinds' AND nme IS NULL";
     List<SqlResult> pages = new ArrayList<>();
 
     assertThat(node.admin.execute(select, sent, pages::add).notices()).hasSize(1);
 
     assertThat(pages.getFirst().rows().getFirst().toArray()).isEqualTo(sent.toArray());
-    assertThatThrownBy(() -> node.admin.execute("SELECT ? FROM default", List.of(Double.NaN), _ -> {}))
+    assertThatThrownBy(
+            () -> node.admin.execute("SELECT ? FROM default", List.of(Double.NaN), _ -> {}))
         .hasMessageContaining("finite number");
   }
 
@@ -409,7 +424,8 @@ class HttpTest extends OnSecureNode {
         List.of(
             "PUT leases/turn?token=" + token,
             "PUT kv/%7Bturn%7Da?attach=true&fence=turn:" + token,
-            "POST kv/batch?fence=turn:%d {\"operations\":[{\"delete\":{\"key\":\"{turn}b\"}}]}".formatted(token),
+            "POST kv/batch?fence=turn:%d {\"operations\":[{\"delete\":{\"key\":\"{turn}b\"}}]}"
+                .formatted(token),
             "DELETE leases/turn?token=" + token);
 
     assertThat(expect(200, acquire, "Idempotency-Key", "mine")).isEqualTo(acquired);

@@ -218,10 +218,13 @@ final class Node implements AutoCloseable {
   /// @return the head of the answer, and the first line of its body
   String sendAsTyped(String line, String... headers) throws IOException {
     int port = Integer.parseInt(setting("quarkus.http.test-ssl-port"));
-    try (var socket = http.sslContext().getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), port)) {
+    try (var socket =
+        http.sslContext().getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), port)) {
       socket.setSoTimeout((int) PATIENCE.toMillis());
       String login = " HTTP/1.1\r\nAuthorization: Basic " + basic("boss") + "\r\n";
-      socket.getOutputStream().write(bytes(line + login + String.join("\r\n", headers) + "\r\n\r\n"));
+      socket
+          .getOutputStream()
+          .write(bytes(line + login + String.join("\r\n", headers) + "\r\n\r\n"));
       var answer = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
       return answer.lines().takeWhile(one -> !one.isEmpty()).toList() + answer.readLine();
     }

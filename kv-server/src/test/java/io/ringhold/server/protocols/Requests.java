@@ -185,7 +185,10 @@ final class Requests {
     http("/watch", "GET watch" + range, new Verb(STRONG, READS, RANGE, "watch"));
     String lease = " leases/$KEY?keyspace=$SPACE";
     String held = lease + "&token=$TOKEN";
-    http("/leases/{key}", "POST" + lease + "&ttl=1h", new Verb(STRONG, READS_AND_WRITES, NEW_KEY, "put"));
+    http(
+        "/leases/{key}",
+        "POST" + lease + "&ttl=1h",
+        new Verb(STRONG, READS_AND_WRITES, NEW_KEY, "put"));
     http("/leases/{key}", "PUT" + held, new Verb(STRONG, RENEWS, LEASE, "put"));
     http("/leases/{key}", "DELETE" + held, new Verb(STRONG, READS_AND_WRITES, LEASE, "delete"));
   }

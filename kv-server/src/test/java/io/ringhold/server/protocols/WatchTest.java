@@ -98,7 +98,8 @@ class WatchTest extends OnSecureNode {
 
     String watch = "GET watch?key=%7Bf%7D1&after=" + first;
     try (var lines = node.send("boss", watch, BodyHandlers.ofLines()).body()) {
-      assertThat(lines.limit(100).filter(line -> line.contains("\"key\"")).findFirst().orElseThrow())
+      assertThat(
+              lines.limit(100).filter(line -> line.contains("\"key\"")).findFirst().orElseThrow())
           .contains("\"version\":" + second)
           .doesNotContain("{f}12");
     }

@@ -18,7 +18,9 @@ record Fields(Map<String, JsonText> members) {
         members.keySet().stream().filter(name -> !List.of(known).contains(name)).findFirst();
     if (json.kind() != JsonText.Kind.OBJECT || unknown.isPresent()) {
       String found =
-          unknown.map("has '%.40s'"::formatted).orElse("is a JSON " + json.kind().name().toLowerCase(Locale.ROOT));
+          unknown
+              .map("has '%.40s'"::formatted)
+              .orElse("is a JSON " + json.kind().name().toLowerCase(Locale.ROOT));
       throw Problems.invalid(
           "%s must be an object with no other members than %s, but %s"
               .formatted(what, String.join(", ", known), found));

@@ -126,7 +126,8 @@ class HttpApi {
     Failure why =
         status == 404
             ? Problems.unknownPath()
-            : Problems.invalid("the URL or a header is wrong, or the header Host is missing; nothing was done");
+            : Problems.invalid(
+                "the URL or a header is wrong, or the header Host is missing; nothing was done");
     Problems.send(context.response(), status, why);
     context.request().resume();
   }

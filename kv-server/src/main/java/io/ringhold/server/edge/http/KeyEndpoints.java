@@ -91,8 +91,7 @@ record KeyEndpoints(NodeHolder nodes, SiblingEndpoints siblings) {
     if (siblings.takes(request)) {
       return siblings.put(request, value);
     }
-    var put =
-        new Operation.Put(request.key(), value, request.condition(), request.millis("ttl"));
+    var put = new Operation.Put(request.key(), value, request.condition(), request.millis("ttl"));
     return written(write(request, put).orThrow());
   }
 

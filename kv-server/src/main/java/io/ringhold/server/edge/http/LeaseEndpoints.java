@@ -30,7 +30,8 @@ record LeaseEndpoints(NodeHolder nodes) {
     String message =
         "somebody holds the lease, or its key has an ordinary value; nothing was changed. Ask again with wait=5s, or read the key to see the holder";
     return new Failure(
-        new Failure.Facts(facts.kind(), facts.reason(), message, facts.metadata(), null, facts.outcome()));
+        new Failure.Facts(
+            facts.kind(), facts.reason(), message, facts.metadata(), null, facts.outcome()));
   }
 
   Reply renew(Request request) {
@@ -55,7 +56,8 @@ record LeaseEndpoints(NodeHolder nodes) {
   private static long token(Request request) {
     request.refuse("The token is the condition", "If-Match", "If-None-Match");
     if (!request.text("token").matches("\\d{1,18}")) {
-      throw Problems.invalid("token must be the number that you got when you acquired the lease with POST");
+      throw Problems.invalid(
+          "token must be the number that you got when you acquired the lease with POST");
     }
     return Long.parseLong(request.text("token"));
   }

@@ -50,7 +50,8 @@ class MalformedRequests {
             context.fireChannelRead(accepted);
           }
         };
-    ListeningSockets.whenOpen(vertx, server.getPort(), socket -> socket.pipeline().addFirst(accepting));
+    ListeningSockets.whenOpen(
+        vertx, server.getPort(), socket -> socket.pipeline().addFirst(accepting));
   }
 
   /// Quarkus does not offer Vert.x's `invalidRequestHandler`, so this sets it on each connection.
@@ -81,18 +82,25 @@ class MalformedRequests {
     Future<Void> sent =
         switch (request.decoderResult().cause()) {
           case TooLongHttpLineException _ ->
-              Problems.send(response, 414, tooLong("the line with the URL", server.getMaxInitialLineLength()));
+              Problems.send(
+                  response,
+                  414,
+                  tooLong("the line with the URL", server.getMaxInitialLineLength()));
           case TooLongHttpHeaderException _ ->
               Problems.send(response, 431, tooLong("the headers", server.getMaxHeaderSize()));
           default ->
-              Problems.send(response, 400, Problems.invalid(
-                  "the first line or a header is not valid HTTP/1.1; nothing was done. In the URL, write a space as %20"));
+              Problems.send(
+                  response,
+                  400,
+                  Problems.invalid(
+                      "the first line or a header is not valid HTTP/1.1; nothing was done. In the URL, write a space as %20"));
         };
     sent.onComplete(_ -> request.connection().close());
   }
 
   private static Failure tooLong(String what, int bytesMax) {
     return Errors.invalid(
-        "LIMIT_EXCEEDED", "%s can have at most %d bytes; nothing was done".formatted(what, bytesMax));
+        "LIMIT_EXCEEDED",
+        "%s can have at most %d bytes; nothing was done".formatted(what, bytesMax));
   }
 }

@@ -30,7 +30,8 @@ final class Problems {
 
   static Failure unknownPath() {
     return Errors.invalid(
-        UNKNOWN_PATH, "there is no such path. Those of the API begin with /api/v1/, and /api.html lists them");
+        UNKNOWN_PATH,
+        "there is no such path. Those of the API begin with /api/v1/, and /api.html lists them");
   }
 
   /// For a request that reaches no endpoint.

@@ -20,8 +20,7 @@ record SqlEndpoint(NodeHolder nodes) implements Endpoint.Handler {
     var body = Fields.of(request.json(), "the body", "statement", "parameters", "cursor");
     List<JsonText> parameters = body.list("parameters");
     var statements = nodes.serving().statements();
-    Sql.Result result =
-        statements.run(request.caller(), () -> call(body, parameters));
+    Sql.Result result = statements.run(request.caller(), () -> call(body, parameters));
     Map<String, Object> json =
         new HashMap<>(
             Map.of(

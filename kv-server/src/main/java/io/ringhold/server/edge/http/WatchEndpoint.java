@@ -41,7 +41,8 @@ record WatchEndpoint(NodeHolder nodes) implements Endpoint.Handler {
     Scan.Options range = RangeEndpoint.options(request, 0);
     Bytes key = request.bytes("key");
     boolean isOneKey = request.isGiven("key");
-    if (isOneKey && (key.length() == 0 || Stream.of("prefix", "from", "to").anyMatch(request::isGiven))) {
+    if (isOneKey
+        && (key.length() == 0 || Stream.of("prefix", "from", "to").anyMatch(request::isGiven))) {
       throw Problems.invalid("key must not be empty, and does not go with prefix, from or to");
     }
     String after = request.text("after");

@@ -209,8 +209,7 @@ public class KeyValueService implements BindableService, KvGrpc.AsyncService {
   }
 
   private static SqlResponse run(ServingNode node, SqlRequest sql) throws InterruptedException {
-    SqlResponse whole =
-        Answers.rows(node.statements().run(Calls.caller(), () -> SqlCalls.of(sql)));
+    SqlResponse whole = Answers.rows(node.statements().run(Calls.caller(), () -> SqlCalls.of(sql)));
     CallMemory.current().sends(whole.getSerializedSize());
     return whole;
   }

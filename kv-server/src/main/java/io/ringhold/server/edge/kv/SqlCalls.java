@@ -41,6 +41,7 @@ final class SqlCalls {
   }
 
   private static Failure isNot(String what) {
-    return Errors.invalid("INVALID_SQL", "a parameter should be %s, and is not; nothing was done".formatted(what));
+    return Errors.invalid(
+        "INVALID_SQL", "a parameter should be %s, and is not; nothing was done".formatted(what));
   }
 }
