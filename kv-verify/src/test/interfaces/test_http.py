@@ -39,3 +39,10 @@ def test_the_first_scrape_has_every_replica(cluster: Cluster) -> None:
     metrics = cluster.run(f"curl -fsS http://127.0.0.1:{cluster.port + 300}/q/metrics")
     replicas = re.findall(r"^ringhold_node_replicas\S* (\d+)", metrics, re.MULTILINE)
     assert [str(metrics.count("\nringhold_raft_term{"))] == replicas
+
+
+def test_a_packaged_node_takes_braces_and_explains_a_wrong_url(cluster: Cluster) -> None:
+    keys = f"{cluster.url}/api/v1/kv"
+    assert '"existed":false' in cluster.run(f"curl -gsS -X DELETE '{keys}/{{till}}a|b'")
+    assert "%25" in cluster.run(f"curl -sS {keys}/50%")
+    assert "%20" in cluster.run(f"curl -sS --request-target '/api/v1/kv/a b' {keys}")

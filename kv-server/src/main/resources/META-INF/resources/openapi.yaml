@@ -8,7 +8,7 @@ security: [{}, {password: []}, {token: []}]
 paths:
   /kv/{key}:
     get:
-      summary: Reads a value. The ETag is its version.
+      summary: Reads a value. The ETag is its version, and Ringhold-Ttl-Ms the time that it has left.
       parameters:
       - $ref: "#/components/parameters/key"
       - $ref: "#/components/parameters/keyspace"
@@ -37,7 +37,7 @@ paths:
       - $ref: "#/components/parameters/Ringhold-Context"
       - {name: replace, in: query, schema: {type: boolean}, description: "In an AVAILABLE keyspace: supersede all values that the node finds."}
       - $ref: "#/components/parameters/fence"
-      - {name: attach, in: query, schema: {type: boolean}, description: "Delete the key when the lease of the fence ends."}
+      - $ref: "#/components/parameters/attach"
       - $ref: "#/components/parameters/If-Match"
       - $ref: "#/components/parameters/If-None-Match"
       - $ref: "#/components/parameters/Idempotency-Key"
@@ -70,13 +70,13 @@ paths:
         default: {$ref: "#/components/responses/Problem"}
     patch:
       summary: Changes members of a JSON value in one atomic step (RFC 7396).
-      description: A JSON Patch (RFC 6902) is refused with 415.
+      description: A JSON Patch (RFC 6902) is refused with 415. With ttl and no body, it changes only the time to live, of any value.
       parameters:
       - $ref: "#/components/parameters/key"
       - $ref: "#/components/parameters/keyspace"
       - $ref: "#/components/parameters/If-Match"
+      - $ref: "#/components/parameters/ttl"
       requestBody:
-        required: true
         content:
           application/merge-patch+json: {schema: {type: object}}
       responses:
@@ -137,6 +137,87 @@ paths:
           content:
             application/json: {schema: {$ref: "#/components/schemas/Page"}}
             application/x-ndjson: {schema: {type: string}}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      summary: Deletes a prefix or a range. Until the answer is complete, send the request again with its cursor.
+      parameters:
+      - $ref: "#/components/parameters/keyspace"
+      - $ref: "#/components/parameters/prefix"
+      - $ref: "#/components/parameters/from"
+      - $ref: "#/components/parameters/to"
+      - $ref: "#/components/parameters/cursor"
+      - {name: all, in: query, schema: {type: boolean}, description: Needed to delete every key of the keyspace.}
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json: {schema: {type: object, required: [deleted, complete], properties: {deleted: {type: integer}, complete: {type: boolean}, cursor: {type: string}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /counters/{key}:
+    post:
+      summary: Adds to the number in a key of a STRONG keyspace. ttl counts only if that creates the key.
+      parameters:
+      - $ref: "#/components/parameters/key"
+      - $ref: "#/components/parameters/keyspace"
+      - {name: increment, in: query, required: true, schema: {type: integer, format: int64}}
+      - $ref: "#/components/parameters/ttl"
+      - $ref: "#/components/parameters/fence"
+      - $ref: "#/components/parameters/attach"
+      - $ref: "#/components/parameters/If-Match"
+      - $ref: "#/components/parameters/If-None-Match"
+      - $ref: "#/components/parameters/Idempotency-Key"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Written"}}
+        default: {$ref: "#/components/responses/Problem"}
+  /count:
+    get:
+      summary: Counts keys. Until the answer is complete, send the request again with its cursor, and add up.
+      parameters:
+      - $ref: "#/components/parameters/keyspace"
+      - $ref: "#/components/parameters/level"
+      - $ref: "#/components/parameters/prefix"
+      - $ref: "#/components/parameters/from"
+      - $ref: "#/components/parameters/to"
+      - $ref: "#/components/parameters/cursor"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json: {schema: {type: object, required: [count, complete], properties: {count: {type: integer}, complete: {type: boolean}, cursor: {type: string}}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /keys/get:
+    post:
+      summary: Reads up to 1,000 keys. A missing one gives null. If the answer is not complete, ask for the rest.
+      parameters:
+      - $ref: "#/components/parameters/keyspace"
+      - $ref: "#/components/parameters/level"
+      requestBody:
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/Keys"}}
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json: {schema: {type: object, required: [entries, complete]}}
+        default: {$ref: "#/components/responses/Problem"}
+  /keys/delete:
+    post:
+      summary: Deletes up to 1,000 keys.
+      parameters:
+      - $ref: "#/components/parameters/keyspace"
+      - $ref: "#/components/parameters/fence"
+      - $ref: "#/components/parameters/Idempotency-Key"
+      requestBody:
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/Keys"}}
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json: {schema: {type: object, required: [existed, versions, receipts]}}
         default: {$ref: "#/components/responses/Problem"}
   /watch:
     get:
@@ -301,8 +382,9 @@ components:
     level: {name: level, in: query, schema: {type: string}, description: "In a STRONG keyspace: linearizable (the default), stale, bounded:MILLISECONDS or session:RECEIPT."}
     pointer: {name: pointer, in: query, schema: {type: string}, description: "Only this part of a JSON value, such as /address/city."}
     fence: {name: fence, in: query, schema: {type: string}, description: "LEASE:TOKEN. Writes only while this lease is held."}
+    attach: {name: attach, in: query, schema: {type: boolean}, description: "Delete the key when the lease of the fence ends."}
     token: {name: token, in: query, required: true, schema: {type: integer, minimum: 1}, description: "From the answer that gave you the lease."}
-    ttl: {name: ttl, in: query, schema: {type: string}, description: "Seconds, or a duration such as 500ms, 2m, 3h or 4d."}
+    ttl: {name: ttl, in: query, schema: {type: string}, description: "Seconds, or a duration such as 500ms, 2m, 3h or 4d. none means never to expire; with PUT or PATCH, keep leaves the expiry."}
     prefix: {name: prefix, in: query, schema: {type: string}, description: "Only keys that begin like this."}
     from: {name: from, in: query, schema: {type: string}, description: "The first key."}
     to: {name: to, in: query, schema: {type: string}, description: "Only keys before this one."}
@@ -337,6 +419,15 @@ components:
         version: {type: integer}
         receipt: {type: string}
         existed: {type: boolean, description: Only for a delete.}
+        number: {type: integer, description: The result of an increment.}
+    Keys:
+      type: object
+      description: Give one of the two lists.
+      additionalProperties: false
+      example: {keys: [a, b]}
+      properties:
+        keys: {type: array, items: {type: string}}
+        keys_base64: {type: array, items: {type: string, format: byte}}
     Lease:
       type: object
       required: [token, receipt]

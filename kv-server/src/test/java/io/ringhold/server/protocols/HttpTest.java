@@ -444,6 +444,13 @@ class HttpTest extends OnSecureNode {
   @ParameterizedTest
   @ValueSource(
       strings = {
+        "DELETE kv/range",
+        "DELETE kv/range?prefix=",
+        "DELETE kv/range?from=a&to=",
+        "DELETE kv/range?cursor=YQ",
+        "POST keys/delete {\"keys\": [\"k\", 1]}",
+        "POST counters/k",
+        "PATCH kv/k?ttl=0",
         "POST leases/k",
         "DELETE leases/k",
         "PUT kv/k?attach=true x",
@@ -452,5 +459,72 @@ class HttpTest extends OnSecureNode {
       })
   void aRequestThatLeavesOpenWhatItMeansIsRefused(String line) throws Exception {
     assertRefused("k", 400, line);
+  }
+
+  @Test
+  void aPrefixIsCountedAndDeletedLiterally() throws Exception {
+    fill("pruned");
+    expect(200, "PUT kv/r_1?keyspace=pruned");
+    expect(200, "PUT kv/s?keyspace=pruned");
+
+    assertThat(total("deleted", "DELETE kv/range?keyspace=pruned&prefix=r_")).isEqualTo(1);
+    assertThat(total("count", "GET count?keyspace=pruned&prefix=r")).isEqualTo(1_002);
+    assertThat(total("deleted", "DELETE kv/range?keyspace=pruned&to=s")).isEqualTo(1_002);
+    assertThat(total("deleted", "DELETE kv/range?keyspace=pruned&all=true")).isEqualTo(1);
+  }
+
+  private long total(String member, String line) throws Exception {
+    long total = 0;
+    var page = new JsonObject();
+    do {
+      page = new JsonObject(expect(200, line + "&cursor=" + page.getString("cursor", "")));
+      total += page.getLong(member);
+    } while (!page.getBoolean("complete"));
+    return total;
+  }
+
+  @Test
+  void manyKeysAreAnsweredInTheirOrder() throws Exception {
+    expect(200, "PUT kv/many 1");
+    assertThat(expect(200, "POST keys/get {\"keys\": [\"none\", \"many\"]}"))
+        .startsWith("{\"complete\":true,\"entries\":[null,{\"key\":\"many\",\"value\":\"1\"");
+
+    expect(200, "PUT kv/many " + LARGEST_VALUE);
+    assertThat(
+            expect(200, "POST keys/get {\"keys\": [\"many\", \"many\", \"many\"]}")
+                .substring(0, 20))
+        .contains("\"complete\":false");
+
+    assertThat(expect(200, "POST keys/delete {\"keys_base64\": [\"/w==\", \"bWFueQ==\"]}"))
+        .contains("\"existed\":[false,true]");
+  }
+
+  @Test
+  void anIncrementIsRepeatedOnlyWithoutItsIdempotencyKey() throws Exception {
+    String line = "POST counters/visits?increment=5";
+    assertThat(expect(200, line, "Idempotency-Key", "once")).contains("\"number\":5,");
+    assertThat(expect(200, line, "Idempotency-Key", "once")).contains("\"number\":5,");
+    assertThat(expect(200, line)).contains("\"number\":10,");
+    assertRefused("visits", 409, line);
+  }
+
+  @Test
+  void aTimeToLiveIsSetKeptReadAndCleared() throws Exception {
+    expect(404, "PATCH kv/brief?ttl=1h");
+    expect(200, "PUT kv/brief plain");
+    expect(200, "PATCH kv/brief?ttl=1h");
+    long expiry = header("brief", "Ringhold-Expires-At-Ms");
+
+    expect(200, "PUT kv/brief?ttl=keep {}");
+    assertThat(header("brief", "Ringhold-Expires-At-Ms")).isPositive().isEqualTo(expiry);
+    expect(200, "PATCH kv/brief?ttl=3h {\"a\":1}");
+    assertThat(header("brief", "Ringhold-Ttl-Ms") / 3_600_000).isBetween(2L, 3L);
+    expect(200, "PATCH kv/brief?ttl=none");
+    assertThat(header("brief", "Ringhold-Ttl-Ms")).isZero();
+    assertThat(expect(200, "GET kv/brief")).isEqualTo("{\"a\":1}");
+  }
+
+  private long header(String key, String name) throws Exception {
+    return node.send("boss", "HEAD kv/" + key).headers().firstValueAsLong(name).orElse(0);
   }
 }

@@ -172,6 +172,15 @@ final class Requests {
         new Verb(STRONG, READS_AND_WRITES, VALUE, "put"));
     http(
         "/kv/{key}", "POST" + key + "&increment=1", new Verb(AVAILABLE, WRITES, COUNTER, "update"));
+    http(
+        "/counters/{key}",
+        "POST counters/$KEY?keyspace=$SPACE&increment=1",
+        new Verb(STRONG, READS_AND_WRITES, NEW_KEY, "increment"));
+    http("/kv/{key}", "PATCH" + key + "&ttl=1h", new Verb(STRONG, READS_AND_WRITES, VALUE, "ttl"));
+    http(
+        "/kv/{key}",
+        "PUT" + key + "&ttl=keep new",
+        new Verb(STRONG, READS_AND_WRITES, VALUE, "put"));
     http("/kv/{key}", "POST" + key + "&add=new", new Verb(AVAILABLE, WRITES, SET, "update"));
     http(
         "/kv/{key}",
@@ -182,6 +191,21 @@ final class Requests {
         "POST kv/batch?keyspace=$SPACE {\"operations\": [{\"put\": {\"key\": \"$KEY\", \"value\": 2}}]}",
         new Verb(STRONG, WRITES, VALUE, "put"));
     http("/kv/range", "GET kv/range" + range, new Verb(BOTH, READS, RANGE, "scan"));
+    http(
+        "/kv/range",
+        "GET kv/range" + range + "&keys_only=true",
+        new Verb(BOTH, READS, RANGE, "scan"));
+    http(
+        "/kv/range",
+        "DELETE kv/range" + range,
+        new Verb(STRONG, READS_AND_WRITES, VALUE, "delete"));
+    http("/count", "GET count" + range, new Verb(BOTH, READS, RANGE, "scan"));
+    String keys = "?keyspace=$SPACE {\"keys\": [\"$KEY\"]}";
+    http("/keys/get", "POST keys/get" + keys, new Verb(STRONG, READS, VALUE, "get"));
+    http(
+        "/keys/delete",
+        "POST keys/delete" + keys,
+        new Verb(STRONG, READS_AND_WRITES, VALUE, "delete"));
     http("/watch", "GET watch" + range, new Verb(STRONG, READS, RANGE, "watch"));
     String lease = " leases/$KEY?keyspace=$SPACE";
     String held = lease + "&token=$TOKEN";

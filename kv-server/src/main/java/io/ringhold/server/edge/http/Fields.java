@@ -12,6 +12,8 @@ import java.util.Optional;
 
 /// The members of a JSON object in a request.
 record Fields(Map<String, JsonText> members) {
+  private static final String BASE64 = "_base64";
+
   static Fields of(JsonText json, String what, String... known) {
     Map<String, JsonText> members = json.members();
     Optional<String> unknown =
@@ -69,16 +71,35 @@ record Fields(Map<String, JsonText> members) {
 
   /// The UTF-8 of the string `name`, or the bytes of `name_base64`.
   Bytes bytes(String name) {
-    String encoded = name + "_base64";
+    String given = plainOrEncoded(name);
+    return decoded(text(given), given);
+  }
+
+  /// Like [#bytes], for an array of strings.
+  List<Bytes> listOfBytes(String name) {
+    String given = plainOrEncoded(name);
+    List<JsonText> strings = list(given);
+    if (strings.stream().anyMatch(one -> one.kind() != JsonText.Kind.STRING)) {
+      throw Problems.invalid("each of '%s' must be a JSON string".formatted(given));
+    }
+    return strings.stream().map(one -> decoded(unicode(one, given), given)).toList();
+  }
+
+  private String plainOrEncoded(String name) {
+    String encoded = name + BASE64;
     if (members.containsKey(name) == members.containsKey(encoded)) {
       throw Problems.invalid("give either '%s' or '%s'".formatted(name, encoded));
     }
+    return members.containsKey(name) ? name : encoded;
+  }
+
+  private static Bytes decoded(String text, String name) {
     try {
-      return members.containsKey(name)
-          ? Bytes.utf8(text(name))
-          : Bytes.wrap(Base64.getDecoder().decode(text(encoded)));
+      return name.endsWith(BASE64)
+          ? Bytes.wrap(Base64.getDecoder().decode(text))
+          : Bytes.utf8(text);
     } catch (IllegalArgumentException _) {
-      throw Problems.invalid("'%s' is not Base64".formatted(encoded));
+      throw Problems.invalid("'%s' is not Base64".formatted(name));
     }
   }
 }

@@ -58,18 +58,31 @@ class HttpApi {
     this.names = new HostNames(host, listed.orElse(List.of()), kubernetes.isPresent());
     var siblings = new SiblingEndpoints(nodes);
     var keys = new KeyEndpoints(nodes, siblings);
+    var many = new ManyKeysEndpoints(nodes);
     var leases = new LeaseEndpoints(nodes);
     var cluster = new ClusterEndpoints(nodes);
     add("GET kv/*?key&keyspace&level&pointer&r", KvGrpc.getGetMethod(), keys::get);
     add("PUT kv/*?key&keyspace&ttl&fence&attach&w&replace", KvGrpc.getPutMethod(), keys::put);
     add("POST kv/*?key&keyspace&w&increment&add&remove", KvGrpc.getUpdateMethod(), siblings::post);
-    add("PATCH kv/*?key&keyspace", KvGrpc.getPutMethod(), keys::patch);
+    add("PATCH kv/*?key&keyspace&ttl", KvGrpc.getPutMethod(), keys::patch);
     add("DELETE kv/*?key&keyspace&fence&w", KvGrpc.getDeleteMethod(), keys::delete);
     add("POST kv/batch?keyspace&fence", KvGrpc.getBatchMethod(), new BatchEndpoint(nodes));
     add(
         "GET kv/range?keyspace&level&prefix&from&to&reverse&limit&cursor&keys_only",
         KvGrpc.getScanMethod(),
         new RangeEndpoint(nodes));
+    add(
+        "DELETE kv/range?keyspace&prefix&from&to&all&cursor",
+        KvGrpc.getDeleteRangeMethod(),
+        many::deleteRange);
+    // Not below kv/, where they would hide the keys with these names.
+    add("GET count?keyspace&level&prefix&from&to&cursor", KvGrpc.getCountMethod(), many::count);
+    add("POST keys/get?keyspace&level", KvGrpc.getGetManyMethod(), many::get);
+    add("POST keys/delete?keyspace&fence", KvGrpc.getDeleteManyMethod(), many::delete);
+    add(
+        "POST counters/*?key&keyspace&increment&ttl&fence&attach",
+        KvGrpc.getEditMethod(),
+        keys::increment);
     add(
         "GET watch?keyspace&key&prefix&from&to&position&after&old_values",
         KvGrpc.getWatchMethod(),

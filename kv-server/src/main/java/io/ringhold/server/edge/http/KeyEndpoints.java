@@ -16,11 +16,13 @@ import io.ringhold.server.request.Write;
 import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.Outcome;
+import io.ringhold.server.shard.Rewrite;
 import io.ringhold.server.time.Deadline;
+import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/// GET, PUT, PATCH and DELETE of one key. It passes the keys of AVAILABLE keyspaces on.
+/// Reads and writes one key. It passes the keys of AVAILABLE keyspaces on.
 record KeyEndpoints(NodeHolder nodes, SiblingEndpoints siblings) {
   Reply get(Request request) throws InterruptedException {
     if (siblings.takes(request)) {
@@ -36,7 +38,9 @@ record KeyEndpoints(NodeHolder nodes, SiblingEndpoints siblings) {
     reply = reply.with("ETag", tag).with("Ringhold-Receipt", Reply.text(found.receipt()));
     return entry.expiresAtMs() == 0
         ? reply
-        : reply.with("Ringhold-Expires-At-Ms", entry.expiresAtMs());
+        : reply
+            .with("Ringhold-Expires-At-Ms", entry.expiresAtMs())
+            .with("Ringhold-Ttl-Ms", nodes.requests().ttlMsUntil(entry.expiresAtMs()));
   }
 
   /// Fails when the key does not exist.
@@ -91,13 +95,40 @@ record KeyEndpoints(NodeHolder nodes, SiblingEndpoints siblings) {
     if (siblings.takes(request)) {
       return siblings.put(request, value);
     }
-    var put = new Operation.Put(request.key(), value, request.condition(), request.millis("ttl"));
+    Operation put =
+        request.text("ttl").equals("keep")
+            ? edit(request, new Rewrite.Value(value))
+            : new Operation.Put(request.key(), value, request.condition(), ttlMs(request));
     return written(write(request, put).orThrow());
+  }
+
+  Reply increment(Request request) {
+    var increment = new Rewrite.Increment(request.increment(), ttlMs(request));
+    Write.Done done = write(request, edit(request, increment)).orThrow();
+    return written(done, Map.of("number", done.number()));
+  }
+
+  private static Operation edit(Request request, Rewrite rewrite) {
+    return new Operation.Edit(request.key(), rewrite, request.condition());
+  }
+
+  private static long ttlMs(Request request) {
+    return request.text("ttl").equals("none") ? 0 : request.millis("ttl");
+  }
+
+  private static boolean setsTtl(Request request) {
+    return request.isGiven("ttl") && !request.text("ttl").equals("keep");
+  }
+
+  Reply patch(Request request) throws InterruptedException {
+    return setsTtl(request) && request.body().length() == 0
+        ? written(write(request, edit(request, new Rewrite.Ttl(ttlMs(request)))).orThrow())
+        : merge(request);
   }
 
   /// Writes only if the key still has the version that was patched. Otherwise it patches the newer
   /// one.
-  Reply patch(Request request) throws InterruptedException {
+  private Reply merge(Request request) throws InterruptedException {
     request.refuse(
         "With If-Match a patch is applied at most once", "Idempotency-Key", "If-None-Match");
     JsonText patch = mergePatch(request);
@@ -114,7 +145,8 @@ record KeyEndpoints(NodeHolder nodes, SiblingEndpoints siblings) {
       CallMemory.current().reserve(old.value().length() - reserved);
       reserved = old.value().length();
       Bytes patched = MergePatch.apply(json(old), patch).bytes();
-      long ttlMs = nodes.requests().ttlMsUntil(old.expiresAtMs());
+      long ttlMs =
+          setsTtl(request) ? ttlMs(request) : nodes.requests().ttlMsUntil(old.expiresAtMs());
       Result<Write.Done> result =
           write(request, new Operation.Put(old.key(), patched, unchanged, ttlMs));
       boolean hasLostARace =
@@ -148,9 +180,15 @@ record KeyEndpoints(NodeHolder nodes, SiblingEndpoints siblings) {
   }
 
   private static Reply written(Write.Done done) {
+    return written(done, Map.of());
+  }
+
+  private static Reply written(Write.Done done, Map<String, ?> more) {
     long version = done.versions().getFirst();
-    return Reply.json(Map.of("version", version, "receipt", Reply.text(done.receipts().getFirst())))
-        .with("ETag", tag(version));
+    Map<String, Object> json = new HashMap<>(more);
+    json.put("version", version);
+    json.put("receipt", Reply.text(done.receipts().getFirst()));
+    return Reply.json(json).with("ETag", tag(version));
   }
 
   Reply delete(Request request) throws InterruptedException {

@@ -66,7 +66,7 @@ final class Problems {
 
   private static int status(String reason, Failure.Kind kind) {
     return switch (reason) {
-      case UNKNOWN_PATH, NOT_FOUND -> 404;
+      case UNKNOWN_PATH, NOT_FOUND, Errors.NO_SUCH_KEY -> 404;
       case WRONG_METHOD -> 405;
       case NOT_JSON -> 409;
       case "HISTORY_GONE" -> 410;

@@ -38,8 +38,11 @@ record RangeEndpoint(NodeHolder nodes) implements Endpoint.Handler {
     if (!(first.resume() instanceof Bytes resume)) {
       return Reply.json(Map.of("entries", entries));
     }
-    String cursor = Base64.getUrlEncoder().withoutPadding().encodeToString(resume.array());
-    return Reply.json(Map.of("entries", entries, "cursor", cursor));
+    return Reply.json(Map.of("entries", entries, "cursor", cursorAt(resume)));
+  }
+
+  static String cursorAt(Bytes resume) {
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(resume.array());
   }
 
   /// The keys that `prefix`, `from`, `to` and `cursor` all allow.
@@ -55,7 +58,8 @@ record RangeEndpoint(NodeHolder nodes) implements Endpoint.Handler {
             .filter(end -> end.length() > 0)
             .min(Comparator.naturalOrder())
             .orElse(Bytes.EMPTY);
-    return new Scan.Options(request.keyspace(), from, to, reverse, limit, request.level());
+    return new Scan.Options(
+        request.keyspace(), from, to, reverse, limit, request.level(), request.flag("keys_only"));
   }
 
   private static Bytes cursor(Request request) {

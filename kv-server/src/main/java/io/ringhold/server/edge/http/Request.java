@@ -153,6 +153,14 @@ final class Request {
     return unit.toMillis(Long.parseLong(duration.group(1)));
   }
 
+  long increment() {
+    try {
+      return Long.parseLong(text("increment").strip()); // in a URL, a plus stands for a space
+    } catch (NumberFormatException _) {
+      throw Problems.invalid("increment must be a whole number of 64 bits, as in increment=1");
+    }
+  }
+
   /// Null when it names none.
   @Nullable ReadLevel level() {
     String text = text("level");

@@ -68,10 +68,15 @@ record SiblingEndpoints(NodeHolder nodes) {
   }
 
   /// Changes a counter or a set.
-  Reply post(Request request) {
+  Reply post(Request request) throws InterruptedException {
+    if (request.isGiven("increment") && keyspace(request).mode() == Mode.STRONG) {
+      throw Errors.wrongMode(
+          "in a STRONG keyspace, send this to /api/v1/counters/KEY; nothing was done");
+    }
     request.refuse("A retry is another write", "Idempotency-Key", "If-Match", "If-None-Match");
     if (Stream.of("increment", "add", "remove").filter(request::isGiven).count() != 1) {
-      throw Problems.invalid("give one of the parameters increment, add and remove");
+      throw Problems.invalid(
+          "give one of the parameters increment, add and remove. To store a value, use PUT");
     }
     if (request.isGiven("add")) {
       return update(request, new Change.Add(request.bytes("add")));
@@ -79,10 +84,7 @@ record SiblingEndpoints(NodeHolder nodes) {
     if (request.isGiven("remove")) {
       return update(request, new Change.Remove(request.bytes("remove"), VersionVector.EMPTY));
     }
-    if (!request.text("increment").matches("-?\\d{1,18}")) {
-      throw Problems.invalid("increment must be a whole number");
-    }
-    return update(request, new Change.Increment(Long.parseLong(request.text("increment"))));
+    return update(request, new Change.Increment(request.increment()));
   }
 
   private Reply update(Request request, Change change) {

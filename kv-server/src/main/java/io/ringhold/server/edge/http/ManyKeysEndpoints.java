@@ -1,0 +1,99 @@
+package io.ringhold.server.edge.http;
+
+import io.ringhold.bytes.Bytes;
+import io.ringhold.json.JsonText;
+import io.ringhold.server.node.NodeHolder;
+import io.ringhold.server.request.Entry;
+import io.ringhold.server.request.RangeStep;
+import io.ringhold.server.request.Requests;
+import io.ringhold.server.request.Result;
+import io.ringhold.server.request.Scan;
+import io.ringhold.server.request.Write;
+import io.ringhold.server.shard.RequestIdentity;
+import io.ringhold.server.time.Deadline;
+import io.ringhold.server.time.Time;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/// Reads or deletes a list of keys, and counts or deletes a range.
+record ManyKeysEndpoints(NodeHolder nodes) {
+  /// As long as one call of a statement.
+  private static final Duration WALK = Duration.ofSeconds(2);
+
+  Reply get(Request request) {
+    List<Bytes> keys = keys(request);
+    List<Entry.Found> answers =
+        nodes
+            .requests()
+            .getMany(request.caller(), request.keyspace(), keys, request.level())
+            .orThrow();
+    List<Object> entries = answers.stream().map(ManyKeysEndpoints::json).toList();
+    return Reply.json(Map.of("entries", entries, "complete", entries.size() == keys.size()));
+  }
+
+  private static Object json(Entry.Found found) {
+    return found.entry() instanceof Entry entry ? Entries.of(entry, false) : JsonText.of(null);
+  }
+
+  Reply delete(Request request) {
+    request.refuse("A batch takes conditions", "If-Match", "If-None-Match");
+    Requests requests = nodes.requests();
+    RequestIdentity identity = request.identity(requests.nowMs().getAsLong());
+    Write.Done done =
+        requests
+            .deleteMany(
+                request.caller(), request.keyspace(), keys(request), request.condition(), identity)
+            .orThrow();
+    List<String> receipts = done.receipts().stream().map(Reply::text).toList();
+    return Reply.json(
+        Map.of("existed", done.eachExisted(), "versions", done.versions(), "receipts", receipts));
+  }
+
+  private static List<Bytes> keys(Request request) {
+    return Fields.of(request.json(), "the body", "keys", "keys_base64").listOfBytes("keys");
+  }
+
+  Reply count(Request request) {
+    Requests requests = nodes.requests();
+    Scan.Options range = RangeEndpoint.options(request, 0);
+    return walk(
+        "count",
+        range.start(),
+        from ->
+            requests.count(request.caller(), range.keyspace(), from, range.end(), range.level()));
+  }
+
+  Reply deleteRange(Request request) {
+    request.refuse(
+        "A retry deletes the keys that are in the range then",
+        "Idempotency-Key",
+        "If-Match",
+        "If-None-Match");
+    // A variable that a script has not set, or a cursor alone, must not widen the range.
+    List<Bytes> bounds =
+        Stream.of("prefix", "from", "to").filter(request::isGiven).map(request::bytes).toList();
+    boolean all = request.flag("all");
+    if (bounds.contains(Bytes.EMPTY) || (bounds.isEmpty() && !all)) {
+      throw Problems.invalid(
+          "give prefix, from or to, and none of them empty; nothing was deleted. To delete every key, give only all=true");
+    }
+    Requests requests = nodes.requests();
+    Scan.Options range = RangeEndpoint.options(request, 0);
+    return walk(
+        "deleted",
+        range.start(),
+        from -> requests.deleteRange(request.caller(), range.keyspace(), from, range.end(), all));
+  }
+
+  private Reply walk(String member, Bytes start, Function<Bytes, Result<RangeStep>> from) {
+    Time time = nodes.requests().time();
+    Deadline end = time.after(WALK);
+    RangeStep done = RangeSteps.walk(start, from, () -> time.until(end) > 0);
+    return Reply.page(
+        Map.of(member, done.keys()),
+        done.resume() instanceof Bytes resume ? RangeEndpoint.cursorAt(resume) : "");
+  }
+}
