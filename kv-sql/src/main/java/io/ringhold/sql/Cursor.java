@@ -11,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.zip.CRC32;
 
 /// Where a statement goes on. It holds all that is needed, so any node can continue, and no node
 /// keeps anything. It gives no rights: each call checks them again.
@@ -43,11 +44,12 @@ record Cursor(Bytes position, long returned, List<List<Value>> kept, long missin
   }
 
   private static int fingerprint(Sql.Call call) {
-    int hash = call.statement().hashCode();
+    var parameters = new CRC32();
     for (Value parameter : call.parameters()) {
-      hash = 31 * hash + parameter.json().toString().hashCode();
+      parameters.update(parameter.json().bytes().array());
+      parameters.update(',');
     }
-    return hash;
+    return call.statement().hashCode() ^ (int) parameters.getValue();
   }
 
   private static void write(Bytes bytes, DataOutputStream out) throws IOException {

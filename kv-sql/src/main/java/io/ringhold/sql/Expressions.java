@@ -188,11 +188,14 @@ final class Expressions {
   }
 
   /// Brings a condition on the key into the form that [KeyRanges] looks for.
-  private static Expr binary(Operator operator, Expr left, Expr right) {
+  private Expr binary(Operator operator, Expr left, Expr right) {
+    // A constant text is compared with the bytes of an integer key. Programs whose statements have
+    // no parameters may rely on a joined text not being one.
+    boolean joins = operator == Operator.CONCAT && !parameters.isEmpty();
     Operator mirrored = operator.mirrored();
     if (left instanceof Expr.Constant(var a)
         && right instanceof Expr.Constant(var b)
-        && (a.isNumber() || operator == Operator.CONCAT)) {
+        && (a.isNumber() || joins)) {
       return new Expr.Constant(operator.apply(a, b));
     }
     if (left instanceof Expr.Constant && right == Expr.Column.KEY && mirrored != null) {

@@ -77,6 +77,12 @@ class ParametersTest {
   }
 
   @Test
+  void aJoinedTextWithoutParametersSparesIntegerKeys() throws Exception {
+    store.run("INSERT INTO t (key, n) VALUES (12, 4)");
+    assertThat(store.run("DELETE FROM t WHERE key >= 'b/' || '1'")).isEqualTo("1");
+  }
+
+  @Test
   void parametersHaveALimit() throws Exception {
     String largest = "x".repeat(256 << 10);
     String upsert = "UPSERT INTO t VALUES ('k', ?)";
@@ -87,12 +93,13 @@ class ParametersTest {
 
   @Test
   void aCursorWorksOnlyWithItsParameters() throws Exception {
-    String sum = "SELECT SUM(?) FROM t";
-    var first = new Sql.Call(sum, List.of(values("[1]")), "");
+    String sum = "SELECT SUM(?) FROM t WHERE n < ?";
+    var first = new Sql.Call(sum, List.of(values("[1, 40]")), "");
     String cursor = Sql.run(first, _ -> store, new Budget(1)).cursor();
     assertThat(Sql.run(new Sql.Call(sum, first.parameters(), cursor), _ -> store).rows())
         .containsExactly(List.of(values("[3]")));
-    assertThatThrownBy(() -> Sql.run(new Sql.Call(sum, List.of(values("[2]")), cursor), _ -> store))
+    assertThatThrownBy(
+            () -> Sql.run(new Sql.Call(sum, List.of(values("[2, 30]")), cursor), _ -> store))
         .hasMessageContaining("does not belong");
   }
 
