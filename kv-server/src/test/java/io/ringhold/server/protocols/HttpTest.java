@@ -446,6 +446,8 @@ class HttpTest extends OnSecureNode {
       strings = {
         "DELETE kv/range",
         "DELETE kv/range?prefix=",
+        "DELETE kv/range?keyspace=&all=true",
+        "POST keys/delete?keyspace= {\"keys\": [\"k\"]}",
         "DELETE kv/range?from=a&to=",
         "DELETE kv/range?cursor=YQ",
         "POST keys/delete {\"keys\": [\"k\", 1]}",

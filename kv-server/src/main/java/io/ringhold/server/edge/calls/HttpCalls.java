@@ -52,7 +52,7 @@ public class HttpCalls {
     CallMemory memory = limits.newMemory();
     Context context = memory.filterContext(overload.limited(method.getFullMethodName(), caller));
     context.addListener(_ -> abort.run(), Runnable::run);
-    return new Call(method, context, memory, times, audit, System.nanoTime());
+    return new Call(method, context.withCancellation(), memory, times, audit, System.nanoTime());
   }
 
   public interface Body {
@@ -61,7 +61,7 @@ public class HttpCalls {
 
   public record Call(
       MethodDescriptor<?, ?> method,
-      Context context,
+      Context.CancellableContext context,
       CallMemory memory,
       OperationTimes times,
       AuditLog audit,
@@ -103,6 +103,14 @@ public class HttpCalls {
       } else if (Need.of(name) == Need.ADMIN && !Login.caller().equals(Identity.EVERYBODY)) {
         audit.done(Login.caller(), name, path, error == null ? "OK" : error.facts().kind().name());
       }
+    }
+
+    /// The connection has closed. Other writes go on, but nobody would release a lease.
+    public void abandon() {
+      if (method.equals(KvGrpc.getAcquireLeaseMethod())) {
+        context.cancel(null);
+      }
+      close();
     }
 
     /// The client has the reply, or is gone.

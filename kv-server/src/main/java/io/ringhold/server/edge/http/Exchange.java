@@ -45,7 +45,7 @@ final class Exchange {
   void begin(Endpoint endpoint, HttpCalls.Call call) {
     this.endpoint = endpoint;
     this.call = call;
-    response.closeHandler(_ -> call.close());
+    response.closeHandler(_ -> call.abandon());
     // Netty has checked that it is a number.
     long announced = Long.parseLong(requireNonNullElse(http.getHeader("Content-Length"), "0"));
     if (announced > BODY_BYTES_MAX) {

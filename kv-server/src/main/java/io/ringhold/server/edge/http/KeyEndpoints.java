@@ -85,13 +85,7 @@ record KeyEndpoints(NodeHolder nodes, SiblingEndpoints siblings) {
   }
 
   Reply put(Request request) throws InterruptedException {
-    Bytes value = request.body();
-    if (request.header("Content-Type").startsWith(Reply.JSON)) {
-      value = JsonBody.inUtf8(value);
-      var _ = JsonText.parse(value);
-    }
-    request.refuse(
-        "Send the whole value as it shall be stored", "Content-Encoding", "Content-Range");
+    Bytes value = request.value();
     if (siblings.takes(request)) {
       return siblings.put(request, value);
     }

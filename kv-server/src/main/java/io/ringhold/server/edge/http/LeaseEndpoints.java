@@ -17,7 +17,7 @@ record LeaseEndpoints(NodeHolder nodes) {
       throw Problems.invalid("a lease needs a time to live, such as ttl=15s");
     }
     var acquire = new Condition.Acquire(request.millis("ttl"));
-    Write write = write(request, new Operation.Put(request.key(), request.body(), acquire));
+    Write write = write(request, new Operation.Put(request.key(), request.value(), acquire));
     return switch (nodes.requests().acquireLease(request.caller(), write, request.millis("wait"))) {
       case Result.Done<Write.Done>(var done) -> reply(done.versions().getFirst(), done);
       case Result.Failed<Write.Done>(var why) ->

@@ -39,6 +39,7 @@ record ManyKeysEndpoints(NodeHolder nodes) {
   }
 
   Reply delete(Request request) {
+    refuseEmptyKeyspace(request);
     request.refuse("A batch takes conditions", "If-Match", "If-None-Match");
     Requests requests = nodes.requests();
     RequestIdentity identity = request.identity(requests.nowMs().getAsLong());
@@ -72,6 +73,7 @@ record ManyKeysEndpoints(NodeHolder nodes) {
         "Idempotency-Key",
         "If-Match",
         "If-None-Match");
+    refuseEmptyKeyspace(request);
     // A variable that a script has not set, or a cursor alone, must not widen the range.
     List<Bytes> bounds =
         Stream.of("prefix", "from", "to").filter(request::isGiven).map(request::bytes).toList();
@@ -86,6 +88,13 @@ record ManyKeysEndpoints(NodeHolder nodes) {
         "deleted",
         range.start(),
         from -> requests.deleteRange(request.caller(), range.keyspace(), from, range.end(), all));
+  }
+
+  /// A variable that a script has not set must not stand for the default keyspace.
+  private static void refuseEmptyKeyspace(Request request) {
+    if (request.isGiven("keyspace") && request.keyspace().isEmpty()) {
+      throw Problems.invalid("keyspace is empty; nothing was deleted. Name one, or leave it out");
+    }
   }
 
   private Reply walk(String member, Bytes start, Function<Bytes, Result<RangeStep>> from) {

@@ -78,6 +78,17 @@ final class Request {
     return body;
   }
 
+  /// The body, as it shall be stored.
+  Bytes value() {
+    Bytes value = body;
+    if (header("Content-Type").startsWith(Reply.JSON)) {
+      value = JsonBody.inUtf8(value);
+      var _ = JsonText.parse(value);
+    }
+    refuse("Send the whole value as it shall be stored", "Content-Encoding", "Content-Range");
+    return value;
+  }
+
   JsonText json() {
     return JsonText.parse(JsonBody.inUtf8(body));
   }
