@@ -35,6 +35,10 @@ final class Diagnosis {
   static Failure of(Exception thrown, boolean sent, String address) {
     var status = Status.fromThrowable(thrown);
     var error = ServerError.of(thrown);
+    // So an older node says UNIMPLEMENTED of one request in a pipeline.
+    if (error != null && error.info().getReason().equals("UNKNOWN_REQUEST")) {
+      return byTransport(Status.UNIMPLEMENTED, thrown, sent, address);
+    }
     return error == null
         ? byTransport(status, thrown, sent, address)
         : byServer(status, error, thrown);
