@@ -175,7 +175,7 @@ public record AvailableKeys(
         List<Bytes> others = values.subList(1, values.size());
         rows.add(
             new Answer.Row(
-                keyspace.storageKey(key), values.getFirst(), 0, Versioned.NEVER, false, others));
+                keyspace.storageKey(key), values.getFirst(), 0, Versioned.NEVER, false, others, 0));
       }
     }
   }

@@ -37,14 +37,36 @@ public final class Gate {
   /// @param answerBytes are charged afterwards
   <T> T pass(Identity who, Use use, long bytes, Attempt<T> work, ToLongFunction<T> answerBytes) {
     enter(who, use);
-    return serve(who, use, bytes, work, answerBytes);
+    T answer = count(who, List.of(use), () -> bytes, work).orThrow();
+    chargeBytes(who, () -> answerBytes.applyAsLong(answer));
+    return answer;
   }
 
-  /// The same for what was permitted and admitted.
-  <T> T serve(Identity who, Use use, long bytes, Attempt<T> work, ToLongFunction<T> answerBytes) {
-    T answer = count(who, List.of(use), () -> bytes, work).orThrow();
-    usage.charge(who, 0, () -> answerBytes.applyAsLong(answer));
-    return answer;
+  /// For reads of which only the first ones are answered. The caller asks again for the others, and
+  /// pays for them then. A failure costs one operation, and is logged for every key.
+  <T> List<T> passFirst(
+      Identity who, List<Use> uses, Attempt<List<T>> work, ToLongFunction<T> answerBytes) {
+    permit(who, uses);
+    admit(who);
+    usage.charge(who, 1, () -> 0);
+    Result<List<T>> result = Result.of(work);
+    List<Use> ended =
+        result instanceof Result.Done<List<T>>(var answers)
+            ? uses.subList(0, answers.size())
+            : uses;
+    log(who, ended, result);
+    List<T> answers = result.orThrow();
+    usage.charge(
+        who,
+        Math.max(0, answers.size() - 1),
+        () ->
+            ended.stream().mapToLong(use -> Keyspace.userKey(use.key()).length()).sum()
+                + answers.stream().mapToLong(answerBytes).sum());
+    return answers;
+  }
+
+  void chargeBytes(Identity who, LongSupplier bytes) {
+    usage.charge(who, 0, bytes);
   }
 
   void enter(Identity who, Use use) {
@@ -112,9 +134,7 @@ public final class Gate {
       result = Result.of(work);
       return result;
     } finally {
-      if (state.get().access().audits(who)) {
-        log(who, uses, words(result));
-      }
+      log(who, uses, result);
     }
   }
 
@@ -130,11 +150,14 @@ public final class Gate {
     };
   }
 
-  private void log(Identity who, List<Use> uses, String result) {
+  private void log(Identity who, List<Use> uses, @Nullable Result<?> result) {
+    if (!state.get().access().audits(who)) {
+      return;
+    }
     for (Use use : uses) {
       String keyspace = keyspace(use);
       if (state.get().access().audits(who, keyspace, use.userKeys())) {
-        audit.done(who, use.verb(), use.words() + " in " + keyspace, result);
+        audit.done(who, use.verb(), use.words() + " in " + keyspace, words(result));
       }
     }
   }

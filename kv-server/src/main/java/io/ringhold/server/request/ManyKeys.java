@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The verbs for lists and ranges of keys, made of gets, scans and batches (ADR 29).
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 record ManyKeys(Requests requests, Caller caller, String name) {
   private static final int ANSWER_BYTES = 2 << 20;
   private static final int GETS_AT_FIRST = 4;
-  private static final int GETS_AT_ONCE_MAX = 64;
+  private static final int GETS_AT_ONCE_MAX = 16;
   private static final int COUNTED_KEYS_MAX = 20_000;
   private static final Duration COUNTING_MAX = Duration.ofMillis(500);
 
@@ -30,18 +31,27 @@ record ManyKeys(Requests requests, Caller caller, String name) {
     Keyspace keyspace = keyspace();
     Limits.require("the request", keys.size(), Limits.BATCH_OPERATIONS_MAX, "keys");
     List<Use> uses = keys.stream().map(key -> Use.read(Limits.storageKey(keyspace, key))).toList();
-    requests.gate().permit(caller.who(), uses);
-    requests.admit(caller);
+    Attempt<List<Entry.Found>> read =
+        () -> caller.line().memory().answer(0, () -> readFirst(keyspace, keys, level));
+    return requests.gate().passFirst(caller.who(), uses, read, Entry.Found::bytes);
+  }
+
+  private List<Entry.Found> readFirst(
+      Keyspace keyspace, List<Bytes> keys, @Nullable ReadLevel level) throws InterruptedException {
+    Function<Bytes, Result<Entry.Found>> get =
+        key -> Result.of(() -> requests.strong().get(caller, keyspace, key, level));
     List<Entry.Found> answers = new ArrayList<>();
     long bytes = 0;
-    while (answers.size() < uses.size()) {
+    while (answers.size() < keys.size()) {
       // More at once as the values prove small, so that little is read in vain.
       int next = answers.size();
-      int end = Math.min(uses.size(), next + Math.clamp(next, GETS_AT_FIRST, GETS_AT_ONCE_MAX));
-      for (var result :
-          caller.sideBySide(uses.subList(next, end), use -> get(keyspace, use, level))) {
+      int end = Math.min(keys.size(), next + Math.clamp(next, GETS_AT_FIRST, GETS_AT_ONCE_MAX));
+      for (var result : caller.sideBySide(keys.subList(next, end), get)) {
         Entry.Found found = result.orThrow();
-        bytes += keys.get(answers.size()).length() + found.bytes();
+        long foundBytes = keys.get(answers.size()).length() + found.bytes();
+        // On this thread: without room, the whole answer is given up.
+        caller.line().memory().grows(foundBytes);
+        bytes += foundBytes;
         answers.add(found);
         if (bytes >= ANSWER_BYTES) {
           return answers;
@@ -49,14 +59,6 @@ record ManyKeys(Requests requests, Caller caller, String name) {
       }
     }
     return answers;
-  }
-
-  private Result<Entry.Found> get(Keyspace keyspace, Use use, @Nullable ReadLevel level) {
-    Bytes key = Keyspace.userKey(use.key());
-    Attempt<Entry.Found> get = () -> requests.strong().get(caller, keyspace, key, level);
-    Attempt<Entry.Found> counted = Requests.withinMemory(caller, key, get, Entry.Found::bytes);
-    return Result.of(
-        () -> requests.gate().serve(caller.who(), use, key.length(), counted, Entry.Found::bytes));
   }
 
   Write.Done delete(List<Bytes> keys, Condition condition, @Nullable RequestIdentity identity)

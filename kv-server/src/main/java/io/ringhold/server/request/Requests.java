@@ -60,12 +60,6 @@ public record Requests(
   private <T> T read(
       Caller caller, Keyspace keyspace, Bytes key, Attempt<T> read, ToLongFunction<T> bytes) {
     Use use = Use.read(Limits.storageKey(keyspace, key));
-    return gate.pass(
-        caller.who(), use, key.length(), withinMemory(caller, key, read, bytes), bytes);
-  }
-
-  static <T> Attempt<T> withinMemory(
-      Caller caller, Bytes key, Attempt<T> read, ToLongFunction<T> bytes) {
     Memory memory = caller.line().memory();
     Attempt<T> counted =
         () -> {
@@ -73,7 +67,7 @@ public record Requests(
           memory.grows(key.length() + bytes.applyAsLong(found));
           return found;
         };
-    return () -> memory.answer(0, counted);
+    return gate.pass(caller.who(), use, key.length(), () -> memory.answer(0, counted), bytes);
   }
 
   /// Its result may come on any thread, also before this returns. An adapter that answers in a
@@ -151,7 +145,14 @@ public record Requests(
   private Result<Write.Done> charge(
       Caller caller, Command.Write command, Attempt<Outcome.Written> work) {
     LongSupplier bytes = () -> command.operations().stream().mapToLong(Limits::bytes).sum();
-    return gate.count(caller.who(), Use.of(command), bytes, () -> Write.Done.of(work.make()));
+    Result<Write.Done> result =
+        gate.count(caller.who(), Use.of(command), bytes, () -> Write.Done.of(work.make()));
+    // Only the shard knows how long the value is that it has written again.
+    if (command.operations().getFirst() instanceof Operation.Edit(var _, Rewrite.Ttl _, var _)
+        && result instanceof Result.Done<Write.Done>(var done)) {
+      gate.chargeBytes(caller.who(), done::number);
+    }
+    return result;
   }
 
   /// @param write one put, under [Condition.Acquire]

@@ -27,7 +27,7 @@ public record Write(
 
   /// @param receipts one for each shard
   /// @param eachExisted for each operation that is a delete, whether its key did
-  /// @param number the result of an increment
+  /// @param number of an edit, see [Rewrite.Stored]
   public record Done(
       List<Long> versions, List<Receipt> receipts, List<Boolean> eachExisted, long number) {
     public static Done of(Outcome.Written written) {

@@ -37,6 +37,9 @@ public final class ScatterScan {
   private static final int ROWS_PER_ASK_MIN = 16;
   private static final int BYTES_PER_ASK = 256 * 1024;
 
+  /// Values that a page leaves out were read all the same, and a range delete reads them again.
+  private static final int OMITTED_BYTES_PER_PAGE = 16 << 20;
+
   /// Of a row itself, beside its key and value.
   private static final int ROW_BYTES = 100;
 
@@ -138,16 +141,21 @@ public final class ScatterScan {
     List<Answer.Row> merged = new ArrayList<>();
     List<Receipt> receipts = new ArrayList<>();
     long mergedBytes = 0;
+    long omittedBytes = 0;
+    boolean hasRoom = true;
     int perAsk = rowsPerAsk(rows);
     fill(perAsk, receipts);
     PriorityQueue<Part> heads = new PriorityQueue<>(byNextKey);
     parts.stream().filter(part -> !part.rows.isEmpty()).forEach(heads::add);
-    while (merged.size() < rows && mergedBytes < bytes && !heads.isEmpty()) {
+    while (hasRoom && !heads.isEmpty()) {
       Part part = heads.remove();
       Answer.Row row = part.rows.removeFirst();
       merged.add(row);
       mergedBytes += row.bytes();
-      if (part.mustAsk() && merged.size() < rows && mergedBytes < bytes) {
+      omittedBytes += row.omittedBytes();
+      hasRoom =
+          merged.size() < rows && mergedBytes < bytes && omittedBytes < OMITTED_BYTES_PER_PAGE;
+      if (part.mustAsk() && hasRoom) {
         take(part, read(part, perAsk), receipts);
       }
       if (!part.rows.isEmpty()) {

@@ -20,19 +20,22 @@ public sealed interface Answer {
   /// @param expiresAtMs [Versioned#NEVER] when it does not
   /// @param leased the key is a lease, or is attached to one
   /// @param siblings the other values of a key of an AVAILABLE keyspace
+  /// @param omittedBytes of values that were read, but left out
   record Row(
       Bytes key,
       Bytes value,
       long version,
       long expiresAtMs,
       boolean leased,
-      List<Bytes> siblings) {
+      List<Bytes> siblings,
+      long omittedBytes) {
     public Row(Bytes key, Bytes value, long version, long expiresAtMs, boolean leased) {
-      this(key, value, version, expiresAtMs, leased, List.of());
+      this(key, value, version, expiresAtMs, leased, List.of(), 0);
     }
 
     public Row withoutValues() {
-      return new Row(key, Bytes.EMPTY, version, expiresAtMs, leased);
+      long omitted = omittedBytes + bytes() - key.length();
+      return new Row(key, Bytes.EMPTY, version, expiresAtMs, leased, List.of(), omitted);
     }
 
     /// Of its key and all its values.

@@ -7,7 +7,7 @@ public sealed interface Outcome {
   /// @param firstVersion version of the first operation; each following one has one more
   /// @param existed for each operation, whether its key had a value before; false for an
   ///   unconditional put, which does not look
-  /// @param number the result of an increment; otherwise 0
+  /// @param number of an edit, see [Rewrite.Stored]; otherwise 0
   record Written(Receipt receipt, long firstVersion, List<Boolean> existed, long number)
       implements Outcome {
     public Written(Receipt receipt, long firstVersion, List<Boolean> existed) {

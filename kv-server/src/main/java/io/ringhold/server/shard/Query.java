@@ -14,7 +14,8 @@ public sealed interface Query {
   ///
   /// @param arc of the shard, as whoever asks knows it. Other keys are left out; when the shard has
   ///   less than that, the page is refused
-  /// @param keysOnly the values are left empty
+  /// @param keysOnly the values are left empty. They are still read, so large ones end the page
+  ///   early
   record Scan(KeyRange range, Direction direction, int rows, int bytes, Arc arc, boolean keysOnly)
       implements Query {
     public Scan(KeyRange range, Direction direction, int rows, int bytes, Arc arc) {

@@ -16,7 +16,8 @@ public sealed interface Rewrite {
 
   sealed interface Effect {}
 
-  /// @param number the result of an increment; otherwise 0
+  /// @param number the result of an increment, or the length of the value that [Ttl] has copied;
+  ///   otherwise 0
   record Stored(Bytes value, long expiresAtMs, long number) implements Effect {}
 
   /// @param cause a constant of [Outcome.ConditionFailed]
@@ -60,7 +61,7 @@ public sealed interface Rewrite {
     public Effect applyTo(@Nullable Versioned current, long nowMs) {
       return current == null
           ? new Impossible(Outcome.ConditionFailed.NO_SUCH_KEY)
-          : new Stored(current.value(), expiry(ttlMs, nowMs), 0);
+          : new Stored(current.value(), expiry(ttlMs, nowMs), current.value().length());
     }
   }
 

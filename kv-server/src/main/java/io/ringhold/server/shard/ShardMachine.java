@@ -22,6 +22,12 @@ public final class ShardMachine {
   /// A small log entry could otherwise copy gigabytes of values into the memtable.
   private static final int EDITED_BYTES_PER_ENTRY = 8 << 20;
 
+  /// Results up to this size are never refused, so that large edits do not hold up counters.
+  private static final int SMALL_EDIT_BYTES = 256;
+
+  /// Small, because a scan asks all shards at once.
+  private static final int OMITTED_BYTES_PER_PAGE = 1 << 20;
+
   private final int shard;
   private final Shard store;
   private final Sessions sessions;
@@ -243,15 +249,16 @@ public final class ShardMachine {
           batch.delete(key);
           deletedBytes.addAndGet(current == null ? 0 : key.length() + current.value().length());
         }
-        case Operation.Edit _ when editedBytesInEntry >= EDITED_BYTES_PER_ENTRY -> {
-          return new Outcome.Refused(tooManyEdits());
-        }
         case Operation.Edit edit -> {
           switch (effect(edit, current, nowMs)) {
             case Rewrite.Impossible(var cause) -> {
               return new Outcome.ConditionFailed(receipt, i, cause);
             }
             case Rewrite.Stored stored -> {
+              if (editedBytesInEntry >= EDITED_BYTES_PER_ENTRY
+                  && stored.value().length() > SMALL_EDIT_BYTES) {
+                return new Outcome.Refused(tooManyEdits());
+              }
               batch.put(edit.key(), stored.value(), stored.expiresAtMs());
               editedBytesInEntry += stored.value().length();
               number = stored.number();
@@ -324,6 +331,7 @@ public final class ShardMachine {
   private Answer scan(Query.Scan scan) {
     List<Answer.Row> rows = new ArrayList<>();
     long bytes = 0;
+    long omittedBytes = 0;
     Snapshot snapshot;
     Set<Bytes> leased;
     // Between two entries: else a lease that has just ended would look like a key that stays.
@@ -336,16 +344,21 @@ public final class ShardMachine {
             snapshot.scan(scan.range(), scan.direction(), snapshot.position().timestampMs())) {
       Receipt receipt = receipt(snapshot.position());
       boolean more = cursor.next();
-      while (more && rows.size() < scan.rows() && bytes < scan.bytes()) {
+      while (more
+          && rows.size() < scan.rows()
+          && bytes < scan.bytes()
+          && omittedBytes < OMITTED_BYTES_PER_PAGE) {
         if (StorageKeys.isIn(scan.arc(), cursor.key())) {
-          rows.add(
+          var row =
               new Answer.Row(
                   cursor.key(),
-                  scan.keysOnly() ? Bytes.EMPTY : cursor.value(),
+                  cursor.value(),
                   cursor.version(),
                   cursor.expiresAtMs(),
-                  leased.contains(cursor.key())));
+                  leased.contains(cursor.key()));
+          rows.add(scan.keysOnly() ? row.withoutValues() : row);
           bytes += rows.getLast().bytes();
+          omittedBytes += rows.getLast().omittedBytes();
         }
         more = cursor.next();
       }

@@ -10,6 +10,8 @@ import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.storage.Direction;
+import java.util.List;
+import java.util.stream.IntStream;
 
 /// One node's question to another for a page of one shard, and the page. All keys are storage keys.
 public final class ShardPages {
@@ -49,6 +51,7 @@ public final class ShardPages {
             .setMore(page.more());
     for (Answer.Row row : page.rows()) {
       response
+          .addOmittedBytes(row.omittedBytes())
           .addEntriesBuilder()
           .setKey(Responses.wrap(row.key()))
           .setValue(Responses.wrap(row.value()))
@@ -62,16 +65,19 @@ public final class ShardPages {
   public static Answer.Page page(ScanShardResponse response) {
     return new Answer.Page(
         Responses.receipt(response.getReceipt()),
-        response.getEntriesList().stream().map(ShardPages::row).toList(),
+        IntStream.range(0, response.getEntriesCount()).mapToObj(i -> row(response, i)).toList(),
         response.getMore());
   }
 
-  private static Answer.Row row(Entry entry) {
+  private static Answer.Row row(ScanShardResponse response, int i) {
+    Entry entry = response.getEntries(i);
     return new Answer.Row(
         RequestReader.bytes(entry.getKey()),
         RequestReader.bytes(entry.getValue()),
         entry.getVersion(),
         Responses.expiresAtMs(entry.getExpiresAtMs()),
-        entry.getLeased());
+        entry.getLeased(),
+        List.of(),
+        i < response.getOmittedBytesCount() ? response.getOmittedBytes(i) : 0);
   }
 }

@@ -2,6 +2,7 @@ package io.ringhold.server.protocols;
 
 import static io.ringhold.server.protocols.Node.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.common.collect.Lists;
@@ -11,6 +12,10 @@ import io.ringhold.api.v1.DeleteRangeRequest;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.api.v1.RangeStep;
 import io.ringhold.api.v1.ScanRequest;
+import io.ringhold.bytes.Bytes;
+import io.ringhold.client.Access.Grant;
+import io.ringhold.client.Access.Permission;
+import io.ringhold.client.Access.Quota;
 import io.ringhold.client.Condition;
 import io.ringhold.client.KvException;
 import io.ringhold.client.Operation;
@@ -18,6 +23,12 @@ import io.ringhold.client.ReadLevel;
 import io.ringhold.client.ScanRange;
 import io.ringhold.client.Scope;
 import io.ringhold.client.Watch;
+import io.ringhold.server.access.Identity;
+import io.ringhold.server.edge.load.WithCallMemory;
+import io.ringhold.server.node.NodeHolder;
+import io.ringhold.server.request.Caller;
+import io.ringhold.server.request.PatientLine;
+import jakarta.inject.Inject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +40,8 @@ import org.junit.jupiter.api.Test;
 @QuarkusTest
 class KeyVerbsTest extends OnSecureNode {
   private static final Duration HOUR = Duration.ofHours(1);
+
+  @Inject NodeHolder nodes;
 
   @Test
   void aPrefixIsCountedAndDeletedLiterallyAndInSteps() {
@@ -90,6 +103,57 @@ class KeyVerbsTest extends OnSecureNode {
   }
 
   @Test
+  void largeValuesShortenThePagesOfKeysAndTheStepsOfADelete() {
+    fill("{large}/", 20, 1 << 20);
+    try (var scan = node.admin.scanKeys("", prefix("{large}/"))) {
+      // There is a receipt for each time that the shard was asked.
+      assertThat(scan.nextPage()).extracting(page -> page.receipts().size()).isEqualTo(16);
+    }
+    assertThat(node.admin.count("", prefix("{large}/"))).isEqualTo(20);
+    List<Long> deleted = new ArrayList<>();
+    node.admin.deleteRange("", prefix("{large}/"), deleted::add);
+    assertThat(deleted).containsExactly(16L, 20L);
+  }
+
+  @Test
+  void settingATimeToLiveCostsTheWholeValue() throws Exception {
+    fill("order:copied/", 1, 1 << 20);
+    node.user("prolongs", Node.inside(Permission.READ), Node.inside(Permission.WRITE));
+    node.limit("prolongs", new Quota(0, 100));
+    String edit = "key: 'order:copied/0' ttl_ms: 0";
+    assertThat(Requests.call(node, "prolongs", "Edit", edit)).isEqualTo(Requests.OK);
+    assertThat(Requests.call(node, "prolongs", "Edit", edit)).isEqualTo("QUOTA_EXCEEDED");
+    node.admin.deleteRange("", prefix("order:copied/"));
+  }
+
+  @Test
+  void ofManyKeysOnlyTheAnsweredOnesAreChargedAndLogged() {
+    List<Bytes> keys = fill("paid/", 4, 1 << 20);
+    node.user(
+        "pays",
+        new Grant(Permission.READ, "*", ScanRange.all()),
+        new Grant(Permission.AUDIT, "*", ScanRange.all()));
+    node.limit("pays", new Quota(3, 3 << 20));
+    var caller = new Caller(Identity.user("pays"), false, new PatientLine());
+
+    assertThat(nodes.requests().getMany(caller, "", keys, null).orThrow()).hasSize(2);
+
+    assertThatCode(() -> nodes.requests().admit(caller)).doesNotThrowAnyException();
+    assertThat(log.audited("'paid/")).hasSize(2);
+  }
+
+  @Test
+  void manyKeysThatHadToWaitForMemoryAreAllCounted() {
+    List<Bytes> keys = fill("held/", 15, 100_000);
+    var call = WithCallMemory.oneCall(2 << 20);
+    var caller = new Caller(Identity.NODE, false, new PatientLine(call.memory()));
+
+    assertThat(nodes.requests().getMany(caller, "", keys, null).orThrow()).hasSize(15);
+
+    assertThat(call.taken().getAsLong()).isBetween(1_500_000L, 1_510_000L);
+  }
+
+  @Test
   void aDeleteThatLosesItsLeaseStopsAndSaysHowFarItGot() {
     fill("{sweep}/", 1_001);
     try (var lease = node.admin.acquire("", "sweep", bytes("me"), HOUR)) {
@@ -142,6 +206,12 @@ class KeyVerbsTest extends OnSecureNode {
 
   private static ScanRange prefix(String prefix) {
     return ScanRange.prefix(bytes(prefix));
+  }
+
+  private List<Bytes> fill(String prefix, int count, int valueBytes) {
+    List<Bytes> keys = IntStream.range(0, count).mapToObj(i -> Bytes.utf8(prefix + i)).toList();
+    keys.forEach(key -> node.admin.put("", key.array(), new byte[valueBytes], Condition.NONE));
+    return keys;
   }
 
   private List<byte[]> fill(String prefix, int count) {

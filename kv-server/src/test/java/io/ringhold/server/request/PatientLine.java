@@ -1,11 +1,16 @@
 package io.ringhold.server.request;
 
+import io.ringhold.server.edge.load.WithCallMemory;
 import io.ringhold.server.failure.Attempt;
 import io.ringhold.server.time.Deadline;
 import java.time.Duration;
 
-/// A caller that waits a minute for each answer, and whose requests need no memory.
-public record PatientLine() implements Line {
+/// A caller that waits a minute for each answer.
+public record PatientLine(Memory memory) implements Line {
+  public PatientLine() {
+    this(WithCallMemory.oneCall().memory());
+  }
+
   @Override
   public Deadline deadline() {
     return Deadline.in(Duration.ofMinutes(1));
@@ -19,10 +24,5 @@ public record PatientLine() implements Line {
   @Override
   public <T> T within(Attempt<T> work) throws InterruptedException {
     return work.make();
-  }
-
-  @Override
-  public Memory memory() {
-    throw new UnsupportedOperationException();
   }
 }

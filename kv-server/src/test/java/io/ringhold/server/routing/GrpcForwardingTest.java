@@ -264,7 +264,7 @@ class GrpcForwardingTest {
             RECEIPT,
             List.of(
                 new Answer.Row(KEY, Bytes.utf8("v"), 4, Versioned.NEVER, false),
-                new Answer.Row(KEY, KEY, 5, 99, false)),
+                new Answer.Row(KEY, KEY, 5, 99, false).withoutValues()),
             true);
     for (KeyRange range : List.of(KEYSPACE.range(), new KeyRange(KEY, null))) {
       for (Direction direction : Direction.values()) {

@@ -15,6 +15,7 @@ import io.ringhold.storage.Versioned;
 import io.ringhold.storage.io.DiskFileSystem;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
@@ -154,6 +155,15 @@ class EditsTest {
         .filteredOn(Outcome.Refused.class::isInstance)
         .hasSize(12);
     assertThat(edit(new Rewrite.Ttl(0))).isInstanceOf(Outcome.Written.class);
+  }
+
+  @Test
+  void largeEditsDoNotHoldUpACounter() {
+    put("x".repeat(1 << 20));
+    var commands = new ArrayList<>(Collections.nCopies(9, command(new Rewrite.Ttl(0))));
+    commands.add(
+        new Command.Write(null, List.of(new Operation.Edit(Bytes.utf8("n"), ADD_ONE, NONE))));
+    assertThat(number(apply(commands).getLast())).isOne();
   }
 
   @Test

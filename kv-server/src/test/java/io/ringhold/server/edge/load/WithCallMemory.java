@@ -13,7 +13,11 @@ public final class WithCallMemory {
   public record OneCall(CallMemory memory, LongSupplier taken) {}
 
   public static OneCall oneCall() {
-    var budget = MemoryBudget.ofHeap(Timing.PRODUCTION);
+    return oneCall(MemoryBudget.ofHeap(Timing.PRODUCTION).limit());
+  }
+
+  public static OneCall oneCall(long limit) {
+    var budget = new MemoryBudget(limit, Timing.PRODUCTION.stallUnderPressure());
     return new OneCall(new CallMemory(budget), budget::taken);
   }
 
