@@ -32,7 +32,7 @@ final class Report {
 
   static String line(Row row) {
     var line =
-        new StringBuilder("%-8s%7d".formatted(row.cell().workload(), row.cell().outstanding()));
+        new StringBuilder("%-9s%6d".formatted(row.cell().workload(), row.cell().outstanding()));
     for (Figures figures : row.figures().values()) {
       line.append(
           String.format(

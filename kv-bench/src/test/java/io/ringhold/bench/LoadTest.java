@@ -51,6 +51,11 @@ class LoadTest {
     }
 
     @Override
+    public void increment(byte[] key) {
+      call("increment");
+    }
+
+    @Override
     public void close() {}
   }
 
