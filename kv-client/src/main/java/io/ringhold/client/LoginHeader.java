@@ -1,5 +1,7 @@
 package io.ringhold.client;
 
+import java.nio.file.Path;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.grpc.CallOptions;
@@ -20,6 +22,7 @@ final class LoginHeader implements ClientInterceptor {
   private static final Metadata.Key<String> AUTHORIZATION =
       Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
   private static final Duration READ_AGAIN = Duration.ofSeconds(10);
+  private static final int TOKEN_BYTES_MAX = 1 << 16;
 
   private final Login login;
   private volatile String value;
@@ -44,7 +47,22 @@ final class LoginHeader implements ClientInterceptor {
       var pair = password.user() + ":" + password.password();
       return "Basic " + Base64.getEncoder().encodeToString(pair.getBytes(UTF_8));
     }
-    return "Bearer " + Files.readString(((Login.TokenFile) login).file()).strip();
+    return "Bearer " + token(((Login.TokenFile) login).file());
+  }
+
+  /// A token is ASCII. So UTF-16 and UTF-32 add only zeros to it, and perhaps a byte order mark.
+  static String token(Path file) throws IOException {
+    String bytes;
+    try (var in = Files.newInputStream(file)) {
+      bytes = new String(in.readNBytes(TOKEN_BYTES_MAX + 1), ISO_8859_1);
+    }
+    String token =
+        bytes.replace("\0", "").replaceFirst("^(\\xef\\xbb\\xbf|\\xff\\xfe|\\xfe\\xff)", "").strip();
+    if (bytes.length() > TOKEN_BYTES_MAX || !token.matches("[ -~]*")) {
+      throw new IOException(
+          file + " is not one line of ASCII within 64 KiB; give a file with only the token");
+    }
+    return token;
   }
 
   private String value() {

@@ -50,6 +50,9 @@ final class Reading {
           }
         }
       }
+      if (records() + expired + notices.leased() == 0) {
+        notices.add("the file has no records; check the command that wrote it");
+      }
       return null;
     } catch (MalformedException e) {
       return in.malformed(source == null ? 0 : source.line(), e.what());

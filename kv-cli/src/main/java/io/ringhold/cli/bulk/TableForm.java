@@ -28,11 +28,7 @@ final class TableForm {
     members =
         columns.stream().map(String::strip).filter(name -> !name.equals("key")).distinct().toList();
     List<String> names = members.stream().map(name -> name.toLowerCase(Locale.ROOT)).toList();
-    boolean looksLikeRecords =
-        (names.contains("value") || names.contains("value_base64"))
-            && names.stream()
-                .allMatch(name -> RecordForm.MEMBERS.contains(name) || name.equals("version"));
-    if (looksLikeRecords || names.contains("key")) {
+    if (RecordForm.isHeader(names) || names.contains("key")) {
       throw Failure.usage(
           "kv load would take these --columns for whole keys or values, not for members; nothing was written; leave --columns out, or rename them with kv sql --format csv");
     }

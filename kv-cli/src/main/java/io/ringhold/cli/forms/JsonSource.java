@@ -79,7 +79,13 @@ final class JsonSource implements Source {
       return List.of();
     }
     return switch (form) {
-      case OWN -> renamed(OwnForm.parse(lower, clock.instant()));
+      case OWN -> {
+        List<Parsed> records = OwnForm.parse(lower, clock.instant());
+        if (lower.get("version") != null) {
+          notices.add("the member version is not stored; each key gets a new version");
+        }
+        yield renamed(records);
+      }
       case ETCD -> renamed(ForeignForm.etcd(lower, notices));
       case CONSUL -> renamed(ForeignForm.consul(lower, notices));
       case ROWS ->

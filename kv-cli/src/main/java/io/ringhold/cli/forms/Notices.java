@@ -10,7 +10,7 @@ public final class Notices {
   private final Map<String, String> byTopic = new LinkedHashMap<>();
   private long leased;
 
-  void add(String notice) {
+  public void add(String notice) {
     add(notice, notice);
   }
 

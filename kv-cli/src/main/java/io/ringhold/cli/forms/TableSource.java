@@ -48,17 +48,12 @@ final class TableSource implements Source {
             .filter(name -> !name.isEmpty())
             .map(name -> name.toLowerCase(Locale.ROOT))
             .toList();
-    boolean hasValue = names.contains("value") || names.contains("value_base64");
-    boolean allOurs =
-        Set.copyOf(names).size() == names.size()
-            && names.stream()
-                .allMatch(name -> RecordForm.MEMBERS.contains(name) || name.equals("version"));
-    hasRecords = rows.fitsRecords() && hasValue && allOurs;
+    hasRecords = rows.fitsRecords() && RecordForm.isHeader(names);
     if (hasRecords && names.contains("version")) {
       notices.add("the column version is not stored; each key gets a new version");
     }
     // Either a value beside unknown columns, or only keys, whose values an object would replace.
-    if (!rows.isAskedFor() && hasValue != allOurs) {
+    if (!rows.isAskedFor() && RecordForm.hasValue(names) != RecordForm.hasOnlyOurs(names)) {
       throw new MalformedException(
           "it has the columns %s, so the value is not clear; --value COLUMN stores one column, and --key key stores all as an object"
               .formatted(Names.list(header.names())));

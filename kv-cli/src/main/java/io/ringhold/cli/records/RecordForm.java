@@ -1,5 +1,6 @@
 package io.ringhold.cli.records;
 
+import java.util.Set;
 import io.ringhold.client.Condition;
 import io.ringhold.client.Operation;
 import io.ringhold.tooling.console.Utf8;
@@ -57,6 +58,20 @@ public final class RecordForm {
   }
 
   private RecordForm() {}
+
+  /// Whether a table with these columns, in lower case, has a record in each row.
+  public static boolean isHeader(List<String> names) {
+    return hasValue(names) && hasOnlyOurs(names);
+  }
+
+  public static boolean hasValue(List<String> names) {
+    return names.contains("value") || names.contains("value_base64");
+  }
+
+  public static boolean hasOnlyOurs(List<String> names) {
+    return Set.copyOf(names).size() == names.size()
+        && names.stream().allMatch(name -> MEMBERS.contains(name) || name.equals("version"));
+  }
 
   /// @param now when a time to live begins
   public static Parsed parse(Json.Struct record, Instant now) throws MalformedException {

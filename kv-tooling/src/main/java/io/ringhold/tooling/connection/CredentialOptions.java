@@ -106,7 +106,7 @@ public final class CredentialOptions {
     String name = user == null && tokenFile == null ? variable("RINGHOLD_USER") : user;
     if (name == null) {
       Path token = file(tokenFile, "RINGHOLD_TOKEN_FILE");
-      return token == null ? null : new Login.TokenFile(plain(token));
+      return token == null ? null : new Login.TokenFile(token);
     }
     Path file = file(passwordFile, "RINGHOLD_PASSWORD_FILE");
     String password = file == null ? variable("RINGHOLD_PASSWORD") : content(file);
@@ -119,7 +119,7 @@ public final class CredentialOptions {
 
   private static String content(Path file) {
     try {
-      return Encoding.text(bytes(file, "password")).strip();
+      return Encoding.text(bytes(file)).strip();
     } catch (CharacterCodingException _) {
       throw Failure.usage(
           "the password in "
@@ -128,25 +128,12 @@ public final class CredentialOptions {
     }
   }
 
-  /// The client reads a token by itself, again and again, and takes it as it is. A pipe can be read
-  /// only once.
-  private static Path plain(Path token) {
-    if (Files.isRegularFile(token)
-        && !Encoding.of(bytes(token, "token")).equals(new Encoding(UTF_8, 0))) {
-      throw Failure.usage(
-          "the token in "
-              + token
-              + " has a byte order mark or is UTF-16, so it was not sent; save the file as UTF-8 without the mark");
-    }
-    return token;
-  }
-
-  private static byte[] bytes(Path file, String secret) {
+  private static byte[] bytes(Path file) {
     try (var in = Files.newInputStream(file)) {
       byte[] bytes = in.readNBytes(SECRET_BYTES_MAX + 1);
       if (bytes.length > SECRET_BYTES_MAX) {
         throw Failure.usage(
-            "%s has more than 64 KiB; give a file with only the %s".formatted(file, secret));
+            file + " has more than 64 KiB; give a file with only the password");
       }
       return bytes;
     } catch (IOException e) {
@@ -154,7 +141,7 @@ public final class CredentialOptions {
           e instanceof FileSystemException known
               ? Failure.reason(known)
               : file + ": " + e.getMessage();
-      throw Failure.usage("the %s cannot be read: %s".formatted(secret, why));
+      throw Failure.usage("the password cannot be read: " + why);
     }
   }
 

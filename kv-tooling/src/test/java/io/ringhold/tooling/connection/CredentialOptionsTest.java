@@ -27,7 +27,7 @@ class CredentialOptionsTest {
         Files.writeString(
             directory.resolve("secret"), "\ufeffsésame\r\n", Charset.forName(charset));
     assertThat(login("ada", file)).isEqualTo(new Login.Password("ada", "sésame"));
-    assertThatThrownBy(() -> login("", file)).hasMessageContaining("has a byte order mark");
+    assertThat(login("", file)).isEqualTo(new Login.TokenFile(file));
   }
 
   @Test
