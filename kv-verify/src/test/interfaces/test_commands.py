@@ -1,4 +1,5 @@
 import json
+import re
 import signal
 from urllib.request import Request, urlopen
 
@@ -24,6 +25,14 @@ def test_a_watch_continues_after_ctrl_c_and_over_http(cluster):
     with urlopen(request) as events:
         [change] = next(json.loads(line[5:]) for line in events if line.startswith(b"data: [{"))
     assert (change["key"], change["deleted"]) == ("config/a", True)
+
+
+def test_a_counter_keeps_its_time_to_live_until_it_is_cleared(cluster):
+    script = ["INCRBY hits 5", "EXPIRE hits 9000", "DECR hits", "SET hits 7 KEEPTTL", "TTL hits", "PERSIST hits", "TTL hits", "INCR hits",
+              "del --prefix hit", "EXPIRE hits 1"]
+    result = cluster.attempt("kv", "\n".join(script))
+    assert re.fullmatch(r"5\nOK.*\n4\nOK.*\n2h.*\nOK.*\nnone\n8\ndeleted 1 key .*\n", result.stdout)
+    assert result.returncode == 1 and "not found: hits" in result.stderr
 
 
 def test_a_watch_begins_after_a_version(cluster):

@@ -16,13 +16,16 @@ import io.ringhold.cli.cluster.NodesCommand;
 import io.ringhold.cli.cluster.RebalanceCommand;
 import io.ringhold.cli.cluster.ShardCommand;
 import io.ringhold.cli.data.BatchCommand;
+import io.ringhold.cli.data.CountCommand;
 import io.ringhold.cli.data.DeleteCommand;
 import io.ringhold.cli.data.GetCommand;
+import io.ringhold.cli.data.IncrementCommand;
 import io.ringhold.cli.data.LockCommand;
 import io.ringhold.cli.data.MergeCommand;
 import io.ringhold.cli.data.PutCommand;
 import io.ringhold.cli.data.ScanCommand;
 import io.ringhold.cli.data.SqlCommand;
+import io.ringhold.cli.data.TtlCommand;
 import io.ringhold.cli.data.WatchCommand;
 import io.ringhold.cli.local.LocalCommand;
 import io.ringhold.cli.options.Arguments;
@@ -81,7 +84,8 @@ public final class Cli {
       })
   private static final class Root {}
 
-  private static final List<String> EVERYDAY = List.of("put", "get", "del", "scan", "sql");
+  private static final List<String> EVERYDAY =
+      List.of("put", "get", "del", "scan", "count", "increment", "ttl", "sql");
 
   private final Console console;
   private final CommandLine commands;
@@ -103,6 +107,9 @@ public final class Cli {
       case "get" -> new GetCommand(console);
       case "del" -> new DeleteCommand(console);
       case "scan" -> new ScanCommand(console);
+      case "count" -> new CountCommand(console);
+      case "increment" -> new IncrementCommand(console);
+      case "ttl" -> new TtlCommand(console);
       case "sql" -> new SqlCommand(console);
       default -> throw new IllegalArgumentException(verb);
     };

@@ -23,14 +23,19 @@ import io.ringhold.api.v1.BatchRequest;
 import io.ringhold.api.v1.BatchResponse;
 import io.ringhold.api.v1.ClusterMapRequest;
 import io.ringhold.api.v1.ClusterMapResponse;
+import io.ringhold.api.v1.CountRequest;
+import io.ringhold.api.v1.DeleteManyRequest;
 import io.ringhold.api.v1.DeleteRequest;
 import io.ringhold.api.v1.DeleteResponse;
 import io.ringhold.api.v1.Entry;
+import io.ringhold.api.v1.GetManyRequest;
+import io.ringhold.api.v1.GetManyResponse;
 import io.ringhold.api.v1.GetRequest;
 import io.ringhold.api.v1.GetResponse;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.api.v1.PutRequest;
 import io.ringhold.api.v1.PutResponse;
+import io.ringhold.api.v1.RangeStep;
 import io.ringhold.api.v1.Receipt;
 import io.ringhold.api.v1.ScanPage;
 import io.ringhold.api.v1.ScanRequest;
@@ -52,6 +57,7 @@ import org.jspecify.annotations.Nullable;
 /// A cluster of two nodes on real ports over one map in memory, as far as the commands need one.
 final class FakeServer implements AutoCloseable {
   static final int SHARDS = 2;
+  private static final int PAGE = 1_000;
   private static final List<String> NODES = List.of("node-0", "node-1");
 
   final NavigableMap<byte[], Entry> entries = new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
@@ -160,9 +166,13 @@ final class FakeServer implements AutoCloseable {
 
     @Override
     public void get(GetRequest request, StreamObserver<GetResponse> observer) {
+      answer(observer, found(request.getKey()));
+    }
+
+    private GetResponse found(ByteString key) {
       var answer = GetResponse.newBuilder().setReceipt(receipt());
-      Entry entry = entries.get(request.getKey().toByteArray());
-      answer(observer, entry == null ? answer.build() : answer.setEntry(entry).build());
+      Entry entry = entries.get(key.toByteArray());
+      return entry == null ? answer.build() : answer.setEntry(entry).build();
     }
 
     @Override
@@ -207,16 +217,55 @@ final class FakeServer implements AutoCloseable {
     }
 
     @Override
-    public void scan(ScanRequest request, StreamObserver<ScanPage> observer) {
-      NavigableMap<byte[], Entry> range = entries.tailMap(request.getStart().toByteArray(), true);
-      if (!request.getEnd().isEmpty()) {
-        range = range.headMap(request.getEnd().toByteArray(), false);
+    public void getMany(GetManyRequest request, StreamObserver<GetManyResponse> observer) {
+      var answers = request.getKeysList().stream().map(this::found).toList();
+      answer(observer, GetManyResponse.newBuilder().addAllAnswers(answers).build());
+    }
+
+    @Override
+    public void deleteMany(DeleteManyRequest request, StreamObserver<BatchResponse> observer) {
+      var answer = BatchResponse.newBuilder().addReceipts(receipt());
+      for (ByteString key : request.getKeysList()) {
+        if (obstacle.apply(key.toByteArray()) instanceof StatusRuntimeException error) {
+          observer.onError(error);
+          return;
+        }
+        answer
+            .addExisted(entries.remove(key.toByteArray()) != null)
+            .addVersions(sequence.incrementAndGet());
       }
-      long limit = request.getLimit() == 0 ? Long.MAX_VALUE : request.getLimit();
-      var values = (request.getReverse() ? range.descendingMap() : range).values();
+      answer(observer, answer.build());
+    }
+
+    @Override
+    public void count(CountRequest request, StreamObserver<RangeStep> observer) {
       answer(
           observer,
-          ScanPage.newBuilder().addAllEntries(values.stream().limit(limit).toList()).build());
+          RangeStep.newBuilder()
+              .setKeys(range(request.getStart(), request.getEnd()).size())
+              .build());
+    }
+
+    private NavigableMap<byte[], Entry> range(ByteString start, ByteString end) {
+      NavigableMap<byte[], Entry> tail = entries.tailMap(start.toByteArray(), true);
+      return end.isEmpty() ? tail : tail.headMap(end.toByteArray(), false);
+    }
+
+    @Override
+    public void scan(ScanRequest request, StreamObserver<ScanPage> observer) {
+      NavigableMap<byte[], Entry> range = range(request.getStart(), request.getEnd());
+      long limit = request.getLimit() == 0 ? Long.MAX_VALUE : request.getLimit();
+      var values = (request.getReverse() ? range.descendingMap() : range).values();
+      List<Entry> all = values.stream().limit(limit).toList();
+      for (int from = 0; from < all.size(); from += PAGE) {
+        int end = Math.min(all.size(), from + PAGE);
+        var page = ScanPage.newBuilder().addAllEntries(all.subList(from, end));
+        if (end < all.size()) {
+          page.setResume(all.get(request.getReverse() ? end - 1 : end).getKey());
+        }
+        observer.onNext(page.build());
+      }
+      observer.onCompleted();
     }
 
     @Override

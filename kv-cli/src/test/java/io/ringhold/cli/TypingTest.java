@@ -1,12 +1,15 @@
 package io.ringhold.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.Status;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,6 +63,11 @@ class TypingTest {
     "put a 1 --ttl 1M, two ways",
     "get a --r 3000M, too large",
     "user limit ada --bytes 1x, not a size",
+    "put a 1 --ttl 1s --keep-ttl, either --ttl or --keep-ttl",
+    "ttl a 1s --clear, either a TIME or --clear",
+    "ttl a 0, not a duration above 0",
+    "ttl a --if-version 1, needs a TIME",
+    "count a --prefix a, either keys or a range",
     "completion fish, bash and zsh"
   })
   void aMistakeIsNamedAndChangesNothing(String line, String message) {
@@ -67,6 +75,59 @@ class TypingTest {
     assertThat(run.err()).contains(message);
     assertThat(run.exitCode()).isEqualTo(2);
     assertThat(server.entries).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "del",
+        "del --prefix ",
+        "del --prefix=",
+        "del --from a --to ",
+        "del --prefix --dry-run",
+        "del a --prefix b",
+        "del a --all",
+        "del --all --prefix b",
+        "del a --dry-run",
+        "del a b --if-version 9",
+        "del --prefix a --if-absent"
+      })
+  void aDoubtfulDeletionDeletesNothing(String line) {
+    kv("put a 1");
+    assertThat(kv(line).exitCode()).isEqualTo(2);
+    assertThat(server.entries).hasSize(1);
+  }
+
+  @Test
+  void aPrefixIsLiteral() {
+    shell("put s_1 a\nput s_2 b\nput sX c\nput s` d");
+    assertThat(kv("del --prefix s*").err()).contains("taken literally");
+    assertThat(kv("del --prefix s_ --dry-run").out()).isEqualTo("s_1\ns_2\nwould delete 2 keys\n");
+    assertThat(kv("del --prefix s_ --json").out()).startsWith("{\"deleted\":2,");
+    assertThat(kv("scan --keys-only").out()).isEqualTo("sX\ns`\n");
+    assertThat(shell("del --all\nDBSIZE").out()).startsWith("deleted 2 keys").endsWith("\n0\n");
+  }
+
+  @Test
+  void aDeletionThatStopsSaysHowFarItCame() {
+    String rows = IntStream.rangeClosed(1000, 2000).mapToObj(n -> n + ",x\n").collect(joining());
+    kv(("key,value\n" + rows).getBytes(UTF_8), "load", "-");
+    server.obstacle =
+        key ->
+            key[0] == '2'
+                ? FakeServer.error(Status.Code.PERMISSION_DENIED, "PERMISSION_DENIED", "not yours")
+                : null;
+    Run run = kv("del --all");
+    assertThat(run.err()).contains("1000 keys", "again", "not yours");
+    assertThat(run.exitCode()).isEqualTo(4);
+  }
+
+  @Test
+  void aMissingKeyDoesNotKeepTheOthersFromTheirTurn() {
+    shell("put a 1\nput b 2");
+    assertThat(shell("MGET b a\nEXISTS a x b").out()).isEqualTo("b\t2\na\t1\n2\n");
+    assertThat(kv("get b x a")).isEqualTo(new Run(1, "b\t2\na\t1\n", "kv: not found: x\n"));
+    assertThat(kv("del a a x b")).isEqualTo(new Run(1, "deleted 2 keys\n", "kv: not found: x\n"));
   }
 
   @Test
@@ -157,7 +218,7 @@ class TypingTest {
   }
 
   @Test
-  void theNameOfAKeyspaceDoesNotBecomeSql() {
-    assertThat(shell("use 'default\" SET n = 1 --'\nPERSIST a").err()).contains("nothing was run");
+  void aSemicolonIsNotOneMoreKey() {
+    assertThat(shell("put ';' 1\nput a 2\ndel a ;\ncount ;\nget ;").out()).endsWith("\n1\n1\n");
   }
 }

@@ -1,6 +1,5 @@
 package io.ringhold.client;
 
-import java.nio.file.Path;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -14,6 +13,7 @@ import io.grpc.MethodDescriptor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 
@@ -57,7 +57,10 @@ final class LoginHeader implements ClientInterceptor {
       bytes = new String(in.readNBytes(TOKEN_BYTES_MAX + 1), ISO_8859_1);
     }
     String token =
-        bytes.replace("\0", "").replaceFirst("^(\\xef\\xbb\\xbf|\\xff\\xfe|\\xfe\\xff)", "").strip();
+        bytes
+            .replace("\0", "")
+            .replaceFirst("^(\\xef\\xbb\\xbf|\\xff\\xfe|\\xfe\\xff)", "")
+            .strip();
     if (bytes.length() > TOKEN_BYTES_MAX || !token.matches("[ -~]*")) {
       throw new IOException(
           file + " is not one line of ASCII within 64 KiB; give a file with only the token");

@@ -16,7 +16,9 @@ class LoginHeaderTest {
   void aTokenIsTheSameInEveryEncoding(@TempDir Path directory) throws IOException {
     for (String charset : List.of("UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE")) {
       for (String mark : List.of("", "\ufeff")) {
-        Path file = Files.writeString(directory.resolve("token"), mark + "a.b-c\r\n", Charset.forName(charset));
+        Path file =
+            Files.writeString(
+                directory.resolve("token"), mark + "a.b-c\r\n", Charset.forName(charset));
         assertThat(LoginHeader.token(file)).isEqualTo("a.b-c");
       }
     }

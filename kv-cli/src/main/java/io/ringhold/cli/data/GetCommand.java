@@ -22,16 +22,20 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "get",
-    header = "Reads one key.",
+    header = "Reads keys.",
     description = {
       "Prints the bytes of the value. On a terminal it adds a newline.",
+      "Of several keys it prints lines as scan does, in the given order. Exits 1 if one is missing.",
       "Several siblings, or elements of a set, get a line each; --json also shows their context."
     })
 public final class GetCommand implements Callable<Integer> {
   private final Console console;
 
-  @Parameters(paramLabel = "KEY", description = "The key.")
-  private String key = "";
+  @Parameters(arity = "1..*", paramLabel = "KEY", description = "The keys.")
+  private List<String> keys = List.of();
+
+  @Option(names = "--newline", description = "End the value with a newline, as on a terminal.")
+  private boolean newline;
 
   @Option(
       names = "--r",
@@ -50,52 +54,64 @@ public final class GetCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    List<byte[]> asked = keys.stream().map(Utf8::bytes).toList();
     try (var client = connection.open()) {
-      return Modes.either(level.isGiven(), () -> get(client), r != 0, () -> getSiblings(client));
+      return Modes.either(
+          level.isGiven(), () -> get(client, asked), r != 0, () -> getSiblings(client, asked));
     }
   }
 
-  private int getSiblings(KvClient client) {
-    Siblings found = client.available(keyspace.name()).withQuorums(r, 0).get(Utf8.bytes(key));
-    List<byte[]> values = found.values();
-    if (connection.json()) {
-      console.line(
-          Modes.json(RecordForm.of(Utf8.bytes(key)), found).with("found", !values.isEmpty()));
-    } else if (values.isEmpty()) {
-      sayNotFound();
-    } else if (values.size() == 1) {
-      print(values.getFirst());
-    } else {
+  private int getSiblings(KvClient client, List<byte[]> asked) {
+    boolean foundAll = true;
+    for (byte[] key : asked) {
+      Siblings found = client.available(keyspace.name()).withQuorums(r, 0).get(key);
+      if (connection.json()) {
+        console.line(
+            Modes.json(RecordForm.of(key), found).with("found", !found.values().isEmpty()));
+      } else {
+        print(key, found.values());
+      }
+      foundAll &= !found.values().isEmpty();
+    }
+    return foundAll ? ExitCode.OK : ExitCode.REFUSED;
+  }
+
+  private int get(KvClient client, List<byte[]> asked) {
+    // Nodes of every release answer the get of one key.
+    List<Read> reads =
+        asked.size() == 1
+            ? List.of(client.get(keyspace.name(), asked.getFirst(), level.level()))
+            : client.getMany(keyspace.name(), asked, level.level());
+    for (int i = 0; i < asked.size(); i++) {
+      if (connection.json()) {
+        console.line(json(asked.get(i), reads.get(i)));
+      } else {
+        print(asked.get(i), reads.get(i).entry().map(Entry::values).orElse(List.of()));
+      }
+    }
+    return reads.stream().allMatch(read -> read.entry().isPresent())
+        ? ExitCode.OK
+        : ExitCode.REFUSED;
+  }
+
+  private void print(byte[] key, List<byte[]> values) {
+    if (values.isEmpty()) {
+      console.say(Answers.notFound(key));
+    } else if (keys.size() > 1) {
+      values.forEach(value -> console.line(ScanCommand.line(key, value)));
+    } else if (values.size() > 1) {
       console.say("kv: the key has %d values".formatted(values.size()));
       values.forEach(value -> console.line(Utf8.visible(value)));
-    }
-    return values.isEmpty() ? ExitCode.REFUSED : ExitCode.OK;
-  }
-
-  private void sayNotFound() {
-    console.say("kv: not found: " + Utf8.visible(Utf8.bytes(key)));
-  }
-
-  private int get(KvClient client) {
-    Read read = client.get(keyspace.name(), Utf8.bytes(key), level.level());
-    if (connection.json()) {
-      console.line(json(read));
     } else {
-      read.entry().map(Entry::value).ifPresentOrElse(this::print, this::sayNotFound);
-    }
-    return read.entry().isPresent() ? ExitCode.OK : ExitCode.REFUSED;
-  }
-
-  private void print(byte[] value) {
-    console.write(value);
-    if (console.outIsTerminal()) {
-      console.line("");
+      console.write(values.getFirst());
+      if (newline || console.outIsTerminal()) {
+        console.line("");
+      }
     }
   }
 
-  private Json json(Read read) {
-    Json.Struct answer =
-        read.entry().map(ScanCommand::json).orElseGet(() -> RecordForm.of(Utf8.bytes(key)));
+  private static Json json(byte[] key, Read read) {
+    Json.Struct answer = read.entry().map(ScanCommand::json).orElseGet(() -> RecordForm.of(key));
     return answer
         .with("found", read.entry().isPresent())
         .with("receipt", Arguments.json(read.receipt()));

@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/// The commands that change counters and sets, which only AVAILABLE keyspaces have.
+/// The commands that change sets, which only AVAILABLE keyspaces have.
 public abstract class MergeCommand implements Callable<Integer> {
   private final Console console;
 
@@ -29,44 +29,20 @@ public abstract class MergeCommand implements Callable<Integer> {
   }
 
   public static List<MergeCommand> all(Console console) {
-    return List.of(new Increment(console), new Add(console), new Remove(console));
+    return List.of(new Add(console), new Remove(console));
   }
 
   abstract Siblings change(AvailableKeyspace keyspace, byte[] key, String context);
-
-  String line(Siblings now) {
-    return "OK; elements: " + now.values().size();
-  }
 
   @Override
   public final Integer call() {
     try (var client = connection.open()) {
       Siblings now = change(update.on(client, keyspace), Utf8.bytes(key), update.context());
-      return Modes.written(console, connection, now, now.context().isEmpty() ? "OK" : line(now));
-    }
-  }
-
-  @Command(name = "increment", header = "Adds a number to a counter, in an AVAILABLE keyspace.")
-  private static final class Increment extends MergeCommand {
-    @Parameters(
-        index = "1",
-        arity = "0..1",
-        paramLabel = "N",
-        description = "May be negative (default: 1).")
-    private long by = 1;
-
-    Increment(Console console) {
-      super(console);
-    }
-
-    @Override
-    Siblings change(AvailableKeyspace keyspace, byte[] key, String context) {
-      return keyspace.increment(key, by);
-    }
-
-    @Override
-    String line(Siblings now) {
-      return Long.toString(now.count());
+      return Modes.written(
+          console,
+          connection,
+          now,
+          now.context().isEmpty() ? "OK" : "OK; elements: " + now.values().size());
     }
   }
 

@@ -1,6 +1,5 @@
 package io.ringhold.cli.data;
 
-import io.ringhold.cli.options.Arguments;
 import io.ringhold.cli.options.Connection;
 import io.ringhold.cli.options.KeyspaceOption;
 import io.ringhold.cli.records.InputFile;
@@ -46,6 +45,11 @@ public final class PutCommand implements Callable<Integer> {
   private Duration ttl = Duration.ZERO;
 
   @Option(
+      names = "--keep-ttl",
+      description = "Keep the time to live that the key has. Otherwise a put clears it.")
+  private boolean keepsTtl;
+
+  @Option(
       names = "--replace",
       description = "AVAILABLE: read the key first, and supersede all its values.")
   private boolean replaces;
@@ -63,11 +67,14 @@ public final class PutCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    if (keepsTtl && !ttl.isZero()) {
+      throw Failure.usage("give either --ttl or --keep-ttl");
+    }
     byte[] bytes = bytes();
     try (var client = connection.open()) {
       return Modes.either(
-          condition.isGiven() || fence.isGiven() || !ttl.isZero(),
-          () -> put(client, bytes),
+          condition.isGiven() || fence.isGiven() || !ttl.isZero() || keepsTtl,
+          () -> put(fence.on(client), bytes),
           update.areGiven() || replaces,
           () -> update(update.on(client, keyspace), bytes));
     }
@@ -94,15 +101,13 @@ public final class PutCommand implements Callable<Integer> {
 
   private int put(KvClient client, byte[] bytes) {
     Written written =
-        fence.on(client).put(keyspace.name(), Utf8.bytes(key), bytes, condition.condition(), ttl);
+        keepsTtl
+            ? client.putKeepingTtl(keyspace.name(), Utf8.bytes(key), bytes, condition.condition())
+            : client.put(keyspace.name(), Utf8.bytes(key), bytes, condition.condition(), ttl);
     if (connection.json()) {
-      console.line(
-          Json.object()
-              .with("version", written.version())
-              .with("receipt", Arguments.json(written.receipt())));
+      console.line(Answers.json(Json.object(), written.version(), written.receipt()));
     } else {
-      console.line(
-          "OK version " + written.version() + " receipt " + Arguments.text(written.receipt()));
+      console.line(Answers.text(written.version(), written.receipt()));
     }
     return ExitCode.OK;
   }

@@ -42,7 +42,7 @@ public final class ScanCommand implements Callable<Integer> {
   @Option(names = "--reverse", description = "Start with the last key.")
   private boolean reverse;
 
-  @Option(names = "--keys-only", description = "Print no values.")
+  @Option(names = "--keys-only", description = "Fetch and print no values.")
   private boolean keysOnly;
 
   @Mixin private final RangeOption keys = new RangeOption();
@@ -59,7 +59,10 @@ public final class ScanCommand implements Callable<Integer> {
   public Integer call() {
     ScanRange range = range();
     try (var client = connection.open();
-        var scan = level.scan(client, keyspace.name(), range)) {
+        var scan =
+            keysOnly
+                ? level.scanKeys(client, keyspace.name(), range)
+                : level.scan(client, keyspace.name(), range)) {
       while (scan.hasNext()) {
         Entry entry = scan.next();
         print(entry, scan.isLeased(entry));
@@ -73,14 +76,15 @@ public final class ScanCommand implements Callable<Integer> {
       Json.Struct record =
           keysOnly ? RecordForm.of(entry.key()).with("version", entry.version()) : json(entry);
       console.line(leased ? record.with("leased", true) : record);
+    } else if (keysOnly) {
+      console.line(Utf8.visible(entry.key()));
     } else {
-      String key = Utf8.visible(entry.key());
-      if (keysOnly) {
-        console.line(key);
-      } else {
-        entry.values().forEach(value -> console.line(key + "\t" + Utf8.visible(value)));
-      }
+      entry.values().forEach(value -> console.line(line(entry.key(), value)));
     }
+  }
+
+  static String line(byte[] key, byte[] value) {
+    return Utf8.visible(key) + "\t" + Utf8.visible(value);
   }
 
   static Json.Struct json(Entry entry) {

@@ -24,6 +24,10 @@ public final class Meter {
     done += count;
   }
 
+  public synchronized void reach(long total) {
+    add(total - done);
+  }
+
   public synchronized long done() {
     return done;
   }

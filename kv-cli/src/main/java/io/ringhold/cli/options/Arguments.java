@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -102,6 +103,13 @@ public final class Arguments {
         Integer.parseInt(matcher.group(1)),
         Long.parseLong(matcher.group(2)),
         Long.parseLong(matcher.group(3)));
+  }
+
+  /// As [#duration] reads it: `2d1h29m58.2s`.
+  public static String text(Duration duration) {
+    long days = duration.toDays();
+    String rest = duration.minusDays(days).toString().replace("PT", "").toLowerCase(Locale.ROOT);
+    return days == 0 ? rest : days + "d" + rest;
   }
 
   public static String text(Receipt receipt) {

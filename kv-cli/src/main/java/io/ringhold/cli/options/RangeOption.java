@@ -3,31 +3,55 @@ package io.ringhold.cli.options;
 import io.ringhold.client.ScanRange;
 import io.ringhold.tooling.console.Utf8;
 import java.util.Arrays;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /// Part of the commands that go through keys in their order: which keys.
 public final class RangeOption {
   @Option(names = "--prefix", paramLabel = "P", description = "Only keys that begin with this.")
-  private String prefix = "";
+  private @Nullable String prefix;
 
   @Option(names = "--from", paramLabel = "KEY", description = "First key.")
-  private String from = "";
+  private @Nullable String from;
 
   @Option(
       names = "--to",
       paramLabel = "KEY",
       description = "End of the range; this key is not included.")
-  private String to = "";
+  private @Nullable String to;
 
   /// All that the options have in common.
   public ScanRange range() {
-    ScanRange prefixed = ScanRange.prefix(Utf8.bytes(prefix));
+    ScanRange prefixed = ScanRange.prefix(bytes(prefix));
     return ScanRange.between(
-        later(prefixed.from(), Utf8.bytes(from)), earlierEnd(prefixed.to(), Utf8.bytes(to)));
+        later(prefixed.from(), bytes(from)), earlierEnd(prefixed.to(), bytes(to)));
   }
 
   public boolean isAll() {
-    return prefix.isEmpty() && from.isEmpty() && to.isEmpty();
+    return given().allMatch(String::isEmpty);
+  }
+
+  public boolean isGiven() {
+    return given().findAny().isPresent();
+  }
+
+  /// As from a variable that a script forgot to set.
+  public boolean hasEmptyBound() {
+    return given().anyMatch(String::isEmpty);
+  }
+
+  public boolean looksLikeAPattern() {
+    return prefix != null && (prefix.endsWith("*") || prefix.endsWith("%"));
+  }
+
+  private Stream<String> given() {
+    return Stream.of(prefix, from, to).filter(Objects::nonNull);
+  }
+
+  private static byte[] bytes(@Nullable String bound) {
+    return Utf8.bytes(bound == null ? "" : bound);
   }
 
   public static byte[] later(byte[] left, byte[] right) {

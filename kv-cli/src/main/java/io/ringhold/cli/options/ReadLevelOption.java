@@ -56,6 +56,10 @@ public final class ReadLevelOption {
     return isGiven() ? client.scan(keyspace, range, level()) : client.scan(keyspace, range);
   }
 
+  public Scan scanKeys(KvClient client, String keyspace, ScanRange range) {
+    return isGiven() ? client.scanKeys(keyspace, range, level()) : client.scanKeys(keyspace, range);
+  }
+
   public ReadLevel level() {
     if (choice == null) {
       return ReadLevel.LINEARIZABLE;

@@ -1,6 +1,5 @@
 package io.ringhold.cli.records;
 
-import java.util.Set;
 import io.ringhold.client.Condition;
 import io.ringhold.client.Operation;
 import io.ringhold.tooling.console.Utf8;
@@ -9,6 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 

@@ -4,19 +4,18 @@ import io.ringhold.tooling.console.Failure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Translates the commands of Redis into those of `kv`, or names what to use instead.
 final class RedisWords {
   private static final List<String> FORMS =
       List.of(
-          "SET KEY VALUE [EX SECONDS | PX MS] [NX]",
+          "SET KEY VALUE [EX SECONDS | PX MS | KEEPTTL] [NX]",
           "SETNX KEY VALUE",
           "SETEX KEY SECONDS VALUE",
-          "UNLINK KEY",
+          "UNLINK KEY...",
           "MGET KEY...",
           "EXISTS KEY...",
           "KEYS PREFIX*",
@@ -31,6 +30,8 @@ final class RedisWords {
           "INCRBY KEY N",
           "DECRBY KEY N",
           "PING");
+  private static final Map<String, String> OF_MANY_KEYS =
+      Map.of("mget", "get", "exists", "count", "unlink", "del");
   static final String HELP = String.join("\n", FORMS);
 
   private RedisWords() {}
@@ -49,33 +50,23 @@ final class RedisWords {
   }
 
   /// @param verb one that has a [#form]
-  static List<String> translate(String verb, List<String> rest, String keyspace) {
-    if (keyspace.contains("\"")) {
-      throw Failure.usage(
-          "nothing was run; no keyspace has a quote in its name; choose another with use");
-    }
-    String table = '"' + (keyspace.isEmpty() ? "default" : keyspace) + '"';
+  static List<String> translate(String verb, List<String> rest) {
     if (verb.equals("set") && rest.size() >= 2) {
       return set(rest);
     }
-    if (Set.of("mget", "exists").contains(verb) && !rest.isEmpty()) {
-      return sql(
-          "SELECT " + (verb.equals("mget") ? "key, value" : "COUNT(*)") + " FROM " + table, rest);
+    if (OF_MANY_KEYS.get(verb) instanceof String ours && !rest.isEmpty()) {
+      return Stream.concat(Stream.of(ours, "--"), rest.stream()).toList();
     }
     String key = rest.isEmpty() ? "" : rest.getFirst();
-    String expire = "UPDATE " + table + " SET expires_at = ";
     return switch (verb + "/" + rest.size()) {
       case "setnx/2" -> set(List.of(key, rest.get(1), "NX"));
       case "setex/3" -> set(List.of(key, rest.get(2), "EX", rest.get(1)));
-      case "unlink/1" -> List.of("del", "--", key);
       case "keys/1" -> keys(key);
-      case "dbsize/0" -> List.of("sql", "SELECT COUNT(*) FROM " + table);
-      case "ttl/1" ->
-          sql("SELECT COALESCE((expires_at - NOW() + 500) / 1000, -1) AS ttl FROM " + table, rest);
-      case "pttl/1" -> sql("SELECT COALESCE(expires_at - NOW(), -1) AS pttl FROM " + table, rest);
-      case "expire/2" -> sql(expire + "NOW() + 1000 * " + time(rest.get(1)), List.of(key));
-      case "pexpire/2" -> sql(expire + "NOW() + " + time(rest.get(1)), List.of(key));
-      case "persist/1" -> sql(expire + "NULL", rest);
+      case "dbsize/0" -> List.of("count");
+      case "ttl/1", "pttl/1" -> List.of("ttl", "--", key);
+      case "expire/2" -> List.of("ttl", "--", key, time(rest.get(1)) + "s");
+      case "pexpire/2" -> List.of("ttl", "--", key, time(rest.get(1)) + "ms");
+      case "persist/1" -> List.of("ttl", "--clear", "--", key);
       case "incr/1" -> List.of("increment", "--", key, "1");
       case "decr/1" -> List.of("increment", "--", key, "-1");
       case "incrby/2" -> List.of("increment", "--", key, rest.get(1));
@@ -92,12 +83,13 @@ final class RedisWords {
       String option = options.next();
       put.add(
           switch (option.toUpperCase(Locale.ROOT)) {
+            case "KEEPTTL" -> "--keep-ttl";
             case "NX" -> "--if-absent";
             case "EX" -> "--ttl=" + time(options.hasNext() ? options.next() : "") + "s";
             case "PX" -> "--ttl=" + time(options.hasNext() ? options.next() : "") + "ms";
             default ->
                 throw Failure.usage(
-                    "nothing was run; after its value SET takes EX, PX and NX, but not '%s' (see: help put)"
+                    "nothing was run; after its value SET takes EX, PX, KEEPTTL and NX, but not '%s' (see: help put)"
                         .formatted(option));
           });
     }
@@ -121,14 +113,6 @@ final class RedisWords {
     return word;
   }
 
-  private static List<String> sql(String start, List<String> keys) {
-    return List.of(
-        "sql",
-        keys.stream()
-            .map(key -> "'" + key.replace("'", "''") + "'")
-            .collect(Collectors.joining(", ", start + " WHERE key IN (", ")")));
-  }
-
   /// For a command that has no translation with the same meaning.
   static Optional<String> advice(String verb) {
     return Optional.ofNullable(
@@ -144,7 +128,7 @@ final class RedisWords {
           case "lpush", "rpush", "lpop", "rpop", "lrange", "zadd", "zrange" ->
               "use one key for each element, and scan --prefix, which sorts them";
           case "publish", "subscribe", "psubscribe", "monitor" -> "use put and watch";
-          case "flushdb", "flushall" -> "use DELETE FROM ... WHERE TRUE; or keyspace drop";
+          case "flushdb", "flushall" -> "use del --all, or keyspace drop";
           case "save", "bgsave" -> "use export FILE, or kv backup create";
           case "auth" -> "start kv with --user and --password-file";
           default -> null;

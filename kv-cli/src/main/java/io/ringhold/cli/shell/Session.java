@@ -13,7 +13,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /// Runs what is typed, and remembers the keyspace.
 final class Session {
@@ -23,9 +22,10 @@ final class Session {
   private static final String HELP =
       """
       put KEY VALUE, get KEY, delete KEY   one key; type JSON as it is: put a {"n": 1}
-      scan [--prefix P] [--limit N]        many keys
+      scan [--prefix P] [--limit N]        many keys; count and delete take --prefix too
+      increment KEY [N], ttl KEY [TIME]    adds to a number; reads or sets a time to live
       SELECT ... FROM default ... ;        SQL ends with a semicolon, and can have several lines
-      use KEYSPACE                         the keyspace of put, get, delete and scan
+      use KEYSPACE                         the keyspace of all commands but SQL
       info, stats, health                  the cluster
       \\watch COMMAND                       repeats a command every 2 s, until Ctrl-C
       help COMMAND                         its options; the other commands of kv work here too
@@ -82,7 +82,7 @@ final class Session {
       return line;
     }
     try {
-      if (commands.accepts(words(line))) {
+      if (commands.accepts(words(line)) && !endsAListOfKeys(words(line))) {
         if (!defaults.containsKey("--json") && !words(line).contains("--json")) {
           console.say(
               "kv: the ; was kept as part of the last word. Only SQL needs one. Quote the word to hide this warning");
@@ -95,6 +95,16 @@ final class Session {
     return line.substring(0, line.length() - 1);
   }
 
+  /// `del a ;` must not delete the key `;` too.
+  private static boolean endsAListOfKeys(List<String> words) {
+    return words.getLast().equals(";")
+        && switch (words.getFirst()) {
+          case "get", "del" -> words.size() > 2;
+          case "count" -> true;
+          default -> false;
+        };
+  }
+
   /// The words of `kv` for a line. Its own commands win over those of Redis.
   private List<String> words(String line) {
     String first = line.split("\\s", 2)[0].toLowerCase(Locale.ROOT);
@@ -104,7 +114,7 @@ final class Session {
             Input.words(
                 line,
                 first.startsWith("set") ? Input.Escapes.AFTER_THE_KEY : Input.Escapes.IF_NEEDED);
-        return RedisWords.translate(first, words.subList(1, words.size()), keyspace());
+        return RedisWords.translate(first, words.subList(1, words.size()));
       }
       RedisWords.advice(first)
           .ifPresent(advice -> {
@@ -162,17 +172,13 @@ final class Session {
   }
 
   private int command(String verb, List<String> rest, Console console) {
-    int exitCode =
-        commands.run(console, defaults, Stream.concat(Stream.of(verb), rest.stream()).toList());
+    var words = new ArrayList<>(List.of(verb));
     // Into a pipe, get writes the bare value. Here the next answer follows it.
-    if (verb.equals("get")
-        && exitCode == ExitCode.OK
-        && !console.outIsTerminal()
-        && !rest.contains("--json")
-        && !defaults.containsKey("--json")) {
-      console.line("");
+    if (verb.equals("get") && !rest.contains("--newline")) {
+      words.add("--newline");
     }
-    return exitCode;
+    words.addAll(rest);
+    return commands.run(console, defaults, words);
   }
 
   private int watch(String input, Console console) {

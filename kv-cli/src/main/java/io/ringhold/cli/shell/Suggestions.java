@@ -68,7 +68,16 @@ record Suggestions(CommandSpec root, Connection connection, Session session)
     }
     return switch (before.getLast().toLowerCase(Locale.ROOT)) {
       case "use", "--keyspace", "from", "into", "update" -> keyspaces();
-      case "get", "put", "del", "delete", "--prefix", "--from", "--to", "--after" ->
+      case "get",
+          "put",
+          "del",
+          "delete",
+          "increment",
+          "ttl",
+          "--prefix",
+          "--from",
+          "--to",
+          "--after" ->
           keys(line.word());
       default -> Input.isSql(line.line()) ? Stream.of() : command.subcommands().keySet().stream();
     };
@@ -95,7 +104,7 @@ record Suggestions(CommandSpec root, Connection connection, Session session)
     List<String> keys = new ArrayList<>();
     for (ScanRange part : List.of(range.limit(KEYS_MAX), range.reversed().limit(1))) {
       try (var client = connection.open();
-          var scan = client.scan(session.keyspace(), part)) {
+          var scan = client.scanKeys(session.keyspace(), part)) {
         scan.forEachRemaining(entry -> keys.add(Utf8.visible(entry.key())));
       }
     }

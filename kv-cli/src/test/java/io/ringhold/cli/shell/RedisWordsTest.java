@@ -14,8 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RedisWordsTest {
   private static String translated(String line) {
     List<String> words = List.of(line.split(" ", -1));
-    return String.join(
-        " ", RedisWords.translate(words.getFirst(), words.subList(1, words.size()), "t"));
+    return String.join(" ", RedisWords.translate(words.getFirst(), words.subList(1, words.size())));
   }
 
   @ParameterizedTest
@@ -27,8 +26,12 @@ class RedisWordsTest {
           set a 1 nx PX 5 ~ put --if-absent --ttl=5ms -- a 1
           setex a 5 v     ~ put --ttl=5s -- a v
           decrby a -2     ~ increment -- a 2
-          mget a O'Brien  ~ sql SELECT key, value FROM "t" WHERE key IN ('a', 'O''Brien')
-          expire a 5      ~ sql UPDATE "t" SET expires_at = NOW() + 1000 * 5 WHERE key IN ('a')
+          mget a O'Brien  ~ get -- a O'Brien
+          exists a --all  ~ count -- a --all
+          unlink --all    ~ del -- --all
+          set a 1 KEEPTTL ~ put --keep-ttl -- a 1
+          persist a       ~ ttl --clear -- a
+          expire a 5      ~ ttl -- a 5s
           """)
   void aCommandBecomesOurs(String redis, String ours) {
     assertThat(translated(redis)).isEqualTo(ours);

@@ -1,7 +1,5 @@
 package io.ringhold.tooling.connection;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.ringhold.client.KvClientOptions;
 import io.ringhold.client.Login;
 import io.ringhold.client.TlsFiles;
@@ -132,8 +130,7 @@ public final class CredentialOptions {
     try (var in = Files.newInputStream(file)) {
       byte[] bytes = in.readNBytes(SECRET_BYTES_MAX + 1);
       if (bytes.length > SECRET_BYTES_MAX) {
-        throw Failure.usage(
-            file + " has more than 64 KiB; give a file with only the password");
+        throw Failure.usage(file + " has more than 64 KiB; give a file with only the password");
       }
       return bytes;
     } catch (IOException e) {

@@ -1,0 +1,84 @@
+package io.ringhold.cli.data;
+
+import io.ringhold.cli.options.Connection;
+import io.ringhold.cli.options.KeyspaceOption;
+import io.ringhold.client.Incremented;
+import io.ringhold.client.KvClient;
+import io.ringhold.client.Siblings;
+import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.ExitCode;
+import io.ringhold.tooling.console.Utf8;
+import io.ringhold.tooling.json.Json;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+    name = "increment",
+    header = "Adds to a number, and prints the sum.",
+    description = {
+      "STRONG: the value is a whole number as text, and a missing key counts as 0. The increment is",
+      "applied once, and keeps the time to live. AVAILABLE: the keyspace must hold counters."
+    })
+public final class IncrementCommand implements Callable<Integer> {
+  private final Console console;
+
+  @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
+  private String key = "";
+
+  @Parameters(
+      index = "1",
+      arity = "0..1",
+      paramLabel = "N",
+      description = "May be negative (default: 1).")
+  private long by = 1;
+
+  @Option(
+      names = "--ttl",
+      paramLabel = "TIME",
+      description = "The time to live, if this creates the key.")
+  private Duration ttl = Duration.ZERO;
+
+  @Mixin private final UpdateOptions update = new UpdateOptions();
+  @Mixin private final ConditionOption condition = new ConditionOption();
+  @Mixin private final FenceOption fence = new FenceOption();
+  @Mixin private final KeyspaceOption keyspace = new KeyspaceOption();
+  @Mixin private final Connection connection;
+
+  public IncrementCommand(Console console) {
+    this.console = console;
+    connection = new Connection(console);
+  }
+
+  @Override
+  public Integer call() {
+    try (var client = connection.open()) {
+      return Modes.either(
+          condition.isGiven() || fence.isGiven() || !ttl.isZero(),
+          () -> increment(fence.on(client)),
+          update.areGiven(),
+          () -> update(client));
+    }
+  }
+
+  private int increment(KvClient client) {
+    Incremented sum =
+        client.increment(keyspace.name(), Utf8.bytes(key), by, condition.condition(), ttl);
+    if (connection.json()) {
+      console.line(
+          Answers.json(Json.object().with("value", sum.number()), sum.version(), sum.receipt()));
+    } else {
+      console.line(Long.toString(sum.number()));
+    }
+    return ExitCode.OK;
+  }
+
+  private int update(KvClient client) {
+    Siblings now = update.on(client, keyspace).increment(Utf8.bytes(key), by);
+    return Modes.written(
+        console, connection, now, now.context().isEmpty() ? "OK" : Long.toString(now.count()));
+  }
+}
