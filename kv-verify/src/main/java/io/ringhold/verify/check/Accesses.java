@@ -4,7 +4,9 @@ import io.ringhold.client.Receipt;
 import io.ringhold.verify.history.Action;
 import io.ringhold.verify.history.Operation;
 import io.ringhold.verify.history.Outcome;
+import io.ringhold.verify.history.Verb;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,12 +53,26 @@ final class Accesses {
     List<? extends Action.Write> writes = Change.writes(operation.action());
     writes.forEach(write -> of(write.key()));
     if (operation.outcome() instanceof Outcome.Failed(var _, int at, long current)
-        && current != Outcome.Failed.SAYS_NOTHING) {
+        && current != Outcome.Failed.SAYS_NOTHING
+        && !writes.isEmpty()) {
       Action.Write refused = writes.get(at);
       of(refused.key()).add(new Access.Refused(operation, refused.condition(), current));
     }
     if (operation.mayHaveWritten()) {
-      addWrites(operation, writes);
+      if (operation.action() instanceof Verb verb) {
+        addVersions(operation, verb);
+      } else {
+        addWrites(operation, writes);
+      }
+    }
+  }
+
+  /// A deletion of several keys does not tell its versions. Each may be of any shard.
+  private void addVersions(Operation operation, Verb verb) {
+    if (operation.outcome() instanceof Outcome.Ok ok && !ok.versions().isEmpty()) {
+      changes.add(new Change(operation, 1, ok.versions().getFirst(), ok.receipt()));
+    } else {
+      changes.addAll(Collections.nCopies(verb.writesMax(), new Change(operation, 1, 0, null)));
     }
   }
 

@@ -3,6 +3,7 @@ package io.ringhold.verify.check;
 import io.ringhold.client.Receipt;
 import io.ringhold.verify.history.Action;
 import io.ringhold.verify.history.Operation;
+import io.ringhold.verify.history.Verb;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +39,7 @@ record Change(Operation source, int size, long first, @Nullable Receipt receipt)
     return switch (action) {
       case Action.Write write -> List.of(write);
       case Action.Batch(var puts) -> puts;
-      case Action.Get _, Action.Scan _, Action.Filler _ -> List.of();
+      case Action.Get _, Action.Scan _, Action.Filler _, Verb _ -> List.of();
     };
   }
 }

@@ -4,6 +4,7 @@ import io.ringhold.client.ReadLevel;
 import io.ringhold.verify.history.Action;
 import io.ringhold.verify.history.Operation;
 import io.ringhold.verify.history.Outcome;
+import io.ringhold.verify.history.Verb;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -12,6 +13,9 @@ import java.util.Map;
 
 /// Keys `counter/<name>` with values `<count> <unique>`, raised by one under a condition: a count
 /// that is read lies between the increments acknowledged before and those begun until then.
+///
+/// The same holds for the sums that increments return in [Verb#SHARED], and no two of them are
+/// equal.
 final class Counters {
   static final String PREFIX = "counter/";
 
@@ -29,6 +33,13 @@ final class Counters {
         case Action.Get(var key, ReadLevel.Linearizable _)
             when key.startsWith(PREFIX) && operation.isOk() ->
             counters.computeIfAbsent(key, _ -> new Counters()).reads.add(operation);
+        case Verb verb when verb.folder().startsWith(Verb.SHARED) && operation.mayHaveWritten() -> {
+          Counters counter = counters.computeIfAbsent(verb.folder(), _ -> new Counters());
+          counter.increments.add(operation);
+          if (operation.isOk()) {
+            counter.reads.add(operation);
+          }
+        }
         default -> {}
       }
     }
@@ -45,11 +56,18 @@ final class Counters {
             .mapToLong(Operation::endNanos)
             .sorted()
             .toArray();
+    Map<Long, Operation> sums = new HashMap<>();
     for (Operation read : reads) {
       long count = countIn((Outcome.Ok) read.outcome());
       int least = below(read.startNanos(), acknowledged);
       int most = below(read.endNanos() + 1, begun);
-      if (count < least || count > most) {
+      boolean adds = read.action().isWrite();
+      if (adds && sums.put(count, read) instanceof Operation other) {
+        violations.add(
+            new Violation(
+                "counters", key, "two increments returned " + count, List.of(other, read)));
+      }
+      if (count < least + (adds ? 1 : 0) || count > most) {
         violations.add(
             new Violation(
                 "counters",
@@ -66,7 +84,7 @@ final class Counters {
   }
 
   private static long countIn(String value) {
-    return Long.parseLong(value.substring(0, value.indexOf(' ')));
+    return Long.parseLong(value.split(" ", 2)[0]);
   }
 
   /// How many of the sorted moments lie before this one.

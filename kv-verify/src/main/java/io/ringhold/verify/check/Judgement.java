@@ -82,6 +82,7 @@ public record Judgement(List<Violation> violations, List<String> undecided, long
         .forEach(
             key -> violations.addAll(KeyReplay.check(key, logs.get(key.shard()), unknownWrites)));
     violations.addAll(Counters.check(operations));
+    violations.addAll(Folders.check(operations));
     violations.addAll(Banks.check(operations, keys));
     violations.addAll(Scans.check(operations, keys, logs));
     List<String> undecided = new ArrayList<>();

@@ -3,6 +3,7 @@ package io.ringhold.verify.check;
 import io.ringhold.verify.history.Action;
 import io.ringhold.verify.history.Operation;
 import io.ringhold.verify.history.Outcome;
+import io.ringhold.verify.history.Verb;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -69,7 +70,9 @@ final class Provenance {
 
   private void checkReads(Operation read) {
     if (read.outcome() instanceof Outcome.Ok ok) {
-      ok.entries().forEach(found -> check(found, read));
+      ok.entries().stream()
+          .filter(found -> !found.key().startsWith(Verb.PREFIX))
+          .forEach(found -> check(found, read));
     }
   }
 

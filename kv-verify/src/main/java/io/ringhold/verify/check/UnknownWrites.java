@@ -84,10 +84,11 @@ final class UnknownWrites {
   /// States of a shard in which it may have applied a write.
   States before(Change doubt, ShardLog log) {
     Operation write = doubt.source();
+    long latest = write.endNanos() + (write.isOk() ? 0 : LATE_NANOS);
     var states =
         new States(
             log.answeredBefore(write.startNanos()),
-            Math.min(log.begunAfter(write.endNanos() + LATE_NANOS), givenUp(write, log)));
+            Math.min(log.begunAfter(latest), givenUp(write, log)));
     for (Action.Write part : Change.writes(write.action())) {
       Key key = key(part);
       if (key.shard() == log.shard()) {

@@ -5,7 +5,8 @@ import io.ringhold.client.ReadLevel;
 import java.util.List;
 
 /// What a client asked for.
-public sealed interface Action {
+public sealed interface Action
+    permits Action.Write, Action.Get, Action.Batch, Action.Scan, Action.Filler, Verb {
   /// One key changes.
   sealed interface Write extends Action {
     String key();
@@ -53,6 +54,7 @@ public sealed interface Action {
       case Batch _ -> "batch";
       case Scan _ -> "scan";
       case Filler _ -> "filler";
+      case Verb verb -> verb.name().word();
     };
   }
 
@@ -60,6 +62,7 @@ public sealed interface Action {
     return switch (this) {
       case Write _, Batch _, Filler _ -> true;
       case Get _, Scan _ -> false;
+      case Verb verb -> verb.writesMax() > 0;
     };
   }
 }

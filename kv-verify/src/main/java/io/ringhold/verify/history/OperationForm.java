@@ -7,6 +7,7 @@ import io.ringhold.tooling.json.Json;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /// An operation as a line of JSON, and back.
 final class OperationForm {
@@ -38,6 +39,11 @@ final class OperationForm {
       case Action.Scan(var prefix, var reverse) ->
           line.with("scan", prefix).with("reverse", reverse);
       case Action.Filler(int writes) -> line.with("filler", writes);
+      case Verb(var name, var folder, var keys, long number) ->
+          line.with("verb", name.word())
+              .with("folder", folder)
+              .with("keys", Json.texts(keys))
+              .with("number", number);
     }
   }
 
@@ -166,7 +172,20 @@ final class OperationForm {
     if (line.get("filler") != null) {
       return new Action.Filler((int) number(line, "filler"));
     }
-    throw new IllegalArgumentException("no put, delete, get, batch, scan or filler");
+    if (line.get("verb") instanceof Json.Text(var name)
+        && line.get("folder") instanceof Json.Text(var folder)) {
+      List<String> keys = elements(line, "keys").stream().map(OperationForm::text).toList();
+      return new Verb(
+          Verb.Name.valueOf(name.toUpperCase(Locale.ROOT)), folder, keys, number(line, "number"));
+    }
+    throw new IllegalArgumentException("no put, delete, get, batch, scan, filler or verb");
+  }
+
+  private static String text(Json json) {
+    if (json instanceof Json.Text(var text)) {
+      return text;
+    }
+    throw new IllegalArgumentException(json + " is not a string");
   }
 
   private static ReadLevel level(Json.Struct line) {

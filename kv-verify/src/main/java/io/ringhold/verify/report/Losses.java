@@ -5,6 +5,7 @@ import io.ringhold.verify.check.Violation;
 import io.ringhold.verify.history.Action;
 import io.ringhold.verify.history.Operation;
 import io.ringhold.verify.history.Outcome;
+import io.ringhold.verify.history.Verb;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -45,9 +46,11 @@ final class Losses {
         case Action.Put put when put.ttlMs() != 0 -> left.remove(put.key());
         case Action.Delete(var key, var _) when operation.outcome() instanceof Outcome.Unknown ->
             left.remove(key);
+        case Verb verb when operation.outcome() instanceof Outcome.Unknown ->
+            Verb.KEYS.forEach(key -> left.remove(verb.folder() + key));
         case Action.Batch(var puts) ->
             puts.stream().filter(put -> put.ttlMs() != 0).forEach(put -> left.remove(put.key()));
-        case Action.Write _, Action.Get _, Action.Scan _, Action.Filler _ -> {}
+        case Action.Write _, Action.Get _, Action.Scan _, Action.Filler _, Verb _ -> {}
       }
     }
     return left.size();

@@ -6,8 +6,10 @@ import io.ringhold.client.ReadLevel;
 import io.ringhold.verify.history.Action;
 import io.ringhold.verify.history.Operation;
 import io.ringhold.verify.history.Outcome;
+import io.ringhold.verify.history.Verb;
 import io.ringhold.verify.nemesis.Kind;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -50,6 +52,15 @@ final class NotChecked {
     }
     if (evidence.history().stream().noneMatch(NotChecked::expires)) {
       not.add("time to live");
+    }
+    Set<Verb.Name> verbs = EnumSet.allOf(Verb.Name.class);
+    for (Operation operation : evidence.history()) {
+      if (operation.action() instanceof Verb verb && operation.isOk()) {
+        verbs.remove(verb.name());
+      }
+    }
+    if (!verbs.isEmpty()) {
+      not.add("the verbs " + String.join(", ", verbs.stream().map(Verb.Name::word).toList()));
     }
     double unknown = unknownWrites(evidence.history());
     if (unknown > UNKNOWN_WRITES_MAX) {
@@ -102,9 +113,7 @@ final class NotChecked {
 
   private static double unknownWrites(List<Operation> history) {
     return history.stream()
-        .filter(operation ->
-            !(operation.action() instanceof Action.Get
-                || operation.action() instanceof Action.Scan))
+        .filter(operation -> operation.action().isWrite())
         .mapToInt(write -> write.outcome() instanceof Outcome.Unknown ? 1 : 0)
         .average()
         .orElse(0);
@@ -114,7 +123,7 @@ final class NotChecked {
     return switch (operation.action()) {
       case Action.Put put -> put.ttlMs() != 0;
       case Action.Batch(var puts) -> puts.stream().anyMatch(put -> put.ttlMs() != 0);
-      case Action.Delete _, Action.Get _, Action.Scan _, Action.Filler _ -> false;
+      case Action.Delete _, Action.Get _, Action.Scan _, Action.Filler _, Verb _ -> false;
     };
   }
 }

@@ -6,6 +6,7 @@ import io.ringhold.verify.check.Violation;
 import io.ringhold.verify.history.Action;
 import io.ringhold.verify.history.Operation;
 import io.ringhold.verify.history.Outcome;
+import io.ringhold.verify.history.Verb;
 import io.ringhold.verify.nemesis.FaultLog;
 import io.ringhold.verify.nemesis.Placements.Placement;
 import java.time.Duration;
@@ -187,7 +188,7 @@ final class Standstills {
       // Without an answer it may have waited for another shard, of which it wrote keys too.
       case Action.Batch(var puts) ->
           isAnswered(operation) ? Optional.of(puts.getFirst().key()) : Optional.empty();
-      case Action.Scan _, Action.Filler _ -> Optional.empty();
+      case Action.Scan _, Action.Filler _, Verb _ -> Optional.empty();
     };
   }
 

@@ -92,7 +92,7 @@ public record Summary(
     Map<Integer, Long> last = new HashMap<>();
     Map<Integer, Duration> pauses = new TreeMap<>();
     for (Operation write : writes) {
-      if (write.outcome() instanceof Outcome.Ok(Receipt receipt, var _, var _, var _)) {
+      if (write.outcome() instanceof Outcome.Ok ok && ok.receipt() instanceof Receipt receipt) {
         Long before = last.put(receipt.shard(), write.endNanos());
         var pause =
             Duration.ofNanos(write.endNanos() - (before == null ? write.endNanos() : before));

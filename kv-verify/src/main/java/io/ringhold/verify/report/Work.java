@@ -3,6 +3,7 @@ package io.ringhold.verify.report;
 import io.ringhold.verify.history.Action;
 import io.ringhold.verify.history.Operation;
 import io.ringhold.verify.history.Outcome;
+import io.ringhold.verify.history.Verb;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -84,7 +85,7 @@ final class Work {
       switch (operation.action()) {
         case Action.Put put -> written.add(put.key());
         case Action.Batch(var puts) -> puts.forEach(put -> written.add(put.key()));
-        case Action.Delete _, Action.Get _, Action.Scan _, Action.Filler _ -> {}
+        case Action.Delete _, Action.Get _, Action.Scan _, Action.Filler _, Verb _ -> {}
       }
     }
   }
@@ -110,7 +111,7 @@ final class Work {
       case Action.Delete(var key, var _) -> written.contains(key);
       case Action.Get(var key, var _) -> written.contains(key);
       case Action.Scan _ -> !ok.entries().isEmpty();
-      case Action.Filler _ -> false;
+      case Action.Filler _, Verb _ -> false;
     };
   }
 
@@ -121,7 +122,7 @@ final class Work {
           case Action.Get(var read, var _) -> read;
           case Action.Batch(var puts) -> puts.getFirst().key();
           case Action.Scan(var prefix, var _) -> prefix;
-          case Action.Filler _ -> "";
+          case Action.Filler _, Verb _ -> "";
         };
     return key.substring(0, Math.max(0, key.indexOf('/')));
   }

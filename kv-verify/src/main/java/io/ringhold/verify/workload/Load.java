@@ -13,6 +13,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -28,6 +29,12 @@ public final class Load implements AutoCloseable {
   /// Each learns by itself who leads, so that now and then one of them asks a node that was
   /// deposed.
   private static final int MAPS = Group.CLIENTS_MIN;
+
+  /// Beside the others. Few and slow, since their deletions could explain versions that are
+  /// missing.
+  private static final int VERB_CLIENTS = 3;
+
+  private static final Duration VERB_INTERVAL = Duration.ofMillis(100);
 
   /// @param keyspace that nothing else writes to; empty = the default one
   /// @param clients how many there are
@@ -67,7 +74,14 @@ public final class Load implements AutoCloseable {
       // Those of one group use different maps.
       Client client = client(process, kvs.get(process / groups.size() % MAPS));
       Group group = groups.get(process % groups.size());
-      clients.add(threads.submit(() -> run(client, group)));
+      clients.add(threads.submit(() -> run(() -> group.next().step(client), Duration.ZERO)));
+    }
+    var increments = new AtomicLong();
+    for (int i = 1; i <= VERB_CLIENTS; i++) {
+      var client =
+          new VerbClient(
+              options.clients() + i, kvs.get(i % MAPS), nodes, options, increments, history);
+      clients.add(threads.submit(() -> run(client::step, VERB_INTERVAL)));
     }
   }
 
@@ -75,14 +89,14 @@ public final class Load implements AutoCloseable {
     return new Client(process, kv, nodes, map, options, history);
   }
 
-  private void run(Client client, Group group) {
+  private void run(Runnable step, Duration intervalMin) {
     long interval =
         options.operationsPerSecond() == 0
             ? 0
             : 1_000_000_000L * options.clients() / options.operationsPerSecond();
     while (running) {
-      long next = System.nanoTime() + interval;
-      group.next().step(client);
+      long next = System.nanoTime() + Math.max(interval, intervalMin.toNanos());
+      step.run();
       for (long wait; running && (wait = next - System.nanoTime()) > 0; ) {
         LockSupport.parkNanos(wait);
       }

@@ -23,20 +23,9 @@ final class Retries implements Workload {
 
   /// The requests of one client.
   private static final class Session {
-    /// Of no seed: the cluster remembers the requests of an earlier run, whose seed may lead to the
-    /// same numbers, and answers them again.
-    final ByteString clientId = bytes(UUID.randomUUID());
-
+    final ByteString clientId = newClientId();
     final Deque<Sent> sent = new ArrayDeque<>();
     long requests;
-
-    private static ByteString bytes(UUID id) {
-      return ByteString.copyFrom(
-          ByteBuffer.allocate(16)
-              .putLong(id.getMostSignificantBits())
-              .putLong(id.getLeastSignificantBits())
-              .flip());
-    }
   }
 
   private final String key;
@@ -44,6 +33,17 @@ final class Retries implements Workload {
 
   Retries(int number) {
     key = "retry/" + number;
+  }
+
+  /// Of no seed: the cluster remembers the requests of an earlier run, whose seed may lead to the
+  /// same numbers, and answers them again.
+  static ByteString newClientId() {
+    UUID id = UUID.randomUUID();
+    return ByteString.copyFrom(
+        ByteBuffer.allocate(16)
+            .putLong(id.getMostSignificantBits())
+            .putLong(id.getLeastSignificantBits())
+            .flip());
   }
 
   @Override

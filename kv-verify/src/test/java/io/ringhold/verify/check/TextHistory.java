@@ -6,11 +6,13 @@ import io.ringhold.client.Receipt;
 import io.ringhold.verify.history.Action;
 import io.ringhold.verify.history.Operation;
 import io.ringhold.verify.history.Outcome;
+import io.ringhold.verify.history.Verb;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -29,6 +31,7 @@ import java.util.regex.Pattern;
 /// 7-8 get k stale -> nothing @0:1       within 100: no older than that; since 0:1: no older than this receipt
 /// 7-8 scan k -> k=b:2 l=c:3 | m=d:4     pages; behind the entries of each what was read for it, such as @0:4 @1:9
 /// 7-8 filler 1000 -> 5 1004
+/// 7-8 increment 1/ a 5 -> 12            a verb with its folder, keys and number, and its answer
 /// ```
 ///
 /// Behind an answer stands its receipt, `@shard:index`. Without one it comes from shard 0: a write
@@ -79,7 +82,12 @@ final class TextHistory {
           new Action.Batch(Arrays.stream(rest.split(", ")).map(TextHistory::put).toList());
       case "scan" -> new Action.Scan(words[0], rest.endsWith(" reverse"));
       case "filler" -> new Action.Filler(Integer.parseInt(rest));
-      default -> throw new IllegalArgumentException("no action: " + word);
+      default ->
+          new Verb(
+              Verb.Name.valueOf(word.toUpperCase(Locale.ROOT)),
+              Verb.PREFIX + words[0],
+              List.of(words[1].split(",")),
+              words.length > 2 ? Long.parseLong(words[2]) : 0);
     };
   }
 
@@ -122,6 +130,9 @@ final class TextHistory {
             new Outcome.Failed(
                 "CONDITION_FAILED", Integer.parseInt(words[1]), Long.parseLong(words[2]));
       };
+    }
+    if (action instanceof Verb verb) {
+      return verb.answered(text.strip());
     }
     if (action instanceof Action.Scan) {
       return scanned(text);

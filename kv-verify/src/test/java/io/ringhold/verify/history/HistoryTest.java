@@ -19,8 +19,10 @@ class HistoryTest {
     var receipt = new Receipt(1, 2, 77);
     var put = new Action.Put("k", "v \"1\"", Condition.ifVersion(4));
     var found = new Outcome.Found("k", "v \"1\"", 5);
+    var verb = new Verb(Verb.Name.SET_TTL, "verbs/1/", List.of("a"), 9);
     var history =
         List.of(
+            new Operation(0, verb, 1, 2, verb.answered(true, receipt, 4)),
             new Operation(1, put, 10, 20, new Outcome.Ok(receipt, List.of(5L), List.of())),
             new Operation(2, "c/7", put, 10, 20, new Outcome.Failed("CONDITION_FAILED", 3)),
             new Operation(

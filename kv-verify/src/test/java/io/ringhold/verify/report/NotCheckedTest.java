@@ -9,6 +9,7 @@ import io.ringhold.verify.ReplicaComparison;
 import io.ringhold.verify.history.Action;
 import io.ringhold.verify.history.Operation;
 import io.ringhold.verify.history.Outcome;
+import io.ringhold.verify.history.Verb;
 import io.ringhold.verify.nemesis.Kind;
 import java.time.Duration;
 import java.util.List;
@@ -59,6 +60,12 @@ class NotCheckedTest {
   void whatWasDoneIsNotNamed() {
     run.asked = Kind.words();
     add(new Action.Put("ttl/0", "x", Condition.NONE, 60_000), OK);
+    for (Verb.Name name : Verb.Name.values()) {
+      var verb = new Verb(name, "verbs/1/", List.of("a"), 1);
+      assertThat(run.summary().notLookedAt())
+          .anyMatch(what -> what.startsWith("the verbs " + name.word()));
+      add(verb, verb.answered(1));
+    }
     var nothing = new Outcome.Failed("NO_LEADER", Outcome.Failed.SAYS_NOTHING);
     add(new Action.Get("register/0", ReadLevel.STALE), nothing);
     add(new Action.Get("register/0", ReadLevel.bounded(Duration.ofMillis(9))), nothing);

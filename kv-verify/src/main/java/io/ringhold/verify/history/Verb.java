@@ -1,0 +1,72 @@
+package io.ringhold.verify.history;
+
+import io.ringhold.client.Receipt;
+import java.util.List;
+import java.util.Locale;
+
+/// An action on a folder of keys whose values are numbers. Such values do not name their writes, so
+/// these keys have judges of their own. The answer is the value of the outcome's only entry.
+///
+/// @param folder begins with [#PREFIX], and ends with a slash
+/// @param keys within the folder; of a verb for a range, its prefix
+/// @param number what is put or added, or the hours to live
+public record Verb(Name name, String folder, List<String> keys, long number) implements Action {
+  /// Sorts behind all other keys of a run, so it does not shift them in the pages of a scan.
+  public static final String PREFIX = "verbs/";
+
+  /// Folders in which all clients add 1 to one key. Any other folder has one client.
+  public static final String SHARED = PREFIX + "shared/";
+
+  /// All that a folder can have. Beside the prefix `a_` they are the key before it, one that a
+  /// wildcard would match, and the first key behind its range.
+  public static final List<String> KEYS = List.of("a", "aX", "a_", "a_1", "a_2", "a`");
+
+  public enum Name {
+    SET,
+    KEEP_TTL,
+    SET_TTL,
+    INCREMENT,
+    DELETE_MANY,
+    DELETE_RANGE,
+    GET_MANY,
+    GET_TTL,
+    COUNT,
+    SCAN_KEYS;
+
+    public String word() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  public Verb {
+    keys = List.copyOf(keys);
+    if (keys.isEmpty()) {
+      throw new IllegalArgumentException("a verb needs a key");
+    }
+  }
+
+  /// How many versions it can take.
+  public int writesMax() {
+    return switch (name) {
+      case SET, KEEP_TTL, SET_TTL, INCREMENT, DELETE_MANY -> keys.size();
+      case DELETE_RANGE -> KEYS.size();
+      case GET_MANY, GET_TTL, COUNT, SCAN_KEYS -> 0;
+    };
+  }
+
+  public Outcome answered(Object answer) {
+    return new Outcome.Ok(null, List.of(), entries(answer));
+  }
+
+  public Outcome answered(Object answer, Receipt receipt, long version) {
+    return new Outcome.Ok(receipt, List.of(version), entries(answer));
+  }
+
+  private List<Outcome.Found> entries(Object answer) {
+    return List.of(new Outcome.Found(folder, answer.toString(), 0));
+  }
+
+  public static String answer(Outcome.Ok ok) {
+    return ok.entries().isEmpty() ? "" : ok.entries().getFirst().value();
+  }
+}

@@ -1,0 +1,113 @@
+package io.ringhold.verify.workload;
+
+import com.google.protobuf.ByteString;
+import io.ringhold.api.v1.RequestIdentity;
+import io.ringhold.client.KvClient;
+import io.ringhold.client.KvException;
+import io.ringhold.verify.history.Operation;
+import io.ringhold.verify.history.Outcome;
+import io.ringhold.verify.history.Verb;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+
+/// One client that uses every [Verb] in folders of its own, and increments a key together with the
+/// others. It waits until the cluster has these verbs.
+final class VerbClient {
+  private static final int FEATURE_LEVEL = 9;
+  private static final int STEPS_PER_FOLDER = 40;
+
+  /// An increment of unknown outcome could hide one that is applied twice, but only on its key.
+  private static final int INCREMENTS_PER_KEY = 30;
+
+  private final int process;
+  private final KvClient kv;
+  private final VerbCalls calls;
+  private final Recorder recorder;
+  private final Random random;
+  private final AtomicLong increments;
+  private final ByteString clientId = Retries.newClientId();
+  private boolean isSupported;
+  private int folders;
+  private int steps;
+
+  /// @param increments counts those of all clients
+  VerbClient(
+      int process,
+      KvClient kv,
+      Nodes nodes,
+      Load.Options options,
+      AtomicLong increments,
+      Consumer<Operation> history) {
+    this.process = process;
+    this.kv = kv;
+    this.increments = increments;
+    random = new Random(options.seed() + process);
+    calls = new VerbCalls(kv, nodes, options.keyspace(), random);
+    recorder = new Recorder(process, history);
+  }
+
+  void step() {
+    isSupported = isSupported || clusterHasVerbs();
+    if (!isSupported) {
+      LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
+    } else if (random.nextInt(4) == 0) {
+      incrementTwiceUnderOneIdentity();
+    } else {
+      Verb verb = next();
+      if (recorder.record(null, verb, () -> calls.call(verb)) instanceof Outcome.Unknown
+          || ++steps == STEPS_PER_FOLDER) {
+        folders++;
+        steps = 0;
+      }
+    }
+  }
+
+  private boolean clusterHasVerbs() {
+    try {
+      return kv.admin().cluster().known().featureLevel() >= FEATURE_LEVEL;
+    } catch (KvException _) {
+      return false;
+    }
+  }
+
+  private void incrementTwiceUnderOneIdentity() {
+    long id = increments.incrementAndGet();
+    var verb =
+        new Verb(Verb.Name.INCREMENT, Verb.SHARED + id / INCREMENTS_PER_KEY + "/", List.of("a"), 1);
+    var identity =
+        RequestIdentity.newBuilder()
+            .setClientId(clientId)
+            .setRequestId(id)
+            .setAcknowledgedBelow(id)
+            .setIssuedAtMs(System.currentTimeMillis())
+            .build();
+    for (int attempt = 0; attempt < 2; attempt++) {
+      recorder.record("increment " + id, verb, () -> calls.incrementAtAnyNode(verb, identity));
+    }
+  }
+
+  private Verb next() {
+    String folder = Verb.PREFIX + process + "." + folders + "/";
+    if (steps < Verb.KEYS.size()) {
+      return new Verb(Verb.Name.SET, folder, List.of(Verb.KEYS.get(steps)), steps);
+    }
+    Verb.Name name = Verb.Name.values()[random.nextInt(Verb.Name.values().length)];
+    List<String> keys = new ArrayList<>(Verb.KEYS);
+    Collections.shuffle(keys, random);
+    return switch (name) {
+      case SET, KEEP_TTL, INCREMENT ->
+          new Verb(name, folder, keys.subList(0, 1), random.nextInt(-999, 1000));
+      // No run is so long that a value expires.
+      case SET_TTL -> new Verb(name, folder, keys.subList(0, 1), 1000L * random.nextInt(3));
+      case GET_TTL, DELETE_RANGE, COUNT, SCAN_KEYS -> new Verb(name, folder, keys.subList(0, 1), 0);
+      case DELETE_MANY -> new Verb(name, folder, keys.subList(0, 2), 0);
+      case GET_MANY -> new Verb(name, folder, keys, 0);
+    };
+  }
+}
