@@ -4,6 +4,7 @@ import io.ringhold.cli.options.Connection;
 import io.ringhold.cli.options.KeyspaceOption;
 import io.ringhold.client.Incremented;
 import io.ringhold.client.KvClient;
+import io.ringhold.client.ReadLevel;
 import io.ringhold.client.Siblings;
 import io.ringhold.tooling.console.Console;
 import io.ringhold.tooling.console.ExitCode;
@@ -65,6 +66,8 @@ public final class IncrementCommand implements Callable<Integer> {
   }
 
   private int increment(KvClient client) {
+    // Fails at once in an AVAILABLE keyspace, also on older nodes, which do not know the next call.
+    client.get(keyspace.name(), Utf8.bytes(key), ReadLevel.LINEARIZABLE);
     Incremented sum =
         client.increment(keyspace.name(), Utf8.bytes(key), by, condition.condition(), ttl);
     if (connection.json()) {
