@@ -198,13 +198,12 @@ public final class Cli {
     }
 
     @Override
-    public boolean accepts(List<String> arguments) {
+    public Optional<ParseResult> parse(List<String> arguments) {
       var cli = new Cli(console);
       try {
-        cli.commands.parseArgs(cli.prepareFor(arguments));
-        return true;
+        return Optional.of(cli.commands.parseArgs(cli.prepareFor(arguments)));
       } catch (ParameterException _) {
-        return false;
+        return Optional.empty();
       }
     }
 

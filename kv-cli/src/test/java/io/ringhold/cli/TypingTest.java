@@ -221,4 +221,13 @@ class TypingTest {
   void aSemicolonIsNotOneMoreKey() {
     assertThat(shell("put ';' 1\nput a 2\ndel a ;\ncount ;\nget ;").out()).endsWith("\n1\n1\n");
   }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"del a; get b", "del a # keep b", "del a -- keep b", "UNLINK a --keyspace b"})
+  void theRestOfALineIsNotDeletedAsKeys(String line) {
+    kv("put b kept");
+    assertThat(shell(line).err()).contains("nothing was deleted");
+    assertThat(kv("get b").out()).contains("kept");
+  }
 }

@@ -3,7 +3,9 @@ package io.ringhold.cli.shell;
 import io.ringhold.tooling.console.Console;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParseResult;
 
 /// The commands of `kv`, as the shell uses them.
 public interface Commands {
@@ -11,8 +13,8 @@ public interface Commands {
   /// @return the exit code
   int run(Console console, Map<String, String> defaults, List<String> arguments);
 
-  /// Whether these are a command and its arguments. Runs nothing.
-  boolean accepts(List<String> arguments);
+  /// Empty unless these are a command and its arguments. Runs nothing.
+  Optional<ParseResult> parse(List<String> arguments);
 
   CommandSpec describe();
 }

@@ -13,6 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import picocli.CommandLine.ParseResult;
 
 /// Runs what is typed, and remembers the keyspace.
 final class Session {
@@ -65,13 +66,32 @@ final class Session {
       if (line.startsWith("\\watch ")) {
         return watch(line.substring(line.indexOf(' ')), console);
       }
-      return dispatch(
-          Input.isSql(line) ? List.of("sql", line) : words(withoutEnd(line, console)), console);
+      List<String> words =
+          Input.isSql(line) ? List.of("sql", line) : words(withoutEnd(line, console));
+      if (words.getFirst().equals("del")) {
+        commands.parse(words).ifPresent(parsed -> requireOnlyKeys(line, parsed.subcommand()));
+      }
+      return dispatch(words, console);
     } catch (Failure e) {
       console.say("kv: " + e.getMessage());
       return e.exitCode();
     } finally {
       console.flush();
+    }
+  }
+
+  /// The words of a comment, an option or a second command must not be deleted as more keys.
+  private static void requireOnlyKeys(String line, ParseResult delete) {
+    List<String> keys = delete.matchedPositionalValue(0, List.of());
+    List<String> typed = List.of(line.split("\\s+"));
+    boolean isDoubtful =
+        typed.lastIndexOf("--") > 1
+            || keys.stream()
+                .filter(typed::contains)
+                .anyMatch(key -> key.matches("(#|--|//).*|.*;.*"));
+    if (keys.size() > 1 && isDoubtful) {
+      throw Failure.usage(
+          "nothing was deleted; give a comment or another command a line of its own, and use del for options. Quote keys that have #, ; or --");
     }
   }
 
@@ -82,7 +102,7 @@ final class Session {
       return line;
     }
     try {
-      if (commands.accepts(words(line)) && !endsAListOfKeys(words(line))) {
+      if (commands.parse(words(line)).isPresent() && !endsAListOfKeys(words(line))) {
         if (!defaults.containsKey("--json") && !words(line).contains("--json")) {
           console.say(
               "kv: the ; was kept as part of the last word. Only SQL needs one. Quote the word to hide this warning");
