@@ -83,7 +83,7 @@ def read_history(path):
 def wrong_keys(state, writes, moment):
     """A key must have the last write that was answered before the moment, or one that was running then."""
     wrong = []
-    for key in writes.keys() | {key for key in state if not key.startswith("ttl/")}:
+    for key in writes.keys() | {key for key in state if not key.startswith(("ttl/", "verbs/"))}:
         newest = max((version for _, _, end, version in writes[key] if version and end < moment), default=0)
         allowed = {value for value, begin, _, version in writes[key] if begin < moment + MILLISECOND and (version or newest) >= newest}
         if state.get(key) not in allowed and (key in state or newest):

@@ -6,7 +6,6 @@ import io.ringhold.verify.history.Operation;
 import io.ringhold.verify.history.Outcome;
 import io.ringhold.verify.history.Verb;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -59,20 +58,21 @@ final class Accesses {
       of(refused.key()).add(new Access.Refused(operation, refused.condition(), current));
     }
     if (operation.mayHaveWritten()) {
-      if (operation.action() instanceof Verb verb) {
-        addVersions(operation, verb);
+      if (operation.action() instanceof Verb) {
+        addVersions(operation);
       } else {
         addWrites(operation, writes);
       }
     }
   }
 
-  /// A deletion of several keys does not tell its versions. Each may be of any shard.
-  private void addVersions(Operation operation, Verb verb) {
-    if (operation.outcome() instanceof Outcome.Ok ok && !ok.versions().isEmpty()) {
-      changes.add(new Change(operation, 1, ok.versions().getFirst(), ok.receipt()));
-    } else {
-      changes.addAll(Collections.nCopies(verb.writesMax(), new Change(operation, 1, 0, null)));
+  /// A deletion of several keys does not tell its versions.
+  private void addVersions(Operation operation) {
+    switch (operation.outcome()) {
+      case Outcome.Ok ok when !ok.versions().isEmpty() ->
+          changes.add(new Change(operation, 1, ok.versions().getFirst(), ok.receipt()));
+      case Outcome.Ok ok when Verb.foundNothing(ok) -> {}
+      default -> changes.add(new Change(operation, 1, 0, null));
     }
   }
 

@@ -1,9 +1,11 @@
 package io.ringhold.verify.check;
 
 import io.ringhold.client.Condition;
+import io.ringhold.client.Receipt;
 import io.ringhold.verify.check.ShardLog.Gap;
 import io.ringhold.verify.history.Action;
 import io.ringhold.verify.history.Operation;
+import io.ringhold.verify.history.Verb;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -46,9 +48,16 @@ final class UnknownWrites {
   UnknownWrites(List<Operation> history, Collection<Change> changes, Map<String, Key> keys) {
     this.keys = keys;
     history.forEach(operation -> underWay.mark(operation.startNanos(), operation));
+    Map<String, Integer> verbShards = verbShards(changes);
     for (Change change : changes) {
       int shard = change.shard(keys);
-      if (!change.isKnown()) {
+      if (!change.isKnown() && change.source().action() instanceof Verb verb) {
+        for (String key : verb.writes()) {
+          unknown
+              .computeIfAbsent(verbShards.getOrDefault(key, Key.NOBODY), _ -> new ArrayList<>())
+              .add(change);
+        }
+      } else if (!change.isKnown()) {
         unknown.computeIfAbsent(shard, _ -> new ArrayList<>()).add(change);
       } else if (shard == Key.NOBODY) {
         LongStream.rangeClosed(change.first(), change.last()).forEach(perhaps::add);
@@ -59,6 +68,18 @@ final class UnknownWrites {
             .put(change.source().startNanos(), change);
       }
     }
+  }
+
+  /// The shards of the keys that verbs have written.
+  private static Map<String, Integer> verbShards(Collection<Change> changes) {
+    Map<String, Integer> shards = new HashMap<>();
+    for (Change change : changes) {
+      if (change.source().action() instanceof Verb verb
+          && change.receipt() instanceof Receipt receipt) {
+        verb.writes().forEach(key -> shards.put(key, receipt.shard()));
+      }
+    }
+    return shards;
   }
 
   /// Those that a shard may have applied. A write to a key that no shard has answered for may have

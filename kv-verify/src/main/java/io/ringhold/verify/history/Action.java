@@ -62,7 +62,7 @@ public sealed interface Action
     return switch (this) {
       case Write _, Batch _, Filler _ -> true;
       case Get _, Scan _ -> false;
-      case Verb verb -> verb.writesMax() > 0;
+      case Verb verb -> !verb.writes().isEmpty();
     };
   }
 }

@@ -3,6 +3,7 @@ package io.ringhold.verify.history;
 import io.ringhold.client.Receipt;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /// An action on a folder of keys whose values are numbers. Such values do not name their writes, so
 /// these keys have judges of their own. The answer is the value of the outcome's only entry.
@@ -45,13 +46,15 @@ public record Verb(Name name, String folder, List<String> keys, long number) imp
     }
   }
 
-  /// How many versions it can take.
-  public int writesMax() {
-    return switch (name) {
-      case SET, KEEP_TTL, SET_TTL, INCREMENT, DELETE_MANY -> keys.size();
-      case DELETE_RANGE -> KEYS.size();
-      case GET_MANY, GET_TTL, COUNT, SCAN_KEYS -> 0;
-    };
+  /// The whole keys for which it can take a version.
+  public List<String> writes() {
+    Stream<String> written =
+        switch (name) {
+          case SET, KEEP_TTL, SET_TTL, INCREMENT, DELETE_MANY -> keys.stream();
+          case DELETE_RANGE -> KEYS.stream().filter(key -> key.startsWith(keys.getFirst()));
+          case GET_MANY, GET_TTL, COUNT, SCAN_KEYS -> Stream.empty();
+        };
+    return written.map(folder::concat).toList();
   }
 
   public Outcome answered(Object answer) {
@@ -68,5 +71,10 @@ public record Verb(Name name, String folder, List<String> keys, long number) imp
 
   public static String answer(Outcome.Ok ok) {
     return ok.entries().isEmpty() ? "" : ok.entries().getFirst().value();
+  }
+
+  /// Whether a range was empty, or the key for a time to live was missing.
+  public static boolean foundNothing(Outcome.Ok ok) {
+    return answer(ok).equals("0") || answer(ok).equals("false");
   }
 }

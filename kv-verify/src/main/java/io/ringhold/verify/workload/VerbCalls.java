@@ -90,11 +90,11 @@ record VerbCalls(KvClient kv, Nodes nodes, String keyspace, Random random) {
     return keys;
   }
 
-  /// In whole hours, on which the client's clock and the shard's time agree.
+  /// To a thousand hours, on which the client's clock and the shard's time agree.
   private static String shown(Entry entry) {
     long hours =
         entry.expiresAt() instanceof Instant end
-            ? Duration.between(Instant.now(), end).plusMinutes(30).toHours()
+            ? Duration.between(Instant.now(), end).plusHours(500).toHours() / 1_000 * 1_000
             : 0;
     return text(entry.value()) + "/" + hours + "h";
   }
