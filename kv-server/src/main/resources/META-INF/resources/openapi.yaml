@@ -296,11 +296,67 @@ paths:
   /stats:
     get:
       summary: Traffic, disk and replicas of each node that answers.
+      parameters:
+      - {name: timeline, in: query, schema: {type: boolean}, description: "Add the last hour of traffic, with p50 and p99."}
+      - {name: events, in: query, schema: {type: boolean}, description: "Add the last 200 events of each node."}
       responses:
         "200":
           description: Done.
           content:
             application/json: {schema: {type: object, required: [nodes]}}
+        default: {$ref: "#/components/responses/Problem"}
+  /contents:
+    get:
+      summary: Keys and bytes of each keyspace, and whether the numbers are exact.
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json: {schema: {type: object, required: [total, keyspaces]}}
+        default: {$ref: "#/components/responses/Problem"}
+  /locks:
+    get:
+      summary: The first 200 leases of the shards that answer. For administrators.
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json: {schema: {type: object, required: [locks, total, shards]}}
+        default: {$ref: "#/components/responses/Problem"}
+  /access:
+    get:
+      summary: Users and roles. For administrators.
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json: {schema: {type: object, required: [users, roles]}}
+        default: {$ref: "#/components/responses/Problem"}
+  /tree:
+    get:
+      summary: Up to 20 keys and folders below a prefix, with their sizes. A folder ends with a slash or a colon.
+      parameters:
+      - $ref: "#/components/parameters/keyspace"
+      - $ref: "#/components/parameters/prefix"
+      - $ref: "#/components/parameters/cursor"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json: {schema: {type: object, required: [children]}}
+        default: {$ref: "#/components/responses/Problem"}
+  /tree/size:
+    get:
+      summary: Keys and bytes of one page below a prefix. Follow the cursor and add up.
+      parameters:
+      - $ref: "#/components/parameters/keyspace"
+      - $ref: "#/components/parameters/prefix"
+      - $ref: "#/components/parameters/cursor"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json: {schema: {type: object, required: [keys, bytes]}}
         default: {$ref: "#/components/responses/Problem"}
   /health:
     get:

@@ -5,6 +5,7 @@ import io.ringhold.server.cluster.AvailablePlans;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.ClusterStateCodec;
 import io.ringhold.server.cluster.Decision;
+import io.ringhold.server.cluster.News;
 import io.ringhold.server.raft.RaftNode;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.raft.replica.Replica;
@@ -17,6 +18,8 @@ import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.storage.Versioned;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -30,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// All decisions are made before the log, by whoever leads the group; the log carries their
 /// results. So nodes of different builds apply them alike.
 public final class MetaGroup {
+  private static final Logger LOG = System.getLogger(MetaGroup.class.getName());
   private static final Bytes KEY = Bytes.utf8("cluster");
   private static final int TRIES = 16;
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -147,6 +151,9 @@ public final class MetaGroup {
             return new Result.Done(state);
           }
           Result swapped = swapped(replica, version, AvailablePlans.follow(next), deadline);
+          if (swapped instanceof Result.Done) {
+            News.between(state, next).forEach(line -> LOG.log(Level.INFO, line));
+          }
           if (swapped != null) {
             return swapped;
           }

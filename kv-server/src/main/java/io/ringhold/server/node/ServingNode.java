@@ -1,6 +1,7 @@
 package io.ringhold.server.node;
 
 import io.ringhold.server.available.AvailableNode;
+import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Member;
 import io.ringhold.server.disk.DiskGuard;
 import io.ringhold.server.membership.ClusterView;
@@ -9,9 +10,11 @@ import io.ringhold.server.membership.Mover;
 import io.ringhold.server.membership.NodeReconciler;
 import io.ringhold.server.membership.PeerCalls;
 import io.ringhold.server.raft.RaftNode;
+import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.request.Requests;
 import io.ringhold.server.routing.PeerClients;
 import io.ringhold.server.sql.Statements;
+import java.util.List;
 
 /// The parts of a node that serves.
 public record ServingNode(
@@ -29,5 +32,12 @@ public record ServingNode(
     AvailableNode available) {
   public String name() {
     return self.name();
+  }
+
+  /// Without the meta group.
+  public List<Replica> ledShards() {
+    return raft.replicas().stream()
+        .filter(replica -> replica.shard() != ClusterState.META && replica.leads())
+        .toList();
   }
 }

@@ -65,6 +65,11 @@ public final class Histories {
         .register(registry);
   }
 
+  /// `kv backup follow` has stored all changes before this time; 0 if it has not told this node.
+  public long archivedAtMs() {
+    return archivedAtMs.get();
+  }
+
   Feed feed(History.Source source) {
     return feeds.computeIfAbsent(source, _ -> Feed.start(source, this, () -> feeds.remove(source)));
   }

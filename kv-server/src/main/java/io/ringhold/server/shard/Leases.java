@@ -33,6 +33,9 @@ public final class Leases {
   private record Lease(
       Bytes key, long token, long ttlMs, long endsAtMs, NavigableSet<Bytes> attached) {}
 
+  /// A lease as people see it.
+  public record Held(Bytes key, long token, long ttlMs, int attachedKeys) {}
+
   private final Map<Bytes, Lease> byKey = new ConcurrentHashMap<>();
   private final NavigableSet<Lease> byEnd =
       new TreeSet<>(Comparator.comparingLong(Lease::endsAtMs).thenComparing(Lease::key));
@@ -73,6 +76,12 @@ public final class Leases {
 
   boolean contains(Bytes key) {
     return byKey.containsKey(key) || owners.containsKey(key);
+  }
+
+  List<Held> held() {
+    return byEnd.stream()
+        .map(lease -> new Held(lease.key(), lease.token(), lease.ttlMs(), lease.attached().size()))
+        .toList();
   }
 
   List<Bytes> keys() {

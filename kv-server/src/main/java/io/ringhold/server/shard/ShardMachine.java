@@ -65,6 +65,10 @@ public final class ShardMachine {
     return leases.count();
   }
 
+  public synchronized List<Leases.Held> heldLeases() {
+    return leases.held();
+  }
+
   public History history() {
     return history;
   }

@@ -61,6 +61,7 @@ class AccessTest extends OnSecureNode {
       List.of(
           "ringhold.admin.v1.Admin/Status",
           "ringhold.admin.v1.Admin/Cluster",
+          "ringhold.admin.v1.Admin/Contents",
           "ringhold.admin.v1.Admin/Health");
   private static final List<String> EDITORS = all(List.of(USERS, READS, WRITES, BOTH));
 

@@ -261,6 +261,8 @@ class HttpTest extends OnSecureNode {
           key.equals(INSIDE) ? "reader editor boss" : "boss",
           "GET kv/" + key,
           "GET kv/range?prefix=" + key,
+          "GET tree?prefix=" + key,
+          "GET tree/size?prefix=" + key,
           sql("SELECT * FROM default WHERE key = '%s'".formatted(key)));
     }
     assertOpenTo("boss", "GET kv/range");
@@ -281,6 +283,8 @@ class HttpTest extends OnSecureNode {
   @Test
   void onlyObserversAndAdministratorsSeeTheCluster() throws Exception {
     assertOpenTo("observer boss", "GET stats", "GET health", "GET cluster", "GET keyspaces");
+    assertOpenTo("observer boss", "GET contents", "GET stats?timeline=true&events=true");
+    assertOpenTo("boss", "GET locks", "GET access");
   }
 
   @Test

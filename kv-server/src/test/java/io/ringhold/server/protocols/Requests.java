@@ -73,8 +73,10 @@ final class Requests {
   ///
   /// @param token of its lease, if it is one
   record Target(String keyspace, String key, long token) {
+    /// Of the keys that begin with the key.
     String end() {
-      return key + "z";
+      int last = key.length() - 1;
+      return key.substring(0, last) + (char) (key.charAt(last) + 1);
     }
 
     String fill(String request) {
@@ -186,6 +188,11 @@ final class Requests {
         "/kv/{key}",
         "POST" + key + "&remove=old",
         new Verb(AVAILABLE, READS_AND_WRITES, SET, "update"));
+    http("/tree", "GET tree?keyspace=$SPACE&prefix=$KEY", new Verb(BOTH, READS, RANGE, "scan"));
+    http(
+        "/tree/size",
+        "GET tree/size?keyspace=$SPACE&prefix=$KEY",
+        new Verb(BOTH, READS, RANGE, "scan"));
     http(
         "/kv/batch",
         "POST kv/batch?keyspace=$SPACE {\"operations\": [{\"put\": {\"key\": \"$KEY\", \"value\": 2}}]}",

@@ -53,6 +53,9 @@ class SameRulesTest extends OnSecureNode {
           "gRPC ClusterMap",
           "gRPC Map",
           "HTTP GET /stats",
+          "HTTP GET /contents",
+          "HTTP GET /locks",
+          "HTTP GET /access",
           "HTTP GET /health",
           "HTTP GET /cluster",
           "HTTP GET /keyspaces",
@@ -279,7 +282,7 @@ class SameRulesTest extends OnSecureNode {
 
   /// A new key that holds what the request needs.
   private Target target(Row row) {
-    String key = "k%05d".formatted(KEYS.incrementAndGet());
+    String key = "k%05da".formatted(KEYS.incrementAndGet()); // its end is not the next key
     Subject subject = row.verb().subject();
     byte[] json = bytes("{\"n\": 1}");
     if (row.mode() == Modes.STRONG) {

@@ -45,13 +45,13 @@ import java.util.concurrent.Future;
 import java.util.function.Function;
 
 /// The verbs on users and roles, on the node that leads the meta group.
-final class AccessCalls {
+public final class AccessCalls {
   private static final Duration TELLING_MAX = Duration.ofSeconds(3);
   private static final Duration PAUSE = Duration.ofMillis(20);
 
   private AccessCalls() {}
 
-  static AccessResponse list(ServingNode node) throws InterruptedException {
+  public static AccessResponse list(ServingNode node) throws InterruptedException {
     ClusterState state = ClusterAnswers.confirmed(node);
     Access access = state.access();
     AccessResponse.Builder response = AccessResponse.newBuilder().setEpoch(state.epoch());

@@ -14,6 +14,7 @@ import io.ringhold.api.admin.v1.OpenBackupResponse;
 import io.ringhold.api.admin.v1.ReadDigestRequest;
 import io.ringhold.api.admin.v1.ReadDigestResponse;
 import io.ringhold.api.admin.v1.ReadHistoryRequest;
+import io.ringhold.api.admin.v1.StatusRequest;
 import io.ringhold.api.admin.v1.StatusResponse;
 import io.ringhold.server.edge.calls.AnswerStream;
 import io.ringhold.server.edge.calls.Calls;
@@ -28,16 +29,31 @@ import io.ringhold.server.request.Limits;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.time.Time;
 import io.ringhold.server.wire.HistoryPages;
 import io.ringhold.server.wire.Responses;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /// The service for people and tools that run the cluster.
 @GrpcService
 public class AdminService implements BindableService {
   private final NodeHolder nodes;
   private final OperationTimes times;
+  private final Events events;
+  private final Census census;
+  private final Map<Integer, Long> backupBeganAtMs = new ConcurrentHashMap<>();
 
-  AdminService(NodeHolder nodes, OperationTimes times) {
+  AdminService(NodeHolder nodes, OperationTimes times, Events events) {
+    this.events = events;
+    this.census =
+        new Census(
+            Time.SYSTEM,
+            () ->
+                nodes.servingOrNull() instanceof ServingNode node
+                    ? node.requests().nowMs().getAsLong()
+                    : 0,
+            Thread.ofPlatform().daemon().name("census")::start);
     this.times = times;
     this.nodes = nodes;
   }
@@ -45,9 +61,13 @@ public class AdminService implements BindableService {
   @Override
   public ServerServiceDefinition bindService() {
     return new Methods(AdminGrpc.getServiceDescriptor(), nodes)
-            .raw(AdminGrpc.getStatusMethod(), (_, answer) -> Calls.unary(answer, this::status))
+            .raw(
+                AdminGrpc.getStatusMethod(),
+                (request, answer) -> Calls.unary(answer, () -> status(request)))
             .raw(AdminGrpc.getReadHistoryMethod(), this::readHistory)
             .unary(AdminGrpc.getHealthMethod(), (node, _) -> HealthReports.of(node))
+            .unary(AdminGrpc.getContentsMethod(), (node, _) -> Contents.of(node))
+            .unary(AdminGrpc.getLocksMethod(), (node, _) -> Locks.ofNode(node))
             .unary(AdminGrpc.getMarkDigestMethod(), AdminService::markDigest)
             .unary(AdminGrpc.getReadDigestMethod(), AdminService::readDigest)
             .unary(AdminGrpc.getFlushMethod(), (node, _) -> flush(node))
@@ -78,13 +98,24 @@ public class AdminService implements BindableService {
             .atMetaLeader(AdminGrpc.getAddPasswordMethod(), AccessCalls::addPassword)
             .atMetaLeader(AdminGrpc.getLimitUserMethod(), AccessCalls::limitUser)
             .atMetaLeader(AdminGrpc.getDropUserMethod(), AccessCalls::dropUser)
-            .stream(AdminGrpc.getOpenBackupMethod(), AdminService::openBackup)
+            .stream(AdminGrpc.getOpenBackupMethod(), this::openBackup)
             .stream(AdminGrpc.getReadBackupFileMethod(), BackupCalls::read)
             .all();
   }
 
-  private StatusResponse status() {
-    return Statuses.of(nodes).setTraffic(times.traffic()).build();
+  private StatusResponse status(StatusRequest request) throws InterruptedException {
+    var status =
+        Statuses.of(nodes).setTraffic(times.traffic()).putAllBackupBeganAtMs(backupBeganAtMs);
+    if (request.getTimeline()) {
+      status.setTimeline(times.timeline());
+    }
+    if (request.getEvents()) {
+      status.addAllEvents(events.all());
+    }
+    if (request.getCounts() && nodes.servingOrNull() instanceof ServingNode node) {
+      status.addAllCounts(census.of(CensusSources.of(node)));
+    }
+    return status.build();
   }
 
   private static MarkDigestResponse markDigest(ServingNode node, MarkDigestRequest request)
@@ -133,10 +164,12 @@ public class AdminService implements BindableService {
                     .read(HistoryPages.query(request), Calls.caller().endsHere())));
   }
 
-  private static void openBackup(
+  private void openBackup(
       ServingNode node, OpenBackupRequest request, AnswerStream<OpenBackupResponse> answer)
       throws InterruptedException {
-    BackupCalls.open(node, replica(node, request.getArc().getShard()), request, answer);
+    Replica replica = replica(node, request.getArc().getShard());
+    backupBeganAtMs.put(replica.shard(), node.requests().nowMs().getAsLong());
+    BackupCalls.open(node, replica, request, answer);
   }
 
   private static Replica replica(ServingNode node, int shard) {

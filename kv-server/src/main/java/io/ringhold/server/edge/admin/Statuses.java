@@ -39,6 +39,7 @@ final class Statuses {
         .setEpoch(node.view().state().epoch())
         .setZone(node.self().zone())
         .setClockAheadMs(node.raft().clockAhead().toMillis())
+        .setArchivedAtMs(node.requests().histories().archivedAtMs())
         .addAllHeld(node.reconciler().held());
     addAvailable(node, status);
     for (Replica replica : node.raft().replicas()) {

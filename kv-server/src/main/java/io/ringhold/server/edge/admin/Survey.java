@@ -2,6 +2,7 @@ package io.ringhold.server.edge.admin;
 
 import com.google.common.collect.Maps;
 import io.grpc.StatusRuntimeException;
+import io.ringhold.api.admin.v1.AdminGrpc;
 import io.ringhold.api.admin.v1.ReplicaStatus;
 import io.ringhold.api.admin.v1.StatusRequest;
 import io.ringhold.api.admin.v1.StatusResponse;
@@ -18,6 +19,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -29,31 +31,39 @@ public record Survey(ClusterState state, Map<String, StatusResponse> byStore) {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   public static Survey of(ServingNode node) throws InterruptedException {
+    return of(node, StatusRequest.getDefaultInstance());
+  }
+
+  public static Survey of(ServingNode node, StatusRequest request) throws InterruptedException {
     ClusterState state = node.view().state();
-    Map<String, StatusResponse> answers = new ConcurrentHashMap<>();
+    Map<String, StatusResponse> answers = askAll(node, state, admin -> admin.status(request));
+    answers.entrySet().removeIf(answer -> !answer.getValue().getStoreId().equals(answer.getKey()));
+    return new Survey(state, answers);
+  }
+
+  /// The answers that came, by store id.
+  static <A> Map<String, A> askAll(
+      ServingNode node, ClusterState state, Function<AdminGrpc.AdminBlockingStub, A> question)
+      throws InterruptedException {
+    Map<String, A> answers = new ConcurrentHashMap<>();
     List<Callable<Object>> asks =
         state.members().stream()
             .filter(member -> member.state() != Member.State.REMOVED)
-            .map(member -> Executors.callable(() -> ask(node, member, answers)))
+            .map(Member::storeId)
+            .map(store ->
+                Executors.callable(() -> {
+                  try {
+                    answers.put(
+                        store, question.apply(node.peers().admin(store, Deadline.in(TIMEOUT))));
+                  } catch (StatusRuntimeException _) {
+                    // Not in the survey, then.
+                  }
+                }))
             .toList();
     try (ExecutorService perNode = Executors.newVirtualThreadPerTaskExecutor()) {
       perNode.invokeAll(asks);
     }
-    return new Survey(state, answers);
-  }
-
-  private static void ask(ServingNode node, Member member, Map<String, StatusResponse> answers) {
-    try {
-      StatusResponse answer =
-          node.peers()
-              .admin(member.storeId(), Deadline.in(TIMEOUT))
-              .status(StatusRequest.getDefaultInstance());
-      if (answer.getStoreId().equals(member.storeId())) {
-        answers.put(member.storeId(), answer);
-      }
-    } catch (StatusRuntimeException _) {
-      // Not in the survey, then.
-    }
+    return answers;
   }
 
   /// What a disk says that it holds; null when it could not be asked.

@@ -11,6 +11,7 @@ import io.grpc.Status;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.quarkus.grpc.GlobalInterceptor;
+import io.ringhold.api.admin.v1.Timeline;
 import io.ringhold.api.admin.v1.Traffic;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.server.failure.Failure;
@@ -47,6 +48,7 @@ public class OperationTimes implements ServerInterceptor {
   private record Operation(String verb, String outcome) {}
 
   private final Map<Operation, Traffic.Operation> slowOrFailed = new ConcurrentHashMap<>();
+  private final LastHour lastHour = new LastHour();
   private final MeterRegistry registry;
   private final Map<Operation, Timer> timers = new ConcurrentHashMap<>();
 
@@ -114,16 +116,22 @@ public class OperationTimes implements ServerInterceptor {
     var operation = new Operation(verb, outcome);
     long nanos = System.nanoTime() - beganAtNanos;
     timers.computeIfAbsent(operation, this::timer).record(nanos, TimeUnit.NANOSECONDS);
+    long nowMs = System.currentTimeMillis();
+    lastHour.add(nowMs, nanos, !outcome.equals(OK));
     if (nanos > SLOW.toNanos() || !outcome.equals(OK)) {
       slowOrFailed.put(
           operation,
           Traffic.Operation.newBuilder()
-              .setEndedAtMs(System.currentTimeMillis())
+              .setEndedAtMs(nowMs)
               .setVerb(verb)
               .setOutcome(outcome)
               .setTookMs(TimeUnit.NANOSECONDS.toMillis(nanos))
               .build());
     }
+  }
+
+  public Timeline timeline() {
+    return lastHour.timeline(System.currentTimeMillis());
   }
 
   public Traffic traffic() {

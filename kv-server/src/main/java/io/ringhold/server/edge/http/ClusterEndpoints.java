@@ -2,20 +2,27 @@ package io.ringhold.server.edge.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
+import io.ringhold.api.admin.v1.AccessRequest;
 import io.ringhold.api.admin.v1.AdminGrpc;
 import io.ringhold.api.admin.v1.ClusterRequest;
 import io.ringhold.api.admin.v1.ClusterResponse;
 import io.ringhold.api.admin.v1.CreateKeyspaceRequest;
 import io.ringhold.api.admin.v1.DropKeyspaceRequest;
 import io.ringhold.api.admin.v1.NodeRequest;
+import io.ringhold.api.admin.v1.StatusRequest;
 import io.ringhold.api.admin.v1.StatusResponse;
+import io.ringhold.bytes.Bytes;
+import io.ringhold.server.edge.admin.AccessCalls;
 import io.ringhold.server.edge.admin.ClusterAnswers;
 import io.ringhold.server.edge.admin.ClusterVerbs;
+import io.ringhold.server.edge.admin.Contents;
 import io.ringhold.server.edge.admin.HealthReports;
 import io.ringhold.server.edge.admin.KeyspaceCalls;
+import io.ringhold.server.edge.admin.Locks;
 import io.ringhold.server.edge.admin.Survey;
 import io.ringhold.server.edge.calls.MetaLeader;
 import io.ringhold.server.edge.calls.Methods;
@@ -27,8 +34,12 @@ import java.util.Map;
 
 /// The state of the cluster, keyspaces and drains. The answers are the messages of admin.proto.
 record ClusterEndpoints(NodeHolder nodes) {
-  Reply stats() throws InterruptedException {
-    Survey survey = Survey.of(nodes.serving());
+  Reply stats(Request request) throws InterruptedException {
+    var asked =
+        StatusRequest.newBuilder()
+            .setTimeline(request.flag("timeline"))
+            .setEvents(request.flag("events"));
+    Survey survey = Survey.of(nodes.serving(), asked.build());
     var answers =
         survey.byStore().values().stream()
             .sorted(Comparator.comparing(StatusResponse::getNode))
@@ -38,6 +49,21 @@ record ClusterEndpoints(NodeHolder nodes) {
 
   Reply health() throws InterruptedException {
     return Reply.json(members(HealthReports.of(nodes.serving())));
+  }
+
+  Reply contents() throws InterruptedException {
+    return Reply.json(members(Contents.of(nodes.serving())));
+  }
+
+  Reply locks() throws InterruptedException {
+    return Reply.json(members(Locks.ofCluster(nodes.serving())));
+  }
+
+  Reply access() throws InterruptedException {
+    return reply(
+        AdminGrpc.getAccessMethod(),
+        AccessRequest.getDefaultInstance(),
+        (node, _) -> AccessCalls.list(node));
   }
 
   Reply describe() throws InterruptedException {
@@ -96,7 +122,9 @@ record ClusterEndpoints(NodeHolder nodes) {
   private static Map<String, Object> members(Message message) {
     Map<String, Object> members = new LinkedHashMap<>();
     for (var field : message.getDescriptorForType().getFields()) {
-      if (!field.hasPresence() || message.hasField(field)) {
+      if (message.getField(field) instanceof ByteString bytes) {
+        Entries.put(members, field.getName(), Bytes.wrap(bytes.toByteArray()));
+      } else if (!field.hasPresence() || message.hasField(field)) {
         members.put(field.getName(), plain(message.getField(field)));
       }
     }

@@ -52,7 +52,7 @@ final class Entries {
         : Optional.empty();
   }
 
-  private static void put(Map<String, Object> json, String name, Bytes bytes) {
+  static void put(Map<String, Object> json, String name, Bytes bytes) {
     // As an escape, a control character would take six bytes.
     if (bytes.text() instanceof String text
         && text.chars().allMatch(c -> c >= ' ' || c == '\n' || c == '\r' || c == '\t')) {

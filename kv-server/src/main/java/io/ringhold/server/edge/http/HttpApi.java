@@ -91,7 +91,10 @@ class HttpApi {
     add("PUT leases/*?key&keyspace&token", KvGrpc.getRenewLeaseMethod(), leases::renew);
     add("DELETE leases/*?key&keyspace&token", KvGrpc.getDeleteMethod(), leases::release);
     add("POST sql", KvGrpc.getSqlMethod(), new SqlEndpoint(nodes));
-    add("GET stats", AdminGrpc.getStatusMethod(), _ -> cluster.stats());
+    add("GET stats?timeline&events", AdminGrpc.getStatusMethod(), cluster::stats);
+    add("GET contents", AdminGrpc.getContentsMethod(), _ -> cluster.contents());
+    add("GET locks", AdminGrpc.getLocksMethod(), _ -> cluster.locks());
+    add("GET access", AdminGrpc.getAccessMethod(), _ -> cluster.access());
     add("GET health", AdminGrpc.getHealthMethod(), _ -> cluster.health());
     add("GET cluster", AdminGrpc.getClusterMethod(), _ -> cluster.describe());
     add("GET keyspaces", AdminGrpc.getClusterMethod(), _ -> cluster.keyspaces());
@@ -99,6 +102,9 @@ class HttpApi {
     add("DELETE keyspaces/*", AdminGrpc.getDropKeyspaceMethod(), cluster::dropKeyspace);
     add("PUT drains/*", AdminGrpc.getDrainNodeMethod(), cluster::drain);
     add("DELETE drains/*", AdminGrpc.getUndrainNodeMethod(), cluster::undrain);
+    var tree = new TreeEndpoints(nodes);
+    add("GET tree?keyspace&prefix&cursor", KvGrpc.getScanMethod(), tree::level);
+    add("GET tree/size?keyspace&prefix&cursor", KvGrpc.getScanMethod(), tree::size);
   }
 
   /// @param route the method, the path, and the names of the parameters

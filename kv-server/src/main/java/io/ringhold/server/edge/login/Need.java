@@ -43,6 +43,8 @@ public enum Need {
           Map.entry(ADMIN_SERVICE + "Status", OBSERVE),
           Map.entry(ADMIN_SERVICE + "Cluster", OBSERVE),
           Map.entry(ADMIN_SERVICE + "Health", OBSERVE),
+          Map.entry(ADMIN_SERVICE + "Contents", OBSERVE),
+          Map.entry(ADMIN_SERVICE + "Locks", ADMIN),
           Map.entry(ADMIN_SERVICE + "MarkDigest", ADMIN),
           Map.entry(ADMIN_SERVICE + "ReadDigest", ADMIN),
           Map.entry(ADMIN_SERVICE + "Flush", ADMIN),

@@ -27,6 +27,7 @@ import io.ringhold.server.raft.reads.TermConfirmation;
 import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.History;
+import io.ringhold.server.shard.Leases;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.ReadLevel;
@@ -329,6 +330,10 @@ public final class Replica implements ShardReplica {
 
   public int leases() {
     return machine.leases();
+  }
+
+  public List<Leases.Held> heldLeases() {
+    return machine.heldLeases();
   }
 
   /// Holds the state still until the caller closes it.

@@ -1,0 +1,164 @@
+package io.ringhold.server.edge.admin;
+
+import io.ringhold.available.Actor;
+import io.ringhold.available.Gossip;
+import io.ringhold.available.Range;
+import io.ringhold.available.Reply;
+import io.ringhold.available.Request;
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
+import io.ringhold.ring.Arc;
+import io.ringhold.server.available.AvailableNode;
+import io.ringhold.server.available.Report;
+import io.ringhold.server.available.ShardId;
+import io.ringhold.server.cluster.Available;
+import io.ringhold.server.cluster.ClusterState;
+import io.ringhold.server.cluster.Keyspace;
+import io.ringhold.server.cluster.KeyspaceSize;
+import io.ringhold.server.failure.Failure;
+import io.ringhold.server.node.ServingNode;
+import io.ringhold.server.raft.replica.Replica;
+import io.ringhold.server.shard.StorageKeys;
+import io.ringhold.server.time.Deadline;
+import io.ringhold.storage.Cursor;
+import io.ringhold.storage.Direction;
+import io.ringhold.storage.Snapshot;
+import io.ringhold.storage.StorageException;
+import io.ringhold.storage.Versioned;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/// What a node counts: the STRONG shards that it leads, and the AVAILABLE ones of which it has the
+/// first replica that is up.
+final class CensusSources {
+  private static final int PAGE_ROWS = 1_000;
+  private static final int PAGE_BYTES = 4 << 20;
+  private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(1);
+
+  private CensusSources() {}
+
+  static List<Census.Source> of(ServingNode node) {
+    List<Census.Source> sources = new ArrayList<>();
+    ClusterState state = node.view().state();
+    // A split makes its new shard before the document has it.
+    var led = node.ledShards().stream().filter(one -> one.shard() < state.shards()).toList();
+    for (Keyspace keyspace : state.keyspaces()) {
+      if (keyspace.available() instanceof Available available) {
+        IntStream.range(0, available.shards().size())
+            .mapToObj(shard -> new Leaderless(node.available(), keyspace, available, shard))
+            .filter(source -> source.isCountedBy(node.self().storeId()))
+            .forEach(sources::add);
+      } else if (!keyspace.dropped()) {
+        for (Replica replica : led) {
+          Arc arc = state.sharding().arcOf(replica.shard());
+          var part = new Census.Part(keyspace.id(), replica.shard(), arc);
+          sources.add(new Led(part, keyspace, replica));
+        }
+      }
+    }
+    return sources;
+  }
+
+  private record Led(Census.Part part, Keyspace keyspace, Replica replica)
+      implements Census.Source {
+    @Override
+    public long version() {
+      return replica.lastVersion();
+    }
+
+    @Override
+    public boolean isExact() {
+      return replica.lag() == 0 && replica.arc().covers(part.arc());
+    }
+
+    /// Past the log and without a copy of any value: a look at the console must not write.
+    @Override
+    public Optional<Census.Page> page(Bytes from, long nowMs) {
+      var rest = keyspace.range(from, Bytes.EMPTY);
+      try (Snapshot snapshot = replica.snapshot();
+          Cursor cursor = snapshot.scan(rest, Direction.FORWARD, nowMs)) {
+        return replica.arc().covers(part.arc()) ? Optional.of(count(cursor)) : Optional.empty();
+      } catch (StorageException _) {
+        return Optional.empty(); // it was closed meanwhile, or has damage that the scrub reports
+      }
+    }
+
+    private Census.Page count(Cursor cursor) {
+      KeyspaceSize size = KeyspaceSize.NONE;
+      long expiresAtMs = Versioned.NEVER;
+      for (int rows = 0; cursor.next(); rows++) {
+        Bytes stored = cursor.key();
+        Bytes key = Keyspace.userKey(stored);
+        if (rows == PAGE_ROWS || size.bytes() >= PAGE_BYTES) {
+          return new Census.Page(size, expiresAtMs, key);
+        }
+        if (StorageKeys.isIn(part.arc(), stored)) {
+          size =
+              size.plus(new KeyspaceSize((long) key.length() + cursor.current().valueLength(), 1));
+          expiresAtMs = Math.min(expiresAtMs, cursor.expiresAtMs());
+        }
+      }
+      return new Census.Page(size, expiresAtMs, null);
+    }
+  }
+
+  private record Leaderless(AvailableNode node, Keyspace keyspace, Available available, int shard)
+      implements Census.Source {
+    boolean isCountedBy(String storeId) {
+      return available.shards().get(shard).from().stream()
+          .map(Actor::store)
+          .filter(store -> node.report().gossip().get(store) != Gossip.State.DOWN)
+          .min(Comparator.naturalOrder())
+          .equals(Optional.of(storeId));
+    }
+
+    @Override
+    public Census.Part part() {
+      return new Census.Part(keyspace.id(), shard, Available.SHARDING.arcOf(shard));
+    }
+
+    @Override
+    public long version() {
+      return node.report().replicas().stream()
+          .filter(held -> held.shard() == shard && held.keyspace().equals(keyspace.name()))
+          .mapToLong(Report.Held::digest)
+          .findAny()
+          .orElse(0);
+    }
+
+    /// This replica may have missed a write.
+    @Override
+    public boolean isExact() {
+      return false;
+    }
+
+    @Override
+    public Optional<Census.Page> page(Bytes from, long nowMs) throws InterruptedException {
+      var id = new ShardId(keyspace.id(), shard);
+      var call =
+          new AvailableNode.Call(id, available, available.quorums(), Deadline.in(PAGE_TIMEOUT));
+      var rest = new Range(new KeyRange(from, null), false);
+      try {
+        return node.scan(call, new Request.GetRange(rest, PAGE_ROWS)).map(this::count);
+      } catch (Failure _) {
+        return Optional.empty(); // the node is overloaded, and clients come first
+      }
+    }
+
+    private Census.Page count(Reply.Page page) {
+      KeyspaceSize size = KeyspaceSize.NONE;
+      for (var row : page.keys().entrySet()) {
+        List<Bytes> values = available.policy().values(row.getValue());
+        if (!values.isEmpty()) {
+          long bytes = row.getKey().length() + values.stream().mapToLong(Bytes::length).sum();
+          size = size.plus(new KeyspaceSize(bytes, 1));
+        }
+      }
+      return new Census.Page(size, Versioned.NEVER, page.next());
+    }
+  }
+}
