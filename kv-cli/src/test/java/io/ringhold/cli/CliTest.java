@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
+import io.ringhold.api.admin.v1.Amount;
 import io.ringhold.cli.Consoles.Recording;
 import io.ringhold.tooling.console.ExitCode;
 import io.ringhold.tooling.console.Utf8;
@@ -425,6 +426,19 @@ class CliTest {
     Run incomplete = kv("digest", "--timeout", "2s");
     assertThat(incomplete.exitCode()).isEqualTo(ExitCode.UNAVAILABLE);
     assertThat(incomplete.out()).contains("on node-1: cannot be asked");
+  }
+
+  @Test
+  void statusCallsAnEstimateOne() {
+    assertThat(kv("status").out()).contains("keys not counted", "node-1");
+    var amount = Amount.newBuilder().setKeys(1_234).setBytes(2_048).setAgeMs(12_000);
+    server.contents = amount.setAccuracy(Amount.Accuracy.EXACT).build();
+    assertThat(kv("status").out()).contains("\n1,234 keys, 2.0 KiB of keys and values\n");
+    server.contents = amount.setAccuracy(Amount.Accuracy.ESTIMATE).build();
+    assertThat(kv("status").out()).contains("about 1,234 keys", "an estimate, counted 12 s ago");
+    assertThat(kv("status", "--json").out()).contains("\"keys\":1234", "\"accuracy\":\"estimate\"");
+    server.contents = amount.setAccuracy(Amount.Accuracy.PARTIAL).build();
+    assertThat(kv("status").out()).contains("at least 1,234 keys");
   }
 
   @Test

@@ -11,6 +11,9 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.StreamObserver;
+import io.ringhold.api.admin.v1.Amount;
+import io.ringhold.api.admin.v1.ContentsRequest;
+import io.ringhold.api.admin.v1.ContentsResponse;
 import io.ringhold.api.admin.v1.MarkDigestRequest;
 import io.ringhold.api.admin.v1.MarkDigestResponse;
 import io.ringhold.api.admin.v1.ReadDigestRequest;
@@ -72,6 +75,9 @@ final class FakeServer implements AutoCloseable {
   volatile List<SqlResponse> sqlPages = List.of();
 
   volatile SqlRequest lastSql = SqlRequest.getDefaultInstance();
+
+  /// What the cluster holds; null for nodes that are too old to say.
+  volatile @Nullable Amount contents;
 
   final FakeMeta meta = new FakeMeta(NODES);
 
@@ -293,6 +299,16 @@ final class FakeServer implements AutoCloseable {
     AdminService(String node) {
       super(meta);
       this.node = node;
+    }
+
+    @Override
+    public void contents(ContentsRequest request, StreamObserver<ContentsResponse> observer) {
+      if (contents instanceof Amount total) {
+        observer.onNext(ContentsResponse.newBuilder().setTotal(total).build());
+        observer.onCompleted();
+      } else {
+        super.contents(request, observer);
+      }
     }
 
     @Override

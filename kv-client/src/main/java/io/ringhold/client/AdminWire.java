@@ -1,7 +1,9 @@
 package io.ringhold.client;
 
+import io.ringhold.api.admin.v1.Amount;
 import io.ringhold.api.admin.v1.Available;
 import io.ringhold.api.admin.v1.ClusterResponse;
+import io.ringhold.api.admin.v1.ContentsResponse;
 import io.ringhold.api.admin.v1.HealthResponse;
 import io.ringhold.api.admin.v1.KeyspaceSize;
 import io.ringhold.api.admin.v1.Member;
@@ -12,7 +14,10 @@ import io.ringhold.api.admin.v1.ReplicaHealth;
 import io.ringhold.api.admin.v1.ShardHealth;
 import io.ringhold.client.ClusterHealth.Level;
 import io.ringhold.client.ClusterState.MemberState;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// From the messages of the admin service to the API's records. The wire's 4294967295, the meta
@@ -130,6 +135,25 @@ final class AdminWire {
       case CANCELLED -> Move.Phase.CANCELLED;
       case PHASE_UNSPECIFIED, UNRECOGNIZED -> Move.Phase.UNKNOWN;
     };
+  }
+
+  static Contents contents(ContentsResponse answer) {
+    Map<String, Contents.Amount> keyspaces = new TreeMap<>();
+    answer
+        .getKeyspacesList()
+        .forEach(one -> keyspaces.put(one.getKeyspace(), amount(one.getAmount())));
+    return new Contents(amount(answer.getTotal()), keyspaces);
+  }
+
+  private static Contents.Amount amount(Amount amount) {
+    var accuracy =
+        switch (amount.getAccuracy()) {
+          case EXACT -> Contents.Accuracy.EXACT;
+          case ESTIMATE, ACCURACY_UNSPECIFIED, UNRECOGNIZED -> Contents.Accuracy.ESTIMATE;
+          case PARTIAL -> Contents.Accuracy.PARTIAL;
+        };
+    return new Contents.Amount(
+        amount.getKeys(), amount.getBytes(), accuracy, Duration.ofMillis(amount.getAgeMs()));
   }
 
   static ClusterHealth health(HealthResponse wire) {

@@ -5,6 +5,7 @@ import io.ringhold.api.admin.v1.AdminGrpc;
 import io.ringhold.api.admin.v1.Available;
 import io.ringhold.api.admin.v1.CancelMoveRequest;
 import io.ringhold.api.admin.v1.ClusterRequest;
+import io.ringhold.api.admin.v1.ContentsRequest;
 import io.ringhold.api.admin.v1.CreateKeyspaceRequest;
 import io.ringhold.api.admin.v1.DropKeyspaceRequest;
 import io.ringhold.api.admin.v1.FlushRequest;
@@ -286,6 +287,13 @@ public final class KvAdmin {
   public NodeStatus status(String node) {
     var request = StatusRequest.getDefaultInstance();
     return Wire.status(once(node, AdminGrpc.getStatusMethod(), request, options.attemptTimeout()));
+  }
+
+  /// How much the whole cluster holds. The node asks all others.
+  public Contents contents(String node) {
+    var request = ContentsRequest.getDefaultInstance();
+    return AdminWire.contents(
+        once(node, AdminGrpc.getContentsMethod(), request, options.deadline()));
   }
 
   /// Puts a digest mark into the log of a shard, through its leader.

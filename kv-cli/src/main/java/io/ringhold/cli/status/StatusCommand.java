@@ -3,6 +3,9 @@ package io.ringhold.cli.status;
 import io.ringhold.cli.display.Table;
 import io.ringhold.cli.options.Connection;
 import io.ringhold.cli.status.ClusterView.Answer;
+import io.ringhold.client.Contents;
+import io.ringhold.client.KvClient;
+import io.ringhold.client.KvException;
 import io.ringhold.client.NodeStatus;
 import io.ringhold.client.NodeStatus.Role;
 import io.ringhold.tooling.console.Console;
@@ -11,13 +14,15 @@ import io.ringhold.tooling.console.Units;
 import io.ringhold.tooling.json.Json;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 @Command(
     name = "status",
-    header = "Shows the nodes of the cluster.",
+    header = "Shows the nodes of the cluster, and how much it holds.",
     description = "Exits 3 when no node answers.")
 public final class StatusCommand implements Callable<Integer> {
   private final Console console;
@@ -32,16 +37,46 @@ public final class StatusCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     try (var client = connection.open()) {
       ClusterView view = ClusterView.ask(client);
+      Optional<Contents> contents = contents(client, view);
       if (connection.json()) {
-        console.line(json(view));
+        console.line(
+            json(view)
+                .with("contents", contents.map(StatusCommand::json).orElseGet(Json.Null::new)));
       } else {
-        print(view);
+        print(view, contents);
       }
     }
     return ExitCode.OK;
   }
 
-  private void print(ClusterView view) {
+  /// Its failure must not hide the state of the nodes.
+  private static Optional<Contents> contents(KvClient client, ClusterView view) {
+    try {
+      return view.statuses().stream()
+          .filter(NodeStatus::ready)
+          .findFirst()
+          .map(status -> client.admin().contents(status.node()));
+    } catch (KvException _) {
+      return Optional.empty();
+    }
+  }
+
+  private static String words(Contents.Amount amount) {
+    String numbers =
+        "%s %s, %s of keys and values"
+            .formatted(
+                Units.count(amount.keys()),
+                amount.keys() == 1 ? "key" : "keys",
+                Units.bytes(amount.bytes()));
+    return switch (amount.accuracy()) {
+      case EXACT -> numbers;
+      case ESTIMATE ->
+          "about %s (an estimate, counted %s ago)".formatted(numbers, Units.duration(amount.age()));
+      case PARTIAL -> "at least %s (not all shards are counted yet; ask again)".formatted(numbers);
+    };
+  }
+
+  private void print(ClusterView view, Optional<Contents> contents) {
     long ready = view.statuses().stream().filter(NodeStatus::ready).count();
     console.line(
         "cluster %s: %d of %d nodes ready, %d of %d shards have a leader"
@@ -51,6 +86,11 @@ public final class StatusCommand implements Callable<Integer> {
                 view.answers().size(),
                 view.shardsWithLeader(),
                 view.map().shards().size()));
+    console.line(
+        contents
+            .map(known -> words(known.total()))
+            .orElse(
+                "keys not counted: the node that was asked is not ready, or runs an older version"));
     console.line("");
     var table =
         new Table(
@@ -81,7 +121,9 @@ public final class StatusCommand implements Callable<Integer> {
                         .sum()),
                 Units.bytes(
                     status.replicas().stream().mapToLong(NodeStatus.Replica::logBytes).sum()),
-                Units.bytes(status.diskFreeBytes()));
+                Units.bytes(status.diskFreeBytes())
+                    + " of "
+                    + Units.bytes(status.diskTotalBytes()));
         case Answer.Unknown(var node, var why) ->
             table.line(node.name(), node.address(), "no answer", "", "", "", "", "", "", "");
       }
@@ -104,7 +146,23 @@ public final class StatusCommand implements Callable<Integer> {
     return status.replicas().stream().filter(replica -> !replica.isMeta()).count();
   }
 
-  private static Json json(ClusterView view) {
+  private static Json json(Contents contents) {
+    List<Json> keyspaces =
+        contents.keyspaces().entrySet().stream()
+            .<Json>map(one -> json(one.getValue()).with("keyspace", one.getKey()))
+            .toList();
+    return json(contents.total()).with("keyspaces", new Json.Array(keyspaces));
+  }
+
+  private static Json.Struct json(Contents.Amount amount) {
+    return Json.object()
+        .with("keys", amount.keys())
+        .with("bytes", amount.bytes())
+        .with("accuracy", amount.accuracy().name().toLowerCase(Locale.ROOT))
+        .with("age_millis", amount.age().toMillis());
+  }
+
+  private static Json.Struct json(ClusterView view) {
     List<Json> nodes = view.answers().stream().<Json>map(StatusCommand::json).toList();
     return Json.object()
         .with("cluster", view.map().cluster())
