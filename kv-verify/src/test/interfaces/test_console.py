@@ -1,3 +1,6 @@
+import csv
+import json
+import re
 import subprocess
 
 from axe_playwright_python.sync_playwright import Axe
@@ -10,12 +13,13 @@ def serious_findings(page):
     return [(one["id"], one["nodes"][0]["html"]) for one in found if one["impact"] in ("serious", "critical")]
 
 
-def review(page, picture=None):
+def review(page, picture=None, height_max=1400):
     for scheme in ("light", "dark"):
         page.emulate_media(color_scheme=scheme)
         assert serious_findings(page) == []
         if REWRITE and picture:
-            page.screenshot(path=ROOT / f"docs/pictures/{picture}-{scheme}.png", full_page=True)
+            body = page.locator("body").bounding_box()
+            page.screenshot(path=ROOT / f"docs/pictures/{picture}-{scheme}.png", full_page=True, clip=body | {"height": min(body["height"], height_max)})
     wide = page.viewport_size
     page.set_viewport_size({"width": 360, "height": 700})
     assert page.evaluate("document.documentElement.scrollWidth") <= 360
@@ -28,6 +32,18 @@ def click(page, name):
 
 def row(page, table, text):
     return page.get_by_role("region", name=table).get_by_role("row").filter(has_text=text).first
+
+
+def names(page):
+    return page.get_by_role("region", name="Tree").get_by_role("button")
+
+
+def tile(page, name):
+    return page.get_by_role("group", name=name).locator("strong")
+
+
+def follow(page, name):
+    page.get_by_role("link", name=name, exact=True).first.click()
 
 
 def shows(page, text):
@@ -51,15 +67,98 @@ def test_axe_finds_a_planted_defect(page):
     assert "button-name" in dict(serious_findings(page))
 
 
+def test_the_first_page_has_the_numbers_of_kv_status(cluster, page):
+    keys = len(cluster.run("kv scan --keys-only").splitlines())
+    page.goto(cluster.url)
+    expect(tile(page, "Keys")).to_have_text(f"{keys:,}")
+    status = cluster.run("kv status")
+    assert f"\n{keys:,} keys, {tile(page, 'Data size').inner_text()} of" in status
+    node, address, state, version, _, _, replicas, *_ = re.split("  +", status.splitlines()[4])
+    for column, text in {1: address, 2: state, 4: version, 7: replicas}.items():
+        expect(row(page, "Nodes", node).get_by_role("cell").nth(column)).to_have_text(text)
+    review(page, "cluster")
+    follow(page, node)
+    page.reload()
+    expect(tile(page, "Replicas")).to_have_text(replicas)
+    shows(page, address)
+    review(page, "node")
+    page.goto(cluster.url + "/#node?name=absent")
+    shows(page, "has no node")
+    expect(tile(page, "Replicas")).to_have_count(0)
+
+
+def test_keyspaces_and_their_trees(cluster, page):
+    cluster.run("kv", """keyspace create shop
+        keyspace create baskets --mode available
+        put ada milk --keyspace baskets
+        use shop
+        put user/1/name Ada
+        put user/2/name Grace
+        put session:a&b '#1' --ttl 330m
+        put gone x --ttl 1ms
+        put motd hello --ttl 90m""")
+    page.goto(cluster.url + "/#keyspaces")
+    expect(row(page, "Keyspaces", "shop").get_by_role("cell")).to_contain_text(["strong", "4", "52 B", "exact"])
+    expect(row(page, "Keyspaces", "baskets").get_by_role("cell")).to_contain_text(["about 1", "about 7 B", "estimate"])
+    review(page, "keyspaces")
+    follow(page, "shop")
+    shows(page, "4 keys, 52 B")
+    expect(names(page)).to_have_text(["motd", "session:", "user/"])
+    expect(row(page, "Tree", "user/").get_by_role("cell")).to_have_text(["user/", "2", "30 B", ""])
+    review(page, "tree")
+    click(page, "session:")
+    expect(row(page, "Tree", "a&b")).to_contain_text("5 h")
+    click(page, "session:a&b")
+    page.reload()
+    expect(page.get_by_label("Value")).to_have_value("#1")
+    page.get_by_label("Value").fill("not saved")
+    follow(page, "SQL")
+    expect(page.get_by_label("Statement")).to_be_visible()
+    follow(page, "Keys")
+    expect(page.get_by_label("Value")).to_have_value("not saved")
+    follow(page, "shop")
+    expect(names(page)).to_have_count(3)
+    page.go_back()
+    expect(names(page)).to_have_text(["session:a&b"])
+    cluster.run("kv", "keyspace drop shop\nkeyspace drop baskets")
+
+
+def test_locks(cluster, page):
+    lock = ["kv", "lock", "jobs/report", "--holder", "worker-1", "--ttl", "60s", "--", "sh", "-c", "echo $RINGHOLD_FENCE; cat"]
+    with subprocess.Popen(lock, env=cluster.env, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as holder:
+        token = holder.stdout.readline().strip().split(":")[-1]
+        page.goto(cluster.url + "/#locks")
+        expect(page.get_by_role("cell")).to_have_text(["jobs/report", "default", "worker-1", token, "60 s", "0"])
+        review(page, "locks")
+    click(page, "Refresh")
+    shows(page, "No lock was found")
+
+
+def test_users(cluster, page):
+    cluster.run("kv role grant packages read --prefix pkg/ && kv user set grace packages")
+    page.goto(cluster.url + "/#users")
+    expect(row(page, "Users", "grace")).to_contain_text("packages")
+    expect(row(page, "Roles", "packages")).to_contain_text("prefix pkg/")
+    review(page, "users")
+
+
+def test_backups(cluster, page, tmp_path):
+    cluster.run(f"RINGHOLD_BACKUP_KEY=$(openssl rand -base64 32) kv backup create {tmp_path}/backups")
+    page.goto(cluster.url + "/#backups")
+    expect(row(page, "Backups", "shard 0")).to_contain_text("node-")
+    review(page, "backups")
+
+
 def test_keys_come_page_by_page(cluster, page):
     keys = cluster.run("kv scan --prefix pkg/python3- --limit 21 --keys-only").split()
     page.goto(cluster.url + "/#keys")
     open_key(page, "pkg/python3-", keys[3])
     review(page, "keys")
     click(page, "Next")
-    expect(page.get_by_role("listitem").first).to_have_text(keys[20])
+    page.reload()
+    expect(names(page).first).to_have_text(keys[20])
     click(page, "Previous")
-    expect(page.get_by_role("listitem")).to_have_text(keys[:20])
+    expect(names(page)).to_have_text(keys[:20])
 
 
 def test_an_edit_does_not_overwrite_what_it_has_not_seen(cluster, page):
@@ -132,12 +231,12 @@ def test_siblings_are_shown_and_replaced(cluster, page):
 
 def test_sql(cluster, page):
     page.goto(cluster.url + "/#sql")
-    sql(page, "SELECT section, COUNT(*) AS packages, SUM(size) / 1000000 AS mb\nFROM default WHERE key LIKE 'pkg/%'\n"
+    sql(page, "SELECT section, COUNT(*) AS packages, AVG(size) AS mean_size\nFROM default WHERE key LIKE 'pkg/%'\n"
         "GROUP BY section ORDER BY packages DESC LIMIT 8")
     expect(row(page, "Result", "libs")).to_be_visible()
     review(page, "sql")
     sql(page, "SELECT 9007199254740992 + 1 AS n FROM default")
-    expect(page.locator("td").first).to_have_text("9007199254740993")
+    expect(page.locator("td").first).to_have_text("9,007,199,254,740,993")
     shows(page, "not finished")
     sql(page, "SELECT * FROM a JOIN b")
     expect(page.get_by_role("alert")).to_contain_text("join", ignore_case=True)
@@ -149,7 +248,49 @@ def test_sql_shows_numbers_as_they_are_stored(cluster, page):
     page.request.put(cluster.url + "/api/v1/kv/digits", data=f"{{{members}}}".encode())
     page.goto(cluster.url + "/#sql")
     sql(page, "SELECT a, b, c, d, e FROM default WHERE key = 'digits'")
+    expect(page.locator("td")).to_have_text(["0.100…", *numbers[1:]])
+    expect(page.locator("td").first).to_have_css("text-align", "right")
+    page.get_by_label("All digits").check()
     expect(page.locator("td")).to_have_text(numbers)
+
+
+def exported(page):
+    with page.expect_download() as download:
+        click(page, "Export CSV")
+    with open(download.value.path(), encoding="utf-8-sig", newline="") as file:
+        return list(csv.reader(file))
+
+
+def test_an_export_has_all_rows_and_no_formula(cluster, page):
+    cells = {"a": "=1+1", "b": " @x", "c": "-2", "d": -12000000000000000001, "e": 'ä,"b"\nc', "f": None}
+    page.request.put(cluster.url + "/api/v1/kv/cells", data=json.dumps(cells).encode())
+    page.goto(cluster.url + "/#sql")
+    sql(page, """SELECT a AS "=a", b, c, d, e, f FROM default WHERE key = 'cells'""")
+    assert exported(page) == [["'=a", *"bcdef"], ["'=1+1", "' @x", "'-2", str(cells["d"]), cells["e"], ""]]
+    sql(page, "SELECT key FROM default WHERE key LIKE 'pkg/python3-%'")
+    click(page, "Continue")
+    assert [key for key, in exported(page)[1:]] == cluster.run("kv scan --prefix pkg/python3- --keys-only").split()
+
+
+def test_a_statement_survives_a_reload_but_a_link_runs_nothing(cluster, page):
+    statements = [f"SELECT '{text}' FROM default LIMIT 1" for text in ("one", "a&b=#%+")]
+    sent = []
+    page.on("request", lambda request: request.method == "POST" and sent.append(request.post_data_json["statement"]))
+    page.goto(cluster.url + "/#sql")
+    for statement in statements:
+        sql(page, statement)
+        shows(page, "1 shown")
+    page.reload()
+    expect(page.get_by_label("Statement")).to_have_value(statements[1])
+    click(page, statements[0])
+    expect(page.get_by_label("Statement")).to_have_value(statements[0])
+    assert sent == statements
+
+
+def test_sql_shows_its_notices(cluster, page):
+    page.goto(cluster.url + "/#sql")
+    sql(page, "SELECT key FROM default WHERE key LIKE 'pkg/python3-%' AND misspelled > 1")
+    expect(page.get_by_role("note")).to_contain_text("misspelled")
 
 
 def held(page, pattern, action):
@@ -176,9 +317,9 @@ def test_a_result_is_never_taken_for_that_of_another_statement(cluster, page):
 
 
 def test_a_search_shows_nothing_of_an_earlier_one(cluster, page):
-    page.goto(cluster.url + "/#keys")
-    expect(page.get_by_role("listitem")).to_have_count(20)
-    slow = held(page, "**/kv/range?*", lambda: click(page, "Search"))
+    page.goto(cluster.url + "/#keys?prefix=pkg/")
+    expect(names(page)).to_have_count(20)
+    slow = held(page, "**/tree?*", lambda: click(page, "Search"))
     page.get_by_label("Keyspace").fill("absent")
     click(page, "Search")
     shows(page, "absent")
@@ -186,7 +327,7 @@ def test_a_search_shows_nothing_of_an_earlier_one(cluster, page):
         slow.continue_()
     page.evaluate("fetch('api/v1/health').then(answer => answer.text())")
     expect(page.get_by_role("alert")).to_contain_text("absent")
-    expect(page.get_by_role("listitem")).to_have_count(0)
+    expect(names(page)).to_have_count(0)
 
 
 def test_the_editor_takes_no_input_that_it_would_drop(cluster, page):
@@ -204,6 +345,10 @@ def test_the_editor_takes_no_input_that_it_would_drop(cluster, page):
 
 def test_traffic(cluster, page):
     page.goto(cluster.url + "/#traffic")
+    # The load of the records had ended before the page was opened.
+    for chart in ("Requests per second", "Latency p50", "Latency p99"):
+        drawn = page.locator("section", has_text=chart).get_by_role("img")
+        expect(drawn).to_have_accessible_name(re.compile("highest value is .*[1-9]"))
     page.request.put(cluster.url + "/api/v1/kv/absent", headers={"If-Match": '"1"'})
     expect(row(page, "Slow and failed", "CONDITION_FAILED")).to_be_visible()
     rates = set()
@@ -214,16 +359,16 @@ def test_traffic(cluster, page):
         return len(rates) > (12 if REWRITE else 2)
 
     until(has_seen_several_rates)
-    review(page, "traffic")
+    review(page, "traffic", height_max=905)
 
 
 def test_an_open_tab_does_not_grow(cluster, page):
     """Refreshes as many times as an open tab does in eight hours."""
     page.goto(cluster.url + "/#traffic")
     page.evaluate("""async () => {
-        const stats = await (await fetch("api/v1/stats")).json();
+        const stats = await (await fetch("api/v1/stats?timeline=true")).json();
         window.fetch = async () => {
-            stats.nodes.forEach(node => { node.uptime_ms += 2000; node.traffic.operations += Math.random() * 999; });
+            stats.nodes.forEach(node => { node.uptime_ms += 2000; node.timeline.now_ms += 2000; node.traffic.operations += Math.random() * 999; });
             return {ok: true, json: async () => structuredClone(stats)};
         };
         document.getElementById("page").hidden = true;
@@ -246,7 +391,6 @@ def test_an_open_tab_does_not_grow(cluster, page):
 def test_a_node_dies_comes_back_and_is_drained(cluster, page):
     page.goto(cluster.url)
     shows(page, "Every shard has all of its replicas.")
-    review(page, "cluster")
     node = row(page, "Nodes", "node-2")
     cluster.run("kv local stop 2 --kill")
     expect(node).to_contain_text("no answer")
@@ -259,13 +403,19 @@ def test_a_node_dies_comes_back_and_is_drained(cluster, page):
     expect(node).to_contain_text("drained")
     click(page, "Undrain node-2")
     expect(node.get_by_text("ready", exact=True)).to_be_visible()
+    follow(page, "Events")
+    expect(row(page, "Events", "node-2 is being drained")).to_be_visible()
+    review(page, "events", height_max=680)
+    page.get_by_label("Filter").fill("being drained")
+    page.reload()
+    expect(page.locator("td p")).to_have_text(["node-2 is being drained"])
     page.context.set_offline(True)
     shows(page, "may be out of date")
 
 
 def test_swagger_ui_lists_the_requests(cluster, page):
     page.goto(cluster.url + "/api.html")
-    expect(page.locator("[data-path='/kv/range']")).to_be_visible()
+    expect(page.locator(".opblock-get [data-path='/kv/range']")).to_be_visible()
 
 
 def test_a_user_sees_only_what_the_role_permits(cluster, page, tmp_path):
@@ -292,14 +442,20 @@ def test_a_user_sees_only_what_the_role_permits(cluster, page, tmp_path):
         page.get_by_label("Password").fill(locked.run(f"kv user password ada {admin}").strip())
         click(page, "Log in")
         shows(page, "permission 'observe'")
-        page.get_by_role("link", name="Keys").click()
+        follow(page, "Locks")
+        shows(page, "permission 'admin'")
+        follow(page, "SQL")
+        sql(page, "SELECT * FROM default WHERE key = 'open'")
+        expect(row(page, "Result", "open")).to_be_visible()
+        follow(page, "Keys")
         shows(page, "may not read")
-        expect(page.get_by_role("listitem")).to_have_count(0)
+        expect(names(page)).to_have_count(0)
         open_key(page, "open")
         click(page, "Save")
         shows(page, "may not write")
         click(page, "Log out")
         expect(page.get_by_label("Password")).to_be_visible()
+        assert page.evaluate("[sessionStorage.length, location.hash]") == [0, ""]
     finally:
         node.kill()
         node.wait()

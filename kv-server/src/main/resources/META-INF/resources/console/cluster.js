@@ -1,11 +1,14 @@
-// Health, the ring, nodes, shards and moves.
+// Health, sizes, the ring, nodes, shards and moves.
 import {call, get} from "./api.js";
-import {badge, button, card, html, muted, problemLine, report, table, update} from "./dom.js";
-import {bytes, shardName, words} from "./format.js";
+import {badge, button, card, html, muted, problemLine, report, right, table, tile, update} from "./dom.js";
+import {accuracy, dataSize, keyCount, nodeFigures, nodeState} from "./figures.js";
+import {bytes, duration, shardName, words} from "./format.js";
 import {LivePage} from "./live.js";
+import {nodeLink} from "./place.js";
 import {colour, ring} from "./ring.js";
 
 const MOVES_SHOWN = 10;
+const NODE_COLUMNS = ["Node", "Address", "State", "Zone", "Version", ...["Uptime", "Leads", "Replicas", "Data", "Log", "Disk free", "Action"].map(right)];
 const TONES = {WHOLE: "good", AT_RISK: "warn", UNAVAILABLE: "bad", UNKNOWN: "bad"};
 const SUMMARIES = {
   WHOLE: "Every shard has all of its replicas.",
@@ -25,30 +28,33 @@ export class ClusterPage extends LivePage {
   }
 
   async refresh() {
-    const health = await get("health");
+    const health = await get("health"); // alone, so that a wrong password is sent only once
+    const [stats, {total}] = await Promise.all(["stats", "contents"].map(get));
     // Without a majority there is no description, and that is when the health matters most.
     if (health.map_confirmed) this.#cluster = await get("cluster");
     const cluster = this.#cluster;
     update(this.#content,
       html("div", {class: `summary ${TONES[health.level]}`, role: "status"},
         html("strong", {}, SUMMARIES[health.level]), health.advice.map(advice => html("p", {}, advice))),
+      tiles(health, stats.nodes, total),
+      card("Nodes", table("Nodes", NODE_COLUMNS,
+        health.nodes.map((node, i) => this.#node(node, i, stats.nodes.find(one => one.store_id === node.store_id))))),
       html("div", {class: "columns"},
         card(`Ring ${cluster.cluster && `of “${cluster.cluster}”`}`, cluster.shards.length > 0 && ring(cluster, health),
           muted("Each arc is a shard, and each band a replica. The leader is the outer band. A pale replica does not answer.")),
         html("div", {},
-          card("Nodes", table("Nodes", ["Node", "State", "Zone", "Replicas", "Leads", "Version", "Action"],
-            health.nodes.map((node, i) => this.#node(node, i)))),
-          card("Shards", table("Shards", ["Shard", "State", "Leader", "Replicas", "Note"], health.shards.map(shardRow))))),
-      card(cluster.moves_paused ? "Moves (paused)" : "Moves", moves(cluster)));
+          card("Shards", table("Shards", ["Shard", "State", "Leader", "Replicas", "Note"], health.shards.map(shardRow))),
+          card(cluster.moves_paused ? "Moves (paused)" : "Moves", moves(cluster)))));
   }
 
-  #node(node, index) {
+  #node(node, index, status) {
+    const {uptime, leads, replicas, data, log, free} = status ? nodeFigures(status) : {};
     const member = this.#cluster.members.find(one => one.store_id === node.store_id);
     const verb = {ACTIVE: "Drain", DRAINING: "Undrain"}[node.state];
     return [
-      html("span", {class: `dot ${colour(index)}`}, node.node),
+      html("span", {class: `dot ${colour(index)}`}, nodeLink(node.node)), member?.grpc_address ?? "–",
       html("span", {title: node.why}, nodeState(node)),
-      member?.zone || "–", node.replicas, node.leaders, node.version,
+      member?.zone || "–", node.version, ...[uptime, leads, replicas, data, log, free].map(figure => figure ?? "–"),
       verb ? button(verb, () => this.#change(verb, node.node), {"aria-label": `${verb} ${node.node}`}) : "",
     ];
   }
@@ -59,11 +65,19 @@ export class ClusterPage extends LivePage {
   }
 }
 
-function nodeState(node) {
-  if (!node.answers) return badge("bad", "no answer");
-  if (node.state === "DRAINING" && node.replicas === 0) return badge("warn", "drained");
-  if (node.state !== "ACTIVE") return badge("warn", words(node.state));
-  return node.ready ? badge("good", "ready") : badge("warn", "not ready");
+function tiles(health, statuses, total) {
+  const ready = statuses.filter(status => status.ready);
+  // Not a sum: nodes may share a disk, and the fullest one refuses writes first.
+  const [fullest] = ready.toSorted((a, b) => a.disk_free_bytes - b.disk_free_bytes);
+  const uptimes = ready.map(status => status.uptime_ms);
+  return html("div", {class: "tiles"},
+    tile("Keys", keyCount(total), accuracy(total)),
+    tile("Data size", dataSize(total), "keys and values, one copy"),
+    tile("Nodes ready", `${ready.length} of ${health.nodes.length}`, `${statuses.length} answering`),
+    ready.length > 0 && [
+      tile("Disk free", bytes(fullest.disk_free_bytes), `of ${bytes(fullest.disk_total_bytes)}, on the fullest node`),
+      tile("Uptime", duration(Math.max(...uptimes)), `last start of a node ${duration(Math.min(...uptimes))} ago`),
+    ]);
 }
 
 function shardRow({shard, level, leader, replicas, why}) {

@@ -13,7 +13,14 @@ export const html = (tag, attributes = {}, ...children) => fill(document.createE
 export const svg = (tag, attributes, ...children) =>
   fill(document.createElementNS("http://www.w3.org/2000/svg", tag), attributes, children);
 
-export const card = (title, ...children) => html("section", {class: "card"}, html("h2", {}, title), ...children);
+export const panel = (...children) => html("section", {class: "card"}, ...children);
+export const card = (title, ...children) => panel(html("h2", {}, title), ...children);
+export const tile = (name, value, note) =>
+  html("div", {class: "card", role: "group", "aria-label": name}, muted(name), html("strong", {}, value), muted(note));
+export const facts = values =>
+  html("dl", {}, Object.entries(values).flatMap(([name, value]) => [html("dt", {}, name), html("dd", {}, value || "–")]));
+export const notice = text => html("p", {class: "summary warn", role: "note"}, text);
+export const code = text => html("code", {}, text);
 export const badge = (tone, text) => html("span", {class: `badge ${tone}`}, text);
 export const muted = (...children) => html("p", {class: "muted"}, ...children);
 export const label = (text, input) => html("label", {}, text, input);
@@ -29,10 +36,14 @@ export function form(action, ...children) {
   return html("form", {onsubmit}, ...children);
 }
 
+/** A column of numbers. */
+export const right = title => ({title, class: "number"});
+
 export function table(name, columns, rows) {
-  const row = (tag, cells) => html("tr", {}, cells.map(cell => html(tag, {}, cell)));
+  const row = (tag, cells) => html("tr", {}, cells.map((cell, i) => html(tag, {class: columns[i].class ?? false}, cell)));
+  const titles = columns.map(column => column.title ?? column);
   return html("div", {class: "scroll", tabindex: 0, role: "region", "aria-label": name},
-    html("table", {}, html("thead", {}, row("th", columns)), html("tbody", {}, rows.map(cells => row("td", cells)))));
+    html("table", {}, html("thead", {}, row("th", titles)), html("tbody", {}, rows.map(cells => row("td", cells)))));
 }
 
 /** Like replaceChildren, but leaves equal elements in place, with their focus and selection. */

@@ -164,5 +164,5 @@ function describe(stored) {
   if (!stored) return "The key does not exist.";
   if (stored.siblings) return `${stored.siblings.length} concurrent values. What you save replaces all of them.`;
   const binary = stored.isBinary ? " Binary values are shown in hex, and cannot be edited here." : "";
-  return `${stored.tag ? `Version ${stored.tag.slice(1, -1)}, ` : ""}${bytes(stored.value.length)}.${binary}`;
+  return `${stored.tag ? `Version ${stored.tag.slice(1, -1)}, ` : ""}${bytes(stored.value.length)} without the key.${binary}`;
 }

@@ -1,4 +1,4 @@
-import {problemLine, report} from "./dom.js";
+import {button, html, problemLine, report} from "./dom.js";
 
 const PERIOD_MS = 2000;
 
@@ -6,8 +6,10 @@ const PERIOD_MS = 2000;
 export class LivePage extends HTMLElement {
   problem = problemLine();
   #isPolling = false;
+  #endPause;
 
   async connectedCallback() {
+    this.#endPause?.();
     if (this.#isPolling) return;
     this.#isPolling = true;
     let isDenied = false; // each further attempt would add a line to the audit log
@@ -18,8 +20,24 @@ export class LivePage extends HTMLElement {
           throw error;
         }));
       }
-      await new Promise(resolve => setTimeout(resolve, PERIOD_MS));
+      await new Promise(resolve => setTimeout((this.#endPause = resolve), PERIOD_MS));
     }
     this.#isPolling = false;
+  }
+}
+
+/** A page that shows what its `load` returns. It does not poll, because each call of an administrator is audited. */
+export class AdminPage extends HTMLElement {
+  #problem = problemLine();
+  #content = html("div");
+
+  constructor(title) {
+    super();
+    this.append(html("div", {class: "title"}, html("h1", {}, title), button("Refresh", () => this.open())), this.#problem, this.#content);
+  }
+
+  open() {
+    this.#content.replaceChildren();
+    report(this.#problem, async () => this.#content.replaceChildren(html("div", {}, await this.load())));
   }
 }

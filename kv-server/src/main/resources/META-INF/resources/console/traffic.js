@@ -1,34 +1,29 @@
-// Throughput, latency, errors and disks. Nodes report totals; the rates are the differences between two reports.
+// Throughput, latency and errors. The rates in the tables are the differences between two reports of totals.
 import {get} from "./api.js";
-import {Chart} from "./chart.js";
-import {badge, card, html, muted, table, update} from "./dom.js";
-import {bytes, number, replicaBytes, shardName} from "./format.js";
+import {TrafficCharts} from "./chart.js";
+import {badge, card, html, muted, right, table, update} from "./dom.js";
+import {dataBytes} from "./figures.js";
+import {bytes, moment, number, shardName, sum} from "./format.js";
 import {LivePage} from "./live.js";
+import {nodeLink} from "./place.js";
 
 export class TrafficPage extends LivePage {
-  #charts = {
-    operations: new Chart("Requests per second"),
-    latency: new Chart("Mean latency in ms"),
-    errors: new Chart("Errors per second"),
-  };
+  #charts = new TrafficCharts();
   #tables = html("div");
   #before = [];
 
   constructor() {
     super();
-    const charts = html("div", {class: "charts"}, Object.values(this.#charts).map(chart => chart.element));
-    this.append(html("h1", {}, "Traffic"), this.problem, charts, this.#tables);
+    this.append(html("h1", {}, "Traffic"), this.problem, this.#charts.element, this.#tables);
   }
 
   async refresh() {
-    const reports = (await get("stats")).nodes;
+    const reports = (await get("stats?timeline=true")).nodes;
     const nodes = reports.map(node => ({...node, ...rates(node, this.#before.find(old => old.store_id === node.store_id))}));
     this.#before = reports;
-    for (const [rate, chart] of Object.entries(this.#charts)) {
-      chart.add(new Map(nodes.map(node => [node.node, node[rate]])));
-    }
+    this.#charts.show(reports);
     update(this.#tables,
-      html("div", {class: "charts"}, card("Nodes", nodeTable(nodes)), card("Shards", shardTable(nodes))),
+      html("div", {class: "pair"}, card("Nodes", nodeTable(nodes)), card("Shards", shardTable(nodes))),
       card("Slow and failed requests", failures(nodes)));
   }
 }
@@ -50,18 +45,18 @@ function rates(now, before) {
 }
 
 function nodeTable(nodes) {
-  return table("Nodes", ["Node", "Requests/s", "Mean ms", "Errors/s", "On disk", "Free"], nodes.map(node => [
-    node.node, number(node.operations), number(node.latency, 1), number(node.errors, 1),
-    bytes(node.replicas.reduce((sum, replica) => sum + replicaBytes(replica), 0)), bytes(node.disk_free_bytes),
+  const inLastHour = ({timeline}) => timeline && sum(timeline.steps.map(step => step.operations));
+  return table("Nodes", ["Node", ...["Requests/s", "Mean ms", "Errors/s", "Requests, last hour"].map(right)], nodes.map(node => [
+    nodeLink(node.node), number(node.operations), number(node.latency, 1), number(node.errors, 1), number(inLastHour(node)),
   ]));
 }
 
 function shardTable(nodes) {
   const leaders = nodes.flatMap(node => node.replicas).filter(({role, shard}) => role === "LEADER" && shard >= 0);
   const lag = leader => Math.max(0, ...leader.peers.map(peer => leader.committed_index - peer.match_index));
-  return table("Shards", ["Shard", "Leader", "Keys written/s", "Lag in entries", "On disk"],
+  return table("Shards", ["Shard", "Leader", ...["Keys written/s", "Lag in entries", "Data"].map(right)],
     leaders.sort((a, b) => a.shard - b.shard).map(leader => [
-      shardName(leader.shard), leader.leader, number(leader.writes), number(lag(leader)), bytes(replicaBytes(leader)),
+      shardName(leader.shard), leader.leader, number(leader.writes), number(lag(leader)), bytes(dataBytes(leader)),
     ]));
 }
 
@@ -70,9 +65,9 @@ function failures(nodes) {
   if (all.length === 0) return muted("No request has failed or taken more than 250 ms.");
   return [
     muted("For each node, request and reason: the last one that failed or took more than 250 ms."),
-    table("Slow and failed requests", ["Time", "Node", "Request", "Reason", "Took"],
+    table("Slow and failed requests", ["Time", "Node", "Request", "Reason", right("Took")],
       all.sort((a, b) => b.ended_at_ms - a.ended_at_ms).map(one => [
-        new Date(one.ended_at_ms).toLocaleString(), one.node, one.verb,
+        moment(one.ended_at_ms), one.node, one.verb,
         one.outcome === "ok" ? badge("warn", "slow") : badge("bad", one.outcome), `${number(one.took_ms)} ms`,
       ])),
   ];
