@@ -91,7 +91,7 @@ final class Session {
                 .anyMatch(key -> key.matches("(#|--|//).*|.*;.*"));
     if (keys.size() > 1 && isDoubtful) {
       throw Failure.usage(
-          "nothing was deleted; give a comment or another command a line of its own, and use del for options. Quote keys that have #, ; or --");
+          "nothing was deleted; a key looks like a comment, an option or a second command. Quote it if it is a key. Put comments and commands on separate lines, and use del for options");
     }
   }
 

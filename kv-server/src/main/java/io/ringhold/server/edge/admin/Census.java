@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
 /// Counts keys by reading them, since an LSM tree does not know whether a put adds one. It counts
 /// only when asked, and only what has changed.
 final class Census {
-  /// So long it may work without a pause, and so long a caller waits for it.
+  /// How long counting may run without a pause, and how long a caller waits.
   private static final Duration BURST = Duration.ofSeconds(1);
 
-  /// Beyond that it works for one part in so many of the time.
+  /// After the burst, counting runs for 1/SHARE of the time.
   private static final int SHARE = 20;
 
   /// One keyspace in one shard. After a split it is another part.

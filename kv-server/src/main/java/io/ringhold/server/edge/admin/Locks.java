@@ -37,7 +37,7 @@ public final class Locks {
   static LocksResponse ofNode(ServingNode node) throws InterruptedException {
     List<LocksResponse> shards = new ArrayList<>();
     for (Replica replica : node.ledShards()) {
-      // A leader that was replaced would name holders that are none any more.
+      // A leader that was replaced could list leases that have ended.
       if (replica.awaitFresh(new ReadLevel.Linearizable(), Calls.deadline()) == null) {
         shards.add(ofShard(replica, node.view().state().keyspaces()));
       }

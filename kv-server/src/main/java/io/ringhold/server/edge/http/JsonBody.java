@@ -33,7 +33,7 @@ final class JsonBody {
     return text.startsWith(MARK) ? text.slice(MARK.length(), text.length()) : text;
   }
 
-  /// JSON begins with an ASCII character, which a wrong one of these would not find.
+  /// JSON begins with ASCII, so choose the encoding whose first character is ASCII.
   private static Charset charset(Bytes body) {
     for (Charset wide : List.of(UTF_32LE, UTF_32BE, UTF_16LE, UTF_16BE)) {
       String head = new String(body.array(), 0, Math.min(body.length(), HEAD_BYTES), wide);
