@@ -1,8 +1,10 @@
 package io.ringhold.sql;
 
 import io.ringhold.json.JsonText;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /// Runs statements. Call it again with the cursor of a result, until that is empty.
 ///
@@ -65,9 +67,28 @@ public final class Sql {
           budget.rowsRead(),
           step.changed(),
           step.next() instanceof Cursor next ? next.encode(call) : "",
-          step.next() == null && hasRead ? missing.notices() : List.of());
+          step.next() == null && hasRead ? notices(statement, missing) : List.of());
     } catch (JsonText.InvalidException e) {
       throw SqlException.invalid(String.valueOf(e.getMessage()));
     }
+  }
+
+  private static List<String> notices(Statement statement, MissingMembers missing) {
+    List<String> notices = new ArrayList<>(missing.notices());
+    if (statement instanceof Statement.Delete(_, var where) && hasUnescapedUnderscore(where)) {
+      notices.add(
+          "in LIKE, _ matches any character, so this may have deleted more than you meant. For _ itself write LIKE 'a!_%' ESCAPE '!', or use kv del --prefix");
+    }
+    return notices;
+  }
+
+  private static boolean hasUnescapedUnderscore(Expr where) {
+    if (where instanceof Expr.Call(_, var arguments)) {
+      return arguments.stream().anyMatch(Sql::hasUnescapedUnderscore);
+    }
+    return where instanceof Expr.Like(_, Expr.Constant(Value.Text pattern), var escape)
+        && escape.length() == 0
+        && IntStream.range(0, pattern.bytes().length())
+            .anyMatch(at -> pattern.bytes().at(at) == '_');
   }
 }

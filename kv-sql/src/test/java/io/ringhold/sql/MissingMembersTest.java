@@ -50,6 +50,16 @@ class MissingMembersTest {
   }
 
   @Test
+  void aDeleteSaysWhenAnUnderscoreWasAWildcard() throws Exception {
+    store.put("s_1", "1");
+    store.put("sX", "1");
+    store.run("DELETE FROM t WHERE key LIKE 's!_%' ESCAPE '!'", 1);
+    assertThat(store.notices).isEmpty();
+    store.run("DELETE FROM t WHERE key LIKE 's_%' AND version > 0", 1);
+    assertThat(store.notices).singleElement().asString().contains("ESCAPE");
+  }
+
+  @Test
   void theCursorOfAnOlderNodeGoesOnWithoutNotices() throws Exception {
     String count = "SELECT COUNT(*) FROM t WHERE first IS NULL";
     String ours = Sql.run(new Sql.Call(count, List.of(), ""), _ -> store, new Budget(1)).cursor();
