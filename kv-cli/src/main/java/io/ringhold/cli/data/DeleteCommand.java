@@ -64,7 +64,7 @@ public final class DeleteCommand implements Callable<Integer> {
     List<byte[]> named = keys.stream().distinct().map(Utf8::bytes).toList();
     try (var client = connection.open()) {
       return switch (keys.size()) {
-        case 0 -> deleteRange(fence.on(client));
+        case 0 -> Modes.strongOnly("deletion of a range", () -> deleteRange(fence.on(client)));
         case 1 ->
             Modes.either(
                 condition.isGiven() || fence.isGiven(),

@@ -58,16 +58,23 @@ public final class IncrementCommand implements Callable<Integer> {
   public Integer call() {
     try (var client = connection.open()) {
       return Modes.either(
-          condition.isGiven() || fence.isGiven() || !ttl.isZero(),
+          needsStrong(),
           () -> increment(fence.on(client)),
           update.areGiven(),
           () -> update(client));
     }
   }
 
+  private boolean needsStrong() {
+    return condition.isGiven() || fence.isGiven() || !ttl.isZero();
+  }
+
   private int increment(KvClient client) {
-    // Fails at once in an AVAILABLE keyspace, also on older nodes, which do not know the next call.
-    client.get(keyspace.name(), Utf8.bytes(key), ReadLevel.LINEARIZABLE);
+    if (!needsStrong()) {
+      // Fails at once in an AVAILABLE keyspace, also on older nodes, which do not know the next
+      // call.
+      client.get(keyspace.name(), Utf8.bytes(key), ReadLevel.LINEARIZABLE);
+    }
     Incremented sum =
         client.increment(keyspace.name(), Utf8.bytes(key), by, condition.condition(), ttl);
     if (connection.json()) {

@@ -37,6 +37,18 @@ final class Modes {
     return available.getAsInt();
   }
 
+  /// The node's own refusal would speak of a read level, which the user has not asked for.
+  static int strongOnly(String lacking, IntSupplier strong) {
+    try {
+      return strong.getAsInt();
+    } catch (KvException e) {
+      String message =
+          "an AVAILABLE keyspace has no %s; nothing was changed. Use a STRONG keyspace for that"
+              .formatted(lacking);
+      throw isWrongMode(e) ? new KvException(e.kind(), e.reason(), message, e.metadata(), e) : e;
+    }
+  }
+
   private static boolean isWrongMode(KvException e) {
     return e.reason().equals("WRONG_MODE");
   }

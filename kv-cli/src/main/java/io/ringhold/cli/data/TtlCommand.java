@@ -60,6 +60,10 @@ public final class TtlCommand implements Callable<Integer> {
     if (!changes && (condition.isGiven() || fence.isGiven())) {
       throw Failure.usage("a condition or a fence needs a TIME or --clear");
     }
+    return Modes.strongOnly("times to live", () -> ask(changes));
+  }
+
+  private int ask(boolean changes) {
     byte[] bytes = Utf8.bytes(key);
     try (var client = connection.open()) {
       Optional<String> answer =
