@@ -69,10 +69,11 @@ public final class JsonText {
           && bytes.text() instanceof String text) {
         return new JsonText(Bytes.utf8(text.strip()));
       }
-      throw new InvalidException("the JSON must be exactly one value, in UTF-8");
+      throw new InvalidException(
+          "the JSON must be exactly one value in UTF-8, not one on each line");
     } catch (JsonParseException e) {
       throw new InvalidException(
-          "the JSON has an error near line %d, column %d"
+          "the JSON has an error near line %d, column %d. It needs double quotes, and allows no comment, no NaN, no text around it and no comma before a closing bracket"
               .formatted(e.getLocation().getLineNr(), e.getLocation().getColumnNr()));
     } catch (IOException _) {
       throw tooLarge();

@@ -24,7 +24,7 @@ final class Tokens {
   private static final Pattern TOKEN =
       Pattern.compile(
           """
-          (?<space> \\s+ | --[^\\n]* | ;(?=(?:\\s++|--[^\\n]*+)*+\\z) )
+          (?<space> [\\s\\h\\x{feff}]+ | --[^\\n]* | ;(?=(?:[\\s\\h]++|--[^\\n]*+)*+\\z) )
           | (?<text> (?:'[^']*+')++ )
           | [xX]'(?:\\p{XDigit}{2})*+'
           | "[^"\\\\\\r\\n]+"

@@ -192,4 +192,10 @@ class SqlTest {
     store.run("UPDATE t SET value = JSON(value) + 1 WHERE TRUE");
     assertThat(store.run("SELECT value FROM t")).isEqualTo("6");
   }
+
+  @Test
+  void aByteOrderMarkAndNoBreakSpacesCountOnlyWithinQuotes() throws Exception {
+    store.put("k", "v");
+    assertThat(store.run("\ufeffSELECT\u00a0'\u00a0' FROM t;\u00a0\r\n")).isEqualTo("\u00a0");
+  }
 }

@@ -377,6 +377,8 @@ class HttpTest extends OnSecureNode {
     assertThat(expect(400, sql("SELECT 'René' FROM default"))).contains("not UTF-8");
     assertThat(expect(400, "POST sql " + "[".repeat(100_000))).contains("more than 100 deep");
     assertThat(expect(400, "POST sql {\"query\": 1}")).contains("has 'query'");
+    assertThat(expect(400, "POST kv/batch {}\n{}")).contains("not one on each line");
+    assertThat(expect(400, "POST kv/batch [1,]")).contains("line 1", "no comma before");
     assertThat(expect(400, "POST kv/batch []")).contains("is a JSON array");
     assertThat(expect(400, "POST sql {\"parameters\": [\"\\ud800\"]}")).contains("Unicode");
     assertThat(expect(413, "POST sql {\"parameters\": [1e9999999999]}")).contains("exponent");
