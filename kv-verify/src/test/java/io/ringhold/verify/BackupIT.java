@@ -420,6 +420,35 @@ class BackupIT extends WithUsers {
   }
 
   @Test
+  void editsAndDeletedPrefixesComeBackFromTheLog() throws Exception {
+    start(1, Timeouts.HALF);
+    try (var client = admin();
+        var repository =
+            new Repository(Bucket.at(clusters.directory().toString(), Map.of()), KEY)) {
+      for (String key : List.of("counted", "kept", "for ever", "gone/1", "gone/2")) {
+        client.put("", bytes(key), bytes("1"), Condition.NONE, Duration.ofDays(1));
+      }
+      backUp(client, repository);
+      ship(client, repository);
+      client.increment("", bytes("counted"), 41);
+      client.putKeepingTtl("", bytes("kept"), bytes("2"), Condition.NONE);
+      client.setTtl("", bytes("for ever"), Duration.ZERO, Condition.NONE);
+      client.deleteRange("", ScanRange.prefix(bytes("gone/")));
+      ship(client, repository);
+
+      var copy = new Restore.Selection("default", "copy", "", true);
+      restore(repository, Replay.Moment.LATEST, copy, client);
+
+      assertThat(state(client, "copy"))
+          .containsAllEntriesOf(Map.of("counted", "42", "kept", "2", "for ever", "1"))
+          .doesNotContainKeys("gone/1", "gone/2");
+      assertThat(List.of("counted", "kept", "for ever"))
+          .filteredOn(key -> client.ttl("copy", bytes(key)).orElseThrow().isPositive())
+          .containsExactly("counted", "kept");
+    }
+  }
+
+  @Test
   void aBackupThatDiffersFromItsReplicaIsCaught() throws Exception {
     start(new Defect("edge/admin/BackupCalls.java", "digest.add(cursor);", ""), Timeouts.HALF);
     try (var client = admin();
