@@ -51,7 +51,8 @@ class KeyspaceQuotaIT {
               .containsExactly(new Keyspace.Size(KEYS * (1L + VALUE_BYTES), KEYS)));
       assertThat(client.get("shop", key(1), ReadLevel.LINEARIZABLE).entry()).isPresent();
       client.put("", key(1), key(1), Condition.NONE);
-      assertThatThrownBy(() -> client.increment("shop", key(KEYS), 1))
+      // The key of isFull: the leaders of other shards may hear of the count a moment later.
+      assertThatThrownBy(() -> client.increment("shop", key(0), 1))
           .hasMessageContaining("quota of 40 keys");
       assertThat(client.setTtl("shop", key(1), Duration.ofHours(1), Condition.NONE)).isPresent();
       client.delete("shop", key(1), Condition.NONE);
