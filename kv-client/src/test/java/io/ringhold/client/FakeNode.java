@@ -277,7 +277,7 @@ final class FakeNode extends KvGrpc.KvImplBase {
         case PUT -> put(one.getPut(), part(observer, answer, answer::setPut));
         case GET -> get(one.getGet(), part(observer, answer, answer::setGet));
         case DELETE -> delete(one.getDelete(), part(observer, answer, answer::setDelete));
-        case GET_SIBLINGS, UPDATE, REQUEST_NOT_SET -> throw new IllegalArgumentException();
+        case GET_SIBLINGS, UPDATE, EDIT, REQUEST_NOT_SET -> throw new IllegalArgumentException();
       }
     }
     observer.onCompleted();
