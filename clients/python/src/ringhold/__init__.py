@@ -1,0 +1,40 @@
+"""The blocking client of Ringhold. `ringhold.aio` has the same for asyncio."""
+
+from . import aio
+from ._blocking import Available, Client, Keyspace, Lock, Store, Watch, connect
+from ._errors import ConditionFailed, Error, Fenced, Indeterminate, Refused, Unavailable
+from ._settings import Password, Tls, Token, TokenFile
+from ._sql import SqlResult
+from ._values import BYTES, JSON, STRINGS, Change, Codec, Delete, Entry, Fence, Put, Siblings
+
+__all__ = [
+    "BYTES",
+    "JSON",
+    "STRINGS",
+    "Available",
+    "Change",
+    "Client",
+    "Codec",
+    "ConditionFailed",
+    "Delete",
+    "Entry",
+    "Error",
+    "Fence",
+    "Fenced",
+    "Indeterminate",
+    "Keyspace",
+    "Lock",
+    "Password",
+    "Put",
+    "Refused",
+    "Siblings",
+    "SqlResult",
+    "Store",
+    "Tls",
+    "Token",
+    "TokenFile",
+    "Unavailable",
+    "Watch",
+    "aio",
+    "connect",
+]

@@ -1,0 +1,187 @@
+"""The classes of `aio` without `await`. They have no logic of their own: see `_runtime`."""
+
+import math
+from collections.abc import AsyncIterator, Callable, Coroutine, Iterator, Sequence
+from contextlib import AbstractAsyncContextManager, contextmanager
+from functools import wraps
+from typing import Any, Concatenate, Generic, ParamSpec, Self, TypeVar
+
+from . import aio
+from ._calls import Calls
+from ._nodes import Nodes
+from ._runtime import Threads, finish
+from ._settings import Login, Tls, settings
+from ._values import Change, Codec, Duration, Entry, Fence, V, seconds
+
+C = TypeVar("C")
+P = ParamSpec("P")
+R = TypeVar("R")
+
+
+class Blocking(Generic[C]):
+    def __init__(self, core: C) -> None:
+        self._core = core
+
+
+def blocking(method: Callable[Concatenate[C, P], Coroutine[Any, Any, R]]) -> Callable[Concatenate[Blocking[C], P], R]:
+    @wraps(method)
+    def call(self: Blocking[C], /, *args: P.args, **kwargs: P.kwargs) -> R:
+        return finish(method(self._core, *args, **kwargs))
+
+    return call
+
+
+@contextmanager
+def entered(block: AbstractAsyncContextManager[R]) -> Iterator[R]:
+    value = finish(block.__aenter__())
+    try:
+        yield value
+    finally:
+        finish(block.__aexit__(None, None, None))
+
+
+def iterated(items: AsyncIterator[R]) -> Iterator[R]:
+    async def following() -> R:
+        return await anext(items)
+
+    try:
+        while True:
+            yield finish(following())
+    except StopAsyncIteration:
+        return
+
+
+class Watch(Blocking[aio.Watch[V]]):
+    __doc__ = aio.Watch.__doc__
+
+    @property
+    def position(self) -> str:
+        return self._core.position
+
+    def stop(self) -> None:
+        self._core.stop()
+
+    def __iter__(self) -> Self:
+        return self
+
+    def __next__(self) -> Change[V]:
+        return next(iterated(self._core))
+
+
+class Lock(Blocking[aio.Lock]):
+    __doc__ = aio.Lock.__doc__
+
+    lost = blocking(aio.Lock.lost)
+
+    @property
+    def token(self) -> int:
+        return self._core.token
+
+    @property
+    def fence(self) -> Fence:
+        return self._core.fence
+
+    @property
+    def held(self) -> bool:
+        return self._core.held
+
+
+class Store(Blocking[aio.Store[V]]):
+    __doc__ = aio.Store.__doc__
+
+    get = blocking(aio.Store[V].get)
+    entry = blocking(aio.Store[V].entry)
+    put = blocking(aio.Store[V].put)
+    delete = blocking(aio.Store[V].delete)
+    update = blocking(aio.Store[V].update)
+    increment = blocking(aio.Store[V].increment)
+    ttl = blocking(aio.Store[V].ttl)
+    expire = blocking(aio.Store[V].expire)
+    persist = blocking(aio.Store[V].persist)
+    get_many = blocking(aio.Store[V].get_many)
+    delete_many = blocking(aio.Store[V].delete_many)
+    delete_prefix = blocking(aio.Store[V].delete_prefix)
+    batch = blocking(aio.Store[V].batch)
+    count = blocking(aio.Store[V].count)
+
+    def within(self, timeout: Duration) -> "Store[V]":
+        return Store(self._core.within(timeout))
+
+    def scan(self, prefix: str = "", *, reverse: bool = False) -> Iterator[Entry[V]]:
+        return iterated(self._core.scan(prefix, reverse=reverse))
+
+    def keys(self, prefix: str = "", *, reverse: bool = False) -> Iterator[str]:
+        return iterated(self._core.keys(prefix, reverse=reverse))
+
+    @contextmanager
+    def watch(self, prefix: str = "", *, position: str = "") -> Iterator[Watch[V]]:
+        with entered(self._core.watch(prefix, position=position)) as watch:
+            yield Watch(watch)
+
+    @contextmanager
+    def lock(
+        self, key: str, *, ttl: Duration = 15, wait: Duration = math.inf, holder: V | None = None
+    ) -> Iterator[Lock]:
+        with entered(self._core.lock(key, ttl=ttl, wait=wait, holder=holder)) as lock:
+            yield Lock(lock)
+
+
+class Available(Blocking[aio.Available[V]]):
+    __doc__ = aio.Available.__doc__
+
+    get = blocking(aio.Available[V].get)
+    put = blocking(aio.Available[V].put)
+    replace = blocking(aio.Available[V].replace)
+    delete = blocking(aio.Available[V].delete)
+    increment = blocking(aio.Available[V].increment)
+    add = blocking(aio.Available[V].add)
+    remove = blocking(aio.Available[V].remove)
+
+
+class Keyspace(Blocking[aio.Keyspace]):
+    __doc__ = aio.Keyspace.__doc__
+
+    def prefix(self, prefix: str) -> "Keyspace":
+        return Keyspace(self._core.prefix(prefix))
+
+    def strings(self) -> Store[str]:
+        return Store(self._core.strings())
+
+    def bytes(self) -> Store[bytes]:
+        return Store(self._core.bytes())
+
+    def codec(self, codec: Codec[V]) -> Store[V]:
+        return Store(self._core.codec(codec))
+
+    def available(self, codec: Codec[V], *, r: int = 0, w: int = 0) -> Available[V]:
+        return Available(self._core.available(codec, r=r, w=w))
+
+
+class Client(Blocking[aio.Client]):
+    """One is enough for all threads of a process."""
+
+    sql = blocking(aio.Client.sql)
+    close = blocking(aio.Client.close)
+
+    def keyspace(self, name: str) -> Keyspace:
+        return Keyspace(self._core.keyspace(name))
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+
+def connect(
+    endpoints: str | Sequence[str] | None = None,
+    *,
+    tls: Tls | None = None,
+    login: Login | None = None,
+    timeout: Duration = 10,
+) -> Client:
+    """A client of the nodes at `HOST:PORT,...`, which connects on first use.
+
+    Only without endpoints does it read the RINGHOLD_* variables. `timeout` limits each request with its retries.
+    """
+    return Client(aio.Client(Calls(Nodes(settings(endpoints, tls, login), Threads()), seconds(timeout))))

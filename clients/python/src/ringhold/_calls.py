@@ -1,0 +1,97 @@
+"""Gives each request its deadline, its attempts and, if it writes, its identity."""
+
+import math
+from collections.abc import Awaitable, Callable
+from dataclasses import dataclass, field
+from functools import partial
+from typing import TypeAlias, TypeVar
+
+from google.protobuf.message import Message
+
+from ._attempts import SHORTEST_SECONDS, Attempts, Effect, pauses
+from ._errors import Refused, Unavailable
+from ._failure import Failure
+from ._identity import WINDOW, RequestIds
+from ._nodes import ATTEMPT_SECONDS, Nodes
+from ._runtime import Runtime
+from .v1 import kv_pb2 as wire
+
+M = TypeVar("M", bound=Message)
+Write: TypeAlias = (
+    wire.PutRequest
+    | wire.DeleteRequest
+    | wire.EditRequest
+    | wire.BatchRequest
+    | wire.DeleteManyRequest
+    | wire.AcquireLeaseRequest
+)
+
+
+@dataclass(frozen=True)
+class Calls:
+    nodes: Nodes
+    timeout: float
+    attempt_timeout: float = ATTEMPT_SECONDS
+    ids: RequestIds = field(default_factory=RequestIds)
+
+    def __post_init__(self) -> None:
+        if not 0 < self.timeout < math.inf:
+            raise ValueError(f"the timeout is {self.timeout} s, but must be finite and above 0")
+
+    @property
+    def runtime(self) -> Runtime:
+        return self.nodes.runtime
+
+    def deadline(self) -> float:
+        return self.runtime.now() + self.timeout
+
+    async def read(self, method: str, request: Message, answer: type[M]) -> M:
+        return answer.FromString(
+            await self.retry(partial(self.nodes.call, method, request), Effect.NONE, self.deadline())
+        )
+
+    async def page(self, request: wire.ScanRequest) -> wire.ScanPage:
+        """Only the first, so that a slow or abandoned scan holds nothing on the node."""
+
+        async def attempt(until: float) -> bytes:
+            async with self.nodes.stream("Scan", request, until) as answers:
+                return await answers.next(until - self.runtime.now())
+
+        return wire.ScanPage.FromString(await self.retry(attempt, Effect.NONE, self.deadline()))
+
+    async def write(self, method: str, request: Write, answer: type[M]) -> M:
+        deadline = self.deadline()
+        try:
+            return answer.FromString(await self._with_one_identity(method, request, deadline))
+        except Refused as error:
+            if error.reason != "SESSION_EXPIRED":
+                raise
+        # The shard has forgotten this client. No attempt was applied, or the error would be Indeterminate.
+        return answer.FromString(await self._with_one_identity(method, request, deadline))
+
+    async def write_without_identity(self, method: str, request: Message, answer: type[M]) -> M:
+        attempt = partial(self.nodes.call, method, request)
+        return answer.FromString(await self.retry(attempt, Effect.EACH_TIME, self.deadline()))
+
+    async def retry(self, attempt: Callable[[float], Awaitable[bytes]], effect: Effect, deadline: float) -> bytes:
+        attempts = Attempts(effect, self.timeout if effect is Effect.EACH_TIME else self.attempt_timeout)
+        while True:
+            now = self.runtime.now()
+            try:
+                return await attempt(now + attempts.patience(deadline - now))
+            except Failure as failure:
+                pause = attempts.pause_after(failure, deadline - self.runtime.now())
+            await self.runtime.sleep(pause)
+
+    async def _with_one_identity(self, method: str, request: Write, deadline: float) -> bytes:
+        waits = pauses()
+        while (identity := self.ids.open()) is None:
+            pause = next(waits)
+            if self.runtime.now() + pause + SHORTEST_SECONDS > deadline:
+                raise Unavailable("CLIENT_BUSY", f"a write {WINDOW} before this one has no answer; make fewer at once")
+            await self.runtime.sleep(pause)
+        try:
+            request.identity.CopyFrom(identity)
+            return await self.retry(partial(self.nodes.call, method, request), Effect.ONCE, deadline)
+        finally:
+            self.ids.close(identity)

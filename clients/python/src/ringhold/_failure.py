@@ -1,0 +1,94 @@
+"""Tells from the error of gRPC what has happened to one attempt."""
+
+from dataclasses import dataclass, field
+from enum import Enum, auto
+from typing import Any
+
+import grpc
+from google.rpc import error_details_pb2, status_pb2
+
+NOT_BEGUN = {
+    "NOT_LEADER",
+    "NO_LEADER",
+    "NOT_READY",
+    "OVERLOADED",
+    "SHARD_UNAVAILABLE",
+    "SHARD_MOVED",
+    "SHARD_SPLIT",
+    "META_UNAVAILABLE",
+}
+REFUSALS = {
+    "INVALID_ARGUMENT",
+    "NOT_FOUND",
+    "ALREADY_EXISTS",
+    "PERMISSION_DENIED",
+    "RESOURCE_EXHAUSTED",
+    "FAILED_PRECONDITION",
+    "OUT_OF_RANGE",
+    "UNIMPLEMENTED",
+    "UNAUTHENTICATED",
+}
+
+
+class Verdict(Enum):
+    REFUSED = auto()
+    UNABLE = auto()  # not applied, and no retry helps before a person does
+    NOT_NOW = auto()  # not applied
+    IN_DOUBT = auto()
+
+
+@dataclass(eq=False)
+class Failure(Exception):
+    verdict: Verdict
+    reason: str
+    message: str
+    metadata: dict[str, str] = field(default_factory=dict)
+    retry_after: float = 0
+
+
+def diagnose(error: grpc.RpcError, address: str) -> Failure:
+    code, details = error.code().name, error.details() or ""
+    info, retry = error_details_pb2.ErrorInfo(), error_details_pb2.RetryInfo()
+    trailers: Any = error.trailing_metadata() or ()  # pairs, though the type stubs of gRPC say otherwise
+    for name, value in trailers:
+        if name == "grpc-status-details-bin":
+            for detail in status_pb2.Status.FromString(value).details:
+                detail.Unpack(info)
+                detail.Unpack(retry)
+    if info.domain != "ringhold.io":
+        return of_transport(code, details, address)
+    if info.reason in NOT_BEGUN or retry.HasField("retry_delay"):
+        verdict = Verdict.NOT_NOW
+    elif info.reason == "DISK_FULL":
+        verdict = Verdict.UNABLE
+    else:
+        verdict = Verdict.REFUSED if code in REFUSALS else Verdict.IN_DOUBT
+    after = retry.retry_delay.ToTimedelta().total_seconds()
+    return Failure(verdict, info.reason, details, dict(info.metadata), after)
+
+
+def of_transport(code: str, details: str, address: str) -> Failure:
+    match code:
+        case "UNIMPLEMENTED":
+            advice = "give the gRPC port of a node, 7400 by default, or upgrade the node"
+            return Failure(Verdict.NOT_NOW, "NOT_RINGHOLD", f"{address} does not know this call; {advice}")
+        # gRPC says only in words that it sent nothing. If they change, we doubt more than we need to, which is safe.
+        case "UNAVAILABLE" if details.startswith("failed to connect to all addresses"):
+            return unreachable(address, details)
+        case "UNAVAILABLE":
+            return Failure(Verdict.IN_DOUBT, "CONNECTION_LOST", f"the connection to {address} failed: {details}")
+        case "DEADLINE_EXCEEDED":
+            return timed_out(address)
+        case _ if code in REFUSALS:
+            return Failure(Verdict.REFUSED, code, f"{address} refused the request: {details}")
+        case _:
+            return Failure(Verdict.IN_DOUBT, "SERVER_FAILED", f"{address} failed: {details}")
+
+
+def timed_out(address: str) -> Failure:
+    return Failure(Verdict.IN_DOUBT, "TIMEOUT", f"{address} did not answer in time")
+
+
+def unreachable(address: str, why: str) -> Failure:
+    advice = "check that it runs, that this is its gRPC port, and that you give its authority if it uses TLS"
+    return Failure(Verdict.NOT_NOW, "UNREACHABLE", f"no node can be reached at {address}; {advice}. Cause: {why}")

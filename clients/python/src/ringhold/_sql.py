@@ -1,0 +1,75 @@
+"""Runs an SQL statement, call after call, to its end."""
+
+import json
+import re
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from decimal import Decimal
+from typing import Any, TypeAlias
+
+from ._calls import Calls
+from ._errors import Error, halfway
+from .v1 import kv_pb2 as wire
+
+Parameter: TypeAlias = bool | int | float | Decimal | str | bytes | list[Any] | dict[str, Any] | None
+ONLY_READS = re.compile(r"\s*(select|explain)\b", re.IGNORECASE)
+
+
+@dataclass(frozen=True)
+class SqlResult:
+    """`notices` name likely mistakes, such as a column that no row has."""
+
+    columns: list[str]
+    rows: list[tuple[Any, ...]]
+    changed: int
+    notices: list[str]
+
+
+async def run(calls: Calls, statement: str, parameters: Sequence[Parameter]) -> SqlResult:
+    request = wire.SqlRequest(statement=statement, parameters=[encode(parameter) for parameter in parameters])
+    calls = replace(calls, attempt_timeout=calls.timeout * 3 / 4)  # a node works on one call for about 2 s
+    send = calls.read if ONLY_READS.match(statement) else calls.write_without_identity
+    rows: list[tuple[Any, ...]] = []
+    changed = 0
+    while True:
+        try:
+            page = await send("Sql", request, wire.SqlResponse)
+        except Error as error:
+            if changed:
+                raise halfway(changed, error) from error
+            raise
+        rows += (tuple(map(decode, row.values)) for row in page.rows)
+        changed += page.changed
+        if not page.cursor:
+            return SqlResult(list(page.columns), rows, changed, list(page.notices))
+        request.cursor = page.cursor
+
+
+def encode(parameter: Parameter) -> wire.SqlValue:
+    match parameter:
+        case None:
+            return wire.SqlValue()
+        case bool():
+            return wire.SqlValue(flag=parameter)
+        case int() | float() | Decimal():
+            return wire.SqlValue(decimal=str(parameter))
+        case str():
+            return wire.SqlValue(text=parameter)
+        case bytes():
+            return wire.SqlValue(binary=parameter)
+        case list() | dict():
+            return wire.SqlValue(json=json.dumps(parameter, allow_nan=False))
+    raise TypeError(
+        f"nothing was sent: a {type(parameter).__name__} is no SQL parameter; "
+        "give one argument for each ?: None, a bool, a number, str, bytes, a list or a dict"
+    )
+
+
+def decode(value: wire.SqlValue) -> object:
+    match kind := value.WhichOneof("kind"):
+        case "real":
+            return Decimal(value.decimal or str(value.real))
+        case "json":
+            return json.loads(value.json)
+        case _:
+            return getattr(value, kind) if kind else None

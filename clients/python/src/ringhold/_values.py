@@ -1,0 +1,96 @@
+"""What calls take and return."""
+
+import json
+from collections.abc import Callable
+from dataclasses import KW_ONLY, dataclass
+from datetime import datetime, timedelta
+from typing import Any, Generic, TypeAlias, TypeVar
+
+V = TypeVar("V")
+Duration: TypeAlias = float | timedelta
+
+
+def seconds(duration: Duration) -> float:
+    return duration.total_seconds() if isinstance(duration, timedelta) else duration
+
+
+def ttl_ms(ttl: Duration | None) -> int:
+    """On the wire 0 means for ever, so no short time may become 0."""
+    if ttl is None:
+        return 0
+    if seconds(ttl) <= 0:
+        raise ValueError(f"nothing was sent: the time to live is {ttl}, but must be above 0")
+    return max(1, round(seconds(ttl) * 1000))
+
+
+@dataclass(frozen=True)
+class Codec(Generic[V]):
+    """Turns the application's values into bytes, and back."""
+
+    encode: Callable[[V], bytes]
+    decode: Callable[[bytes], V]
+
+
+STRINGS: Codec[str] = Codec(str.encode, bytes.decode)
+BYTES: Codec[bytes] = Codec(lambda value: memoryview(value).tobytes(), bytes)  # bytes(5) would be five zeros
+JSON: Codec[Any] = Codec(lambda value: json.dumps(value, ensure_ascii=False, allow_nan=False).encode(), json.loads)
+
+
+@dataclass(frozen=True)
+class Entry(Generic[V]):
+    """`siblings` are the further values that a key of an AVAILABLE keyspace can have."""
+
+    key: str
+    value: V
+    version: int
+    expires_at: datetime | None
+    siblings: tuple[V, ...] = ()
+
+
+@dataclass(frozen=True)
+class Change(Generic[V]):
+    """`deleted` tells a delete from a value that the codec reads as None."""
+
+    key: str
+    value: V | None
+    version: int
+    expires_at: datetime | None
+    deleted: bool
+
+
+@dataclass(frozen=True)
+class Fence:
+    """A write with it needs this lock to be held. With `attach`, a put key is deleted when the lock ends."""
+
+    lease: bytes
+    token: int
+    attach: bool = False
+
+
+@dataclass(frozen=True)
+class Put(Generic[V]):
+    """A put in a batch."""
+
+    key: str
+    value: V
+    _: KW_ONLY
+    ttl: Duration | None = None
+    if_absent: bool = False
+    if_version: int | None = None
+
+
+@dataclass(frozen=True)
+class Delete:
+    """A delete in a batch."""
+
+    key: str
+    _: KW_ONLY
+    if_version: int | None = None
+
+
+@dataclass(frozen=True)
+class Siblings(Generic[V]):
+    """What a key of an AVAILABLE keyspace holds. A write with `context` supersedes these values."""
+
+    values: list[V]
+    context: str

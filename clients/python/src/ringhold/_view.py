@@ -1,0 +1,59 @@
+"""Translates between the application's keys and values, and those on the wire."""
+
+from dataclasses import dataclass
+from datetime import UTC, datetime
+from typing import Generic
+
+from ._values import Change, Codec, Delete, Entry, Fence, Put, V, ttl_ms
+from .v1 import kv_pb2 as wire
+
+
+@dataclass(frozen=True)
+class View(Generic[V]):
+    keyspace: str
+    prefix: str
+    codec: Codec[V]
+
+    def key(self, name: str) -> bytes:
+        # As with file names: other clients may write keys that are not UTF-8.
+        return (self.prefix + name).encode(errors="surrogateescape")
+
+    def name(self, key: bytes) -> str:
+        return key.removeprefix(self.key("")).decode(errors="surrogateescape")
+
+    def range(self, prefix: str) -> tuple[bytes, bytes]:
+        start = self.key(prefix)
+        stem = start.rstrip(b"\xff")
+        return start, stem[:-1] + bytes([stem[-1] + 1]) if stem else b""
+
+    def entry(self, entry: wire.Entry) -> Entry[V]:
+        value, *siblings = map(self.codec.decode, [entry.value, *entry.siblings])
+        return Entry(self.name(entry.key), value, entry.version, expiry(entry.expires_at_ms), tuple(siblings))
+
+    def change(self, change: wire.Change) -> Change[V]:
+        deleted = not change.HasField("value")
+        value = None if deleted else self.codec.decode(change.value)
+        return Change(self.name(change.key), value, change.version, expiry(change.expires_at_ms), deleted)
+
+    def operation(self, step: Put[V] | Delete, fence: Fence | None) -> wire.BatchOperation:
+        key = self.key(step.key)
+        if isinstance(step, Delete):
+            delete = wire.BatchOperation.Delete(key=key, condition=condition(fence, step.if_version))
+            return wire.BatchOperation(delete=delete)
+        value, guard = self.codec.encode(step.value), condition(fence, step.if_version, step.if_absent)
+        put = wire.BatchOperation.Put(key=key, value=value, condition=guard, ttl_ms=ttl_ms(step.ttl))
+        return wire.BatchOperation(put=put)
+
+
+def expiry(at_ms: int) -> datetime | None:
+    return datetime.fromtimestamp(at_ms / 1000, UTC) if at_ms else None
+
+
+def fenced(fence: Fence | None) -> wire.Fence | None:
+    return wire.Fence(lease=fence.lease, token=fence.token, attach=fence.attach) if fence else None
+
+
+def condition(fence: Fence | None, if_version: int | None = None, if_absent: bool = False) -> wire.Condition:
+    if if_absent and if_version is not None:
+        raise ValueError("nothing was sent: if_absent and if_version exclude each other; give one")
+    return wire.Condition(if_absent=if_absent or None, if_version=if_version, fence=fenced(fence))

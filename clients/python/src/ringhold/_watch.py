@@ -1,0 +1,89 @@
+"""A watch that goes on at its position when its node fails."""
+
+from collections import deque
+from collections.abc import AsyncIterator
+from contextlib import AsyncExitStack, asynccontextmanager
+from typing import Generic, Self
+
+from ._attempts import Effect
+from ._calls import Calls
+from ._nodes import Answers
+from ._values import Change, V
+from ._view import View
+from .v1 import kv_pb2 as wire
+
+SILENCE_SECONDS = 5.0  # a node sends something every second
+
+
+class Watch(Generic[V]):
+    """Each change once, and those of one key in their order. After Unavailable, read again to continue."""
+
+    def __init__(self, calls: Calls, view: View[V], request: wire.WatchRequest) -> None:
+        self._calls = calls
+        self._view = view
+        self._request = request
+        self._changes: deque[wire.Change] = deque()
+        self._before_changes = request.position
+        self._open = AsyncExitStack()
+        self._answers: Answers | None = None
+        self._stopped = False
+
+    @property
+    def position(self) -> str:
+        """A new watch from here misses nothing. It can repeat changes that arrived together with the last one."""
+        return self._before_changes if self._changes else self._request.position
+
+    def stop(self) -> None:
+        """Ends the iteration, also from another thread or task. A waiting reader notices it within about a second."""
+        self._stopped = True
+
+    def __aiter__(self) -> Self:
+        return self
+
+    async def __anext__(self) -> Change[V]:
+        while not self._stopped:
+            if self._changes:
+                return self._view.change(self._changes.popleft())
+            await self._fetch()
+        raise StopAsyncIteration
+
+    async def _fetch(self) -> None:
+        # The time in which a frozen node is noticed must not use up the time to find another.
+        deadline = self._calls.deadline() + (SILENCE_SECONDS if self._answers else 0)
+        if message := await self._calls.retry(self._receive, Effect.NONE, deadline):
+            page = wire.WatchResponse.FromString(message)
+            self._before_changes, self._request.position = self._request.position, page.position
+            self._changes.extend(page.changes)
+
+    async def _receive(self, until: float) -> bytes:
+        if self._stopped:
+            return b""
+        try:
+            if not (answers := self._answers):
+                stream = self._calls.nodes.stream("Watch", self._request, until)
+                answers = self._answers = await self._open.enter_async_context(stream)
+                if self._request.position:  # the first answer repeats it, and does not show that the shards answer
+                    await answers.next(SILENCE_SECONDS)
+            return await answers.next(SILENCE_SECONDS)
+        except BaseException:
+            await self._drop()
+            raise
+        finally:
+            if self._stopped:
+                await self._drop()
+
+    async def _drop(self) -> None:
+        self._answers = None
+        await self._open.aclose()
+
+
+@asynccontextmanager
+async def watching(calls: Calls, view: View[V], request: wire.WatchRequest) -> AsyncIterator[Watch[V]]:
+    watch = Watch(calls, view, request)
+    try:
+        if not request.position:
+            await watch._fetch()
+        yield watch
+    finally:
+        watch.stop()
+        await watch._drop()

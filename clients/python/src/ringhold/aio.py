@@ -1,0 +1,78 @@
+"""The client of Ringhold for asyncio. Errors, codecs and logins are those of `ringhold`."""
+
+from collections.abc import Sequence
+from typing import Self
+
+from . import _sql
+from ._available import Available
+from ._calls import Calls
+from ._lock import Lock
+from ._nodes import Nodes
+from ._runtime import Tasks
+from ._settings import Login, Tls, settings
+from ._store import Store
+from ._values import BYTES, STRINGS, Codec, Duration, V, seconds
+from ._view import View
+from ._watch import Watch
+
+__all__ = ["Available", "Client", "Keyspace", "Lock", "Store", "Watch", "connect"]
+
+
+class Keyspace:
+    """A keyspace, or its keys with one prefix. Choose the type of the values to get a store."""
+
+    def __init__(self, calls: Calls, name: str, prefix: str) -> None:
+        self._calls = calls
+        self._name = name
+        self._prefix = prefix
+
+    def prefix(self, prefix: str) -> "Keyspace":
+        return Keyspace(self._calls, self._name, self._prefix + prefix)
+
+    def strings(self) -> Store[str]:
+        return self.codec(STRINGS)
+
+    def bytes(self) -> Store[bytes]:
+        return self.codec(BYTES)
+
+    def codec(self, codec: Codec[V]) -> Store[V]:
+        return Store(self._calls, View(self._name, self._prefix, codec))
+
+    def available(self, codec: Codec[V], *, r: int = 0, w: int = 0) -> Available[V]:
+        """For an AVAILABLE keyspace. A quorum of 0 is that of the keyspace."""
+        return Available(self._calls, View(self._name, self._prefix, codec), r, w)
+
+
+class Client:
+    """One is enough for all tasks of an event loop."""
+
+    def __init__(self, calls: Calls) -> None:
+        self._calls = calls
+
+    def keyspace(self, name: str) -> Keyspace:
+        return Keyspace(self._calls, name, "")
+
+    async def sql(self, statement: str, *parameters: _sql.Parameter) -> _sql.SqlResult:
+        """Runs a statement to its end, with one parameter for each `?`. One that may have written is not retried."""
+        return await _sql.run(self._calls, statement, parameters)
+
+    async def close(self) -> None:
+        """Attempts that are under way still get their answers."""
+        await self._calls.nodes.close()
+
+    async def __aenter__(self) -> Self:
+        return self
+
+    async def __aexit__(self, *_: object) -> None:
+        await self.close()
+
+
+def connect(
+    endpoints: str | Sequence[str] | None = None,
+    *,
+    tls: Tls | None = None,
+    login: Login | None = None,
+    timeout: Duration = 10,
+) -> Client:
+    """Like `ringhold.connect`."""
+    return Client(Calls(Nodes(settings(endpoints, tls, login), Tasks()), seconds(timeout)))

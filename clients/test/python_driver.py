@@ -1,0 +1,147 @@
+"""The driver of the Python client, with the argument `blocking` or `asyncio`: see ../cases/README.md."""
+
+import asyncio
+import inspect
+import sys
+from collections.abc import AsyncIterator, Iterable, Iterator
+from contextlib import AbstractContextManager, AsyncExitStack
+from datetime import timedelta
+from typing import Any
+
+import ringhold
+
+
+async def done(result: Any) -> Any:
+    """What a call of either client comes to."""
+    if isinstance(result, AsyncIterator):
+        return [item async for item in result]
+    return await result if inspect.isawaitable(result) else result
+
+
+async def enter(stack: AsyncExitStack, block: Any) -> Any:
+    if isinstance(block, AbstractContextManager):
+        return stack.enter_context(block)
+    return await stack.enter_async_context(block)
+
+
+def text(value: object) -> str:
+    if value is None or isinstance(value, bool):
+        return str(value).lower()
+    if isinstance(value, Iterable) and not isinstance(value, str):
+        return f"[{' '.join(value)}]"
+    return str(value)
+
+
+class Driver:
+    store: Any
+    watch: Any
+    lock: Any
+
+    def __init__(self, client: Any, stack: AsyncExitStack) -> None:
+        self.client = client
+        self.stack = stack
+        self.watching = self.locking = stack.push_async_exit(AsyncExitStack())
+        self.context = ""
+
+    def options(self, words: list[str]) -> dict[str, object]:
+        options: dict[str, object] = {}
+        for word in words:
+            match word.replace("-", "_").split("="):
+                case ["ttl", ms]:
+                    options["ttl"] = int(ms) / 1000
+                case ["fence"]:
+                    options["fence"] = self.lock.fence
+                case [name, number]:
+                    options[name] = int(number)
+                case [name]:
+                    options[name] = True
+        return options
+
+    async def answer(self, words: list[str]) -> object:
+        match words:
+            case ["use", keyspace, *prefix]:
+                self.store = self.client.keyspace(keyspace).prefix("".join(prefix)).strings()
+            case ["get" | "persist" | "delete-many" | "delete-prefix" | "keys" | "count" as verb, *keys]:
+                return getattr(self.store, verb.replace("-", "_"))(*keys)
+            case ["put", key, value, *options]:
+                return self.store.put(key, value, **self.options(options))
+            case ["delete", key, *options]:
+                return self.store.delete(key, **self.options(options))
+            case ["entry", key]:
+                entry = await done(self.store.entry(key))
+                return entry and f"{entry.value} {entry.version} {'expires' if entry.expires_at else 'stays'}"
+            case ["update", key, suffix]:
+                return self.store.update(key, lambda old: old + suffix)
+            case ["increment", key, by]:
+                return self.store.increment(key, int(by))
+            case ["ttl", key]:
+                left = await done(self.store.ttl(key))
+                return left and left // timedelta(milliseconds=1)
+            case ["expire", key, ms]:
+                return self.store.expire(key, int(ms) / 1000)
+            case ["get-many", *keys]:
+                return map("=".join, (await done(self.store.get_many(*keys))).items())
+            case ["batch", *steps]:
+                parts = (step.partition("=") for step in steps)
+                await done(
+                    self.store.batch(*(ringhold.Put(k, v) if put else ringhold.Delete(k) for k, put, v in parts))
+                )
+            case ["scan"]:
+                return [f"{entry.key}={entry.value}" for entry in await done(self.store.scan())]
+            case ["watch"]:
+                await self.watching.aclose()
+                self.watch = await enter(self.watching, self.store.watch())
+            case ["next"]:
+                change = next(self.watch) if isinstance(self.watch, Iterator) else await anext(self.watch)
+                return f"delete {change.key}" if change.deleted else f"put {change.key} {change.value}"
+            case ["lock", key, ms]:
+                self.locking = self.stack.push_async_exit(AsyncExitStack())
+                self.lock = await enter(self.locking, self.store.lock(key, ttl=int(ms) / 1000))
+                return self.lock.token
+            case ["held"]:
+                return self.lock.held
+            case ["lost"]:
+                await done(self.lock.lost())
+            case ["unlock"]:
+                await self.locking.aclose()
+            case ["sql", *rest]:
+                cut = rest.index("--")
+                parameters = [int(word) if word.isdecimal() else word for word in rest[:cut]]
+                result = await done(self.client.sql(" ".join(rest[cut + 1 :]), *parameters))
+                return f"{result.changed} {text(','.join(map(text, row)) for row in result.rows)}"
+            case ["available", keyspace, *rest]:
+                return await self.available(self.client.keyspace(keyspace).available(ringhold.STRINGS), rest)
+            case _:
+                raise ValueError(f"unknown command: {words}")
+        return "ok"
+
+    async def available(self, store: Any, words: list[str]) -> object:
+        match words:
+            case ["get", key]:
+                siblings = await done(store.get(key))
+                self.context = siblings.context
+                return sorted(siblings.values)
+            case ["resolve", key, value]:
+                await done(store.put(key, value, context=self.context))
+            case ["increment", key, by]:
+                await done(store.increment(key, int(by)))
+            case [verb, *arguments]:
+                await done(getattr(store, verb)(*arguments))
+        return "ok"
+
+
+async def main(kind: str) -> None:
+    connect = {"blocking": ringhold.connect, "asyncio": ringhold.aio.connect}[kind]
+    async with AsyncExitStack() as stack:
+        driver = Driver(await enter(stack, connect()), stack)
+        while line := await asyncio.to_thread(sys.stdin.buffer.readline):
+            try:
+                answer = text(await done(await driver.answer(line.decode().rstrip("\n").split(" "))))
+            except ringhold.Error as error:
+                answer = f"error {error.kind} {error.reason}"
+            sys.stdout.buffer.write(f"{answer}\n".encode())
+            sys.stdout.buffer.flush()
+
+
+if __name__ == "__main__":
+    asyncio.run(main(sys.argv[1]))
