@@ -39,7 +39,7 @@ class Nodes:
         self._login = settings.login.header() if settings.login else ""
         self._turn = random.randrange(len(settings.addresses))
         self._pid = os.getpid()
-        self._guard = threading.Lock()
+        self._guard = threading.RLock()  # the garbage collector may end a forgotten watch while we hold it
         self._link: Link | None = None
         self._closed = False
 

@@ -1,0 +1,140 @@
+"""Nodes that speak gRPC, share one small shard, and fail as a test tells them."""
+
+import threading
+from collections import defaultdict
+from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass
+from functools import partial
+from typing import Any, NoReturn
+
+import grpc
+from google.protobuf.message import Message
+from google.protobuf.message_factory import GetMessageClass
+from google.rpc import error_details_pb2, status_pb2
+
+from ringhold.v1 import kv_pb2 as wire
+
+
+@dataclass
+class Fault(Exception):
+    """Without a reason it looks like a broken connection."""
+
+    reason: str = ""
+    code: grpc.StatusCode = grpc.StatusCode.FAILED_PRECONDITION
+    applied: bool = False
+
+    def send(self, context: grpc.ServicerContext) -> NoReturn:
+        if self.reason:
+            status = status_pb2.Status()
+            status.details.add().Pack(error_details_pb2.ErrorInfo(domain="ringhold.io", reason=self.reason))
+            trailer: Any = status.SerializeToString()
+            context.set_trailing_metadata((("grpc-status-details-bin", trailer),))
+        context.abort(self.code, "as the test asked")
+
+
+LOST = Fault(code=grpc.StatusCode.UNAVAILABLE, applied=True)
+NO_LEADER = Fault("NO_LEADER", grpc.StatusCode.UNAVAILABLE)
+
+
+class FakeCluster:
+    def __init__(self) -> None:
+        self.entries: dict[bytes, wire.Entry] = {}
+        self.history: list[wire.Change] = []
+        self.requests: dict[str, list[Any]] = defaultdict(list)
+        # What happens to the next requests of a method. A message is the answer; a function runs before the usual one.
+        self.script: dict[str, list[Fault | Message | Callable[[], object]]] = defaultdict(list)
+        # Negative controls take a protection out of the requests.
+        self.ignored: list[str] = []
+        self.nodes: dict[str, grpc.Server] = {}
+        self._answers: dict[tuple[bytes, int], Message] = {}
+        self._guard = threading.RLock()
+
+    def start(self) -> str:
+        handlers: dict[str, Any] = {}
+        for method in wire.DESCRIPTOR.services_by_name["Kv"].methods:
+            kind = (
+                grpc.unary_stream_rpc_method_handler if method.server_streaming else grpc.unary_unary_rpc_method_handler
+            )
+            parse = GetMessageClass(method.input_type).FromString
+            handlers[method.name] = kind(partial(self._serve, method.name), parse, lambda m: m.SerializeToString())
+        node = grpc.server(ThreadPoolExecutor(16), [grpc.method_handlers_generic_handler("ringhold.v1.Kv", handlers)])
+        address = f"127.0.0.1:{node.add_insecure_port('127.0.0.1:0')}"
+        node.start()
+        self.nodes[address] = node
+        return address
+
+    def write(self, key: bytes, value: bytes | None) -> int:
+        version = len(self.history) + 1
+        self.history.append(wire.Change(key=key, value=value, version=version))
+        self.entries[key] = wire.Entry(key=key, value=value, version=version)
+        if value is None:
+            del self.entries[key]
+        return version
+
+    def _serve(self, method: str, request: Any, context: grpc.ServicerContext) -> Any:
+        for field, _ in request.ListFields():
+            if field.name in self.ignored:
+                request.ClearField(field.name)
+        self.requests[method].append(request)
+        step = self.script[method].pop(0) if self.script[method] else None
+        if isinstance(step, Message):
+            return step
+        if callable(step):
+            step()
+        if isinstance(step, Fault) and not step.applied:
+            step.send(context)
+        if method == "Watch":
+            return self._watch(int(request.position or len(self.history)), context)
+        try:
+            answer = self._once(method, request)
+        except Fault as fault:
+            fault.send(context)
+        return step.send(context) if isinstance(step, Fault) else answer
+
+    def _watch(self, position: int, context: grpc.ServicerContext) -> Iterator[wire.WatchResponse]:
+        """Breaks after each page of two changes, and is silent until there are two."""
+        ended = threading.Event()
+        context.add_callback(ended.set)
+        yield wire.WatchResponse(position=str(position))
+        while len(self.history) < position + 2:
+            if ended.wait(0.005):
+                return
+        yield wire.WatchResponse(changes=self.history[position : position + 2], position=str(position + 2))
+        LOST.send(context)
+
+    def _once(self, method: str, request: Any) -> Message:
+        identity = getattr(request, "identity", wire.RequestIdentity())
+        name = identity.client_id, identity.request_id
+        with self._guard:
+            if not identity.client_id or name not in self._answers:
+                self._answers[name] = self._apply(method, request)
+            return self._answers[name]
+
+    def _apply(self, method: str, request: Any) -> Message:
+        if hasattr(request, "condition"):
+            condition = request.condition
+            if condition.HasField("fence"):
+                self._require(condition.fence.lease, condition.fence.token, "FENCED")
+            if condition.WhichOneof("kind"):
+                self._require(request.key, condition.if_version, "CONDITION_FAILED")
+        match method:
+            case "Get":
+                return wire.GetResponse(entry=self.entries.get(request.key))
+            case "Edit" if request.HasField("increment"):
+                number = int(self.entries.get(request.key, wire.Entry()).value or 0) + request.increment.by
+                return wire.EditResponse(version=self.write(request.key, b"%d" % number), number=number)
+            case "Put" | "Edit":
+                return wire.PutResponse(version=self.write(request.key, request.value))
+            case "Delete":
+                return wire.DeleteResponse(existed=request.key in self.entries, version=self.write(request.key, None))
+            case "AcquireLease":
+                self._require(request.key, 0, "CONDITION_FAILED")
+                return wire.PutResponse(version=self.write(request.key, request.value))
+            case "RenewLease":
+                self._require(request.key, request.token, "FENCED")
+        return wire.PutResponse()  # no bytes: an empty answer of any type
+
+    def _require(self, key: bytes, version: int, reason: str) -> None:
+        if self.entries.get(key, wire.Entry()).version != version:
+            raise Fault(reason)
