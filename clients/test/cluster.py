@@ -5,7 +5,8 @@ import os
 import random
 import signal
 import socket
-from contextlib import ExitStack, suppress
+from contextlib import ExitStack, closing, suppress
+from http.client import HTTPConnection
 from pathlib import Path
 
 from processes import ROOT, run, until
@@ -70,6 +71,13 @@ class Cluster:
             return json.loads(self.kv("where --json", key))["leader"] or ""
 
         return int(until(name, f"{key} has a leader").removeprefix("node-"))
+
+    def number(self, key: str) -> int:
+        """Reads a counter without any of the clients."""
+        with closing(HTTPConnection("127.0.0.1", self.port + 200)) as connection:
+            connection.request("GET", f"/api/v1/kv/{key}")
+            response = connection.getresponse()
+            return 0 if response.status == 404 else int(response.read())
 
     def kill(self, node: int) -> None:
         """Without `kv`, in whose starting time the programs under test could finish."""

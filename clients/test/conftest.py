@@ -2,13 +2,24 @@ import shutil
 from collections.abc import Iterator
 
 import pytest
+
 from cluster import Cluster
-from drivers import CLIENTS
+from drivers import CLIENTS, build
 
 
 @pytest.fixture(scope="module", params=CLIENTS)
 def client(request: pytest.FixtureRequest) -> str:
     return str(request.param)
+
+
+@pytest.fixture(scope="module")
+def chosen(request: pytest.FixtureRequest) -> list[str]:
+    """The clients that `-k` has left in this file, built, for fixtures that run them side by side."""
+    names = [item.name for item in request.session.items if item.path == request.path]
+    clients = [client for client in CLIENTS if any(f"[{client}" in name for name in names)]
+    for client in clients:
+        build(client)
+    return clients
 
 
 @pytest.fixture(scope="session")

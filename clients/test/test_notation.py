@@ -1,6 +1,7 @@
 """A runner that accepted wrong answers would let every client pass."""
 
 import pytest
+
 from notation import Notation
 
 
