@@ -1,81 +1,25 @@
-// Puts a key, gets it, and scans all keys that begin with "example/".
 package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io"
-	"os"
+	"time"
 
-	"google.golang.org/genproto/googleapis/rpc/errdetails"
-	"google.golang.org/grpc"
-	"google.golang.org/grpc/credentials/insecure"
-	"google.golang.org/grpc/status"
-
-	ringholdv1 "example/api/v1"
+	"ringhold.io/ringhold"
 )
 
 func main() {
-	address, keyspace := "127.0.0.1:7400", "default"
-	if len(os.Args) > 1 {
-		address = os.Args[1]
+	ctx, client := context.Background(), ringhold.Must(ringhold.Connect())
+	defer client.Close()
+	sessions := client.Keyspace("default").Prefix("session/").Strings()
+	for range 1000 {
+		ringhold.Must(sessions.Increment(ctx, "visits", 1))
 	}
-	if len(os.Args) > 2 {
-		keyspace = os.Args[2]
-	}
-	if err := run(context.Background(), address, keyspace); err != nil {
-		fmt.Fprintln(os.Stderr, describe(err))
-		os.Exit(1)
-	}
-}
-
-func run(ctx context.Context, address, keyspace string) error {
-	connection, err := grpc.NewClient(address, grpc.WithTransportCredentials(insecure.NewCredentials()))
-	if err != nil {
-		return err
-	}
-	defer connection.Close()
-	kv := ringholdv1.NewKvClient(connection)
-
-	key := []byte("example/go")
-	put, err := kv.Put(ctx, &ringholdv1.PutRequest{Keyspace: keyspace, Key: key, Value: []byte("hello")})
-	if err != nil {
-		return err
-	}
-	fmt.Println("put: version", put.Version)
-
-	got, err := kv.Get(ctx, &ringholdv1.GetRequest{Keyspace: keyspace, Key: key})
-	if err != nil {
-		return err
-	}
-	fmt.Printf("get: %s\n", got.Entry.GetValue())
-
-	// "0" is the character after "/".
-	pages, err := kv.Scan(ctx, &ringholdv1.ScanRequest{Keyspace: keyspace, Start: []byte("example/"), End: []byte("example0")})
-	if err != nil {
-		return err
-	}
-	for {
-		page, err := pages.Recv()
-		if errors.Is(err, io.EOF) {
-			return nil
-		}
-		if err != nil {
-			return err
-		}
-		for _, entry := range page.Entries {
-			fmt.Printf("scan: %s = %s\n", entry.Key, entry.Value)
-		}
-	}
-}
-
-func describe(err error) string {
-	failed := status.Convert(err)
-	for _, detail := range failed.Details() {
-		if info, ok := detail.(*errdetails.ErrorInfo); ok {
-			return info.Reason + ": " + failed.Message()
-		}
-	}
-	return failed.Code().String() + ": " + failed.Message()
+	lock := ringhold.Must(sessions.Lock(ctx, "{grace}.lock", 15*time.Second))
+	defer lock.Unlock()
+	watch := ringhold.Must(sessions.Prefix("{grace}/").Watch(ctx))
+	ringhold.Must(sessions.Put(ctx, "{grace}/cart", "book", ringhold.TTL(30*time.Minute)))
+	ringhold.Must(sessions.Update(ctx, "{grace}/cart", func(old string) string { return old + ",gift" }))
+	ringhold.Must(sessions.DeletePrefix(ctx, "{grace}/", lock.Fence()))
+	fmt.Println("first change:", ringhold.Must(watch.Next()).Value)
 }

@@ -1,0 +1,100 @@
+package ringhold
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"google.golang.org/genproto/googleapis/rpc/code"
+	"google.golang.org/genproto/googleapis/rpc/errdetails"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+)
+
+type verdict int
+
+const (
+	inDoubt verdict = iota // it may have been applied
+	refused                // the node said no, and will say so again
+	notNow                 // nothing was done, and another attempt may succeed
+	unable                 // nothing was done, and the node needs an administrator
+	absent                 // no node is at the address
+)
+
+// A failure is why one attempt brought no answer.
+type failure struct {
+	verdict    verdict
+	reason     Reason
+	message    string
+	metadata   map[string]string
+	retryAfter time.Duration
+}
+
+func (f failure) as(kind Kind, cause error) error {
+	return &Error{kind, f.reason, f.message, f.metadata, cause}
+}
+
+// isJudged reports whether the shard itself has refused. Only it knows the request's identity, and
+// so that no earlier attempt was applied.
+func (f failure) isJudged() bool {
+	return slices.Contains([]Reason{ConditionFailed, Fenced, "TOO_MANY_LEASES", "NOT_A_NUMBER", "OVERFLOW", "NO_SUCH_KEY", "LEASED"}, f.reason)
+}
+
+// diagnose finds an attempt inDoubt unless it is certain that nothing was applied.
+func diagnose(err error, sent bool, address string) failure {
+	answer := status.Convert(err)
+	f := failure{message: answer.Message()}
+	mayRetry := false
+	for _, detail := range answer.Details() {
+		switch detail := detail.(type) {
+		case *errdetails.ErrorInfo:
+			if detail.Domain == "ringhold.io" {
+				f.reason, f.metadata = Reason(detail.Reason), detail.Metadata
+			}
+		case *errdetails.RetryInfo:
+			mayRetry, f.retryAfter = true, detail.RetryDelay.AsDuration()
+		}
+	}
+	switch {
+	case f.reason == "":
+		return diagnoseTransport(answer, sent, address)
+	case mayRetry:
+		f.verdict = notNow
+	case f.reason == "DISK_FULL":
+		f.verdict = unable
+	case isRefusal(answer.Code()):
+		f.verdict = refused
+	}
+	return f
+}
+
+func diagnoseTransport(answer *status.Status, sent bool, address string) failure {
+	own := func(v verdict, reason Reason, what string) failure {
+		return failure{verdict: v, reason: reason, message: fmt.Sprintf("%s %s: %s", address, what, answer.Message())}
+	}
+	switch c := answer.Code(); {
+	case c == codes.Unimplemented:
+		return own(absent, "NOT_RINGHOLD", "is not the gRPC port of a node (7400 by default), or the node is too old for this call")
+	case !sent && (c == codes.DeadlineExceeded || c == codes.Canceled):
+		return own(notNow, "UNREACHABLE", "gave no connection in time")
+	case !sent:
+		return own(absent, "UNREACHABLE", "cannot be reached; check that a node has its gRPC port there, and if it uses TLS, CACertFile (RINGHOLD_CACERT)")
+	case isRefusal(c):
+		return own(refused, Reason(code.Code(c).String()), "refused the request")
+	case c == codes.DeadlineExceeded:
+		return own(inDoubt, "TIMEOUT", "did not answer in time")
+	case c == codes.Canceled:
+		return own(inDoubt, "INTERRUPTED", "had not answered when the call was canceled")
+	case c == codes.Unavailable:
+		return own(inDoubt, "CONNECTION_LOST", "lost the connection before it answered")
+	default:
+		return own(inDoubt, "SERVER_FAILED", "failed")
+	}
+}
+
+func isRefusal(c codes.Code) bool {
+	return slices.Contains([]codes.Code{
+		codes.InvalidArgument, codes.NotFound, codes.AlreadyExists, codes.PermissionDenied, codes.ResourceExhausted,
+		codes.FailedPrecondition, codes.OutOfRange, codes.Unimplemented, codes.Unauthenticated,
+	}, c)
+}

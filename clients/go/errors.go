@@ -1,0 +1,87 @@
+package ringhold
+
+import (
+	"errors"
+	"fmt"
+	"strconv"
+)
+
+// A Kind says what a failure means for the data. Test for one with [errors.Is].
+type Kind string
+
+const (
+	// ErrRefused means that nothing was changed, and that the same call would be refused again.
+	ErrRefused Kind = "refused"
+	// ErrUnavailable means that nothing was changed, and that the call can be repeated later.
+	ErrUnavailable Kind = "unavailable"
+	// ErrIndeterminate means that the change may have been made, or may still be made.
+	ErrIndeterminate Kind = "indeterminate"
+)
+
+func (k Kind) Error() string { return string(k) }
+
+// A Reason is one of the words in docs/errors.md. Test for one with [errors.Is].
+type Reason string
+
+// The reasons that programs most often act on.
+const (
+	ConditionFailed  Reason = "CONDITION_FAILED"  // IfAbsent or IfVersion did not hold, or a lock is taken
+	Fenced           Reason = "FENCED"            // the lock of a Fence has ended
+	HistoryGone      Reason = "HISTORY_GONE"      // a watch cannot continue without a gap
+	KeyMissing       Reason = "KEY_MISSING"       // Update found no key
+	PartiallyApplied Reason = "PARTIALLY_APPLIED" // a delete of many keys, or a statement, stopped halfway
+	CodecFailed      Reason = "CODEC_FAILED"      // a value could not be encoded or decoded
+	Usage            Reason = "USAGE"             // a setting or an argument is wrong
+)
+
+func (r Reason) Error() string { return string(r) }
+
+// An Error tells why a call failed. It wraps the error of the context or codec that caused it.
+type Error struct {
+	Kind     Kind
+	Reason   Reason
+	Message  string
+	Metadata map[string]string // details, such as current_version
+	cause    error
+}
+
+func (e *Error) Error() string {
+	meaning := "nothing was changed"
+	switch e.Kind {
+	case ErrUnavailable:
+		meaning = "nothing was changed; try again later"
+	case ErrIndeterminate:
+		meaning = "the change may have been made; read before you repeat it"
+	}
+	return fmt.Sprintf("ringhold: %s: %s (%s)", e.Reason, e.Message, meaning)
+}
+
+// Is reports whether target is the [Kind] or the [Reason] of e.
+func (e *Error) Is(target error) bool { return target == e.Kind || target == e.Reason }
+
+func (e *Error) Unwrap() error { return e.cause }
+
+func refusal(reason Reason, format string, arguments ...any) error {
+	err := fmt.Errorf(format, arguments...)
+	return &Error{Kind: ErrRefused, Reason: reason, Message: err.Error(), cause: errors.Unwrap(err)}
+}
+
+func isRefused(err error, reason Reason) bool {
+	return errors.Is(err, ErrRefused) && errors.Is(err, reason)
+}
+
+// halfway replaces the error of one step, whose "nothing was changed" would be false for the whole.
+func halfway(changed int, err error) error {
+	step, ok := errors.AsType[*Error](err)
+	if !ok || changed == 0 {
+		return err
+	}
+	more, _ := strconv.Atoi(step.Metadata["changed"])
+	return &Error{
+		Kind:     ErrIndeterminate,
+		Reason:   PartiallyApplied,
+		Message:  fmt.Sprintf("the call stopped after at least %d keys, which stay changed; its last step failed: %s", changed+more, step.Message),
+		Metadata: map[string]string{"changed": strconv.Itoa(changed + more), "part_reason": string(step.Reason)},
+		cause:    step.cause,
+	}
+}

@@ -1,0 +1,278 @@
+package ringhold
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"net"
+	"path"
+	"slices"
+	"strconv"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"google.golang.org/genproto/googleapis/rpc/errdetails"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+	"google.golang.org/grpc/test/bufconn"
+	"google.golang.org/protobuf/types/known/durationpb"
+
+	"ringhold.io/ringhold/internal/api"
+)
+
+// A fake is two nodes in memory, a:1 and b:1, with one shard.
+type fake struct {
+	api.UnimplementedKvServer
+	servers map[string]*grpc.Server
+	client  *Client
+	store   Store[string]
+
+	// For negative controls.
+	ignoresIdentities, ignoresPositions, ignoresRenewals bool
+
+	mutex    sync.Mutex
+	faults   map[string][]fault
+	entries  map[string]*api.Entry
+	history  []*api.Change
+	answers  map[string]any
+	leaseEnd time.Time
+}
+
+// A fault stands between the client and one call.
+type fault func(ctx context.Context, apply func() error) error
+
+func passes(_ context.Context, apply func() error) error { return apply() }
+
+func losesAnswer(_ context.Context, apply func() error) error {
+	return cmp.Or(apply(), status.Error(codes.Unavailable, "cut"))
+}
+
+func hangs(ctx context.Context, _ func() error) error {
+	<-ctx.Done()
+	return ctx.Err()
+}
+
+func isOverloaded(context.Context, func() error) error {
+	return Must(status.Convert(no("OVERLOADED")).WithDetails(&errdetails.RetryInfo{RetryDelay: durationpb.New(time.Second)})).Err()
+}
+
+func refuses(reason Reason) fault {
+	return func(context.Context, func() error) error { return no(reason) }
+}
+
+func no(reason Reason) error {
+	return Must(status.New(codes.FailedPrecondition, "no").WithDetails(&errdetails.ErrorInfo{Domain: "ringhold.io", Reason: string(reason)})).Err()
+}
+
+func always(f fault) []fault { return slices.Repeat([]fault{f}, 1000) }
+
+// onFake runs a test on a simulated clock, with a client that was told only of a:1.
+func onFake(t *testing.T, name string, test func(*testing.T, context.Context, *fake)) {
+	t.Run(name, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
+			f := &fake{servers: map[string]*grpc.Server{}, faults: map[string][]fault{}, entries: map[string]*api.Entry{}, answers: map[string]any{}}
+			listeners := map[string]*bufconn.Listener{"a:1": bufconn.Listen(1 << 16), "b:1": bufconn.Listen(1 << 16)}
+			for address, listener := range listeners {
+				server := grpc.NewServer(grpc.UnaryInterceptor(f.intercept))
+				api.RegisterKvServer(server, f)
+				f.servers[address] = server
+				go server.Serve(listener)
+				defer server.Stop()
+			}
+			dial := func(ctx context.Context, address string) (net.Conn, error) {
+				return listeners[address].DialContext(ctx)
+			}
+			f.client = Must(Config{Endpoints: []string{"a:1"}}.connect(grpc.WithContextDialer(dial)))
+			defer f.client.Close()
+			f.store = f.client.Keyspace("default").Prefix("p/").Strings()
+			ctx, cancel := context.WithCancel(t.Context())
+			defer time.AfterFunc(10*time.Minute, cancel).Stop()
+			test(t, ctx, f)
+		})
+	})
+}
+
+func same(t *testing.T, got, want any) {
+	t.Helper()
+	if fmt.Sprint(got) != fmt.Sprint(want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
+func is(t *testing.T, err error, targets ...error) {
+	t.Helper()
+	for _, target := range targets {
+		if !errors.Is(err, target) {
+			t.Errorf("got %v, want %v", err, target)
+		}
+	}
+}
+
+func errorOf[T any](_ T, err error) error { return err }
+
+func (f *fake) plan(method string, faults ...fault) {
+	f.mutex.Lock()
+	defer f.mutex.Unlock()
+	f.faults[method] = faults
+}
+
+func (f *fake) nextFault(method string) (next fault) {
+	f.mutex.Lock()
+	defer f.mutex.Unlock()
+	if len(f.faults[method]) == 0 {
+		return passes
+	}
+	next, f.faults[method] = f.faults[method][0], f.faults[method][1:]
+	return next
+}
+
+func (f *fake) value(key string) string {
+	f.mutex.Lock()
+	defer f.mutex.Unlock()
+	return string(f.entries["p/"+key].GetValue())
+}
+
+func (f *fake) intercept(ctx context.Context, request any, info *grpc.UnaryServerInfo, handle grpc.UnaryHandler) (response any, err error) {
+	err = f.nextFault(path.Base(info.FullMethod))(ctx, func() (err error) {
+		f.mutex.Lock()
+		defer f.mutex.Unlock()
+		maps.DeleteFunc(f.entries, func(_ string, entry *api.Entry) bool { return entry.Leased && time.Now().After(f.leaseEnd) })
+		var identity string
+		if r, ok := request.(interface{ GetIdentity() *api.RequestIdentity }); ok && r.GetIdentity() != nil && !f.ignoresIdentities {
+			identity = fmt.Sprint(r.GetIdentity().ClientId, r.GetIdentity().RequestId)
+		}
+		if response = f.answers[identity]; response == nil {
+			if response, err = handle(ctx, request); err == nil && identity != "" {
+				f.answers[identity] = response
+			}
+		}
+		return err
+	})
+	if _, waits := request.(*api.AcquireLeaseRequest); waits && err != nil {
+		sleep(ctx, time.Second)
+	}
+	return response, err
+}
+
+func (f *fake) set(key, value []byte, condition *api.Condition) (uint64, error) {
+	if fence := condition.GetFence(); fence != nil && f.entries[string(fence.Lease)].GetVersion() != fence.Token {
+		return 0, no(Fenced)
+	}
+	if condition.GetKind() != nil && f.entries[string(key)].GetVersion() != condition.GetIfVersion() {
+		return 0, no(ConditionFailed)
+	}
+	version := uint64(len(f.history) + 1)
+	f.history = append(f.history, &api.Change{Key: key, Value: value, Version: version})
+	f.entries[string(key)] = &api.Entry{Key: key, Value: value, Version: version}
+	if value == nil {
+		delete(f.entries, string(key))
+	}
+	return version, nil
+}
+
+func (*fake) ClusterMap(context.Context, *api.ClusterMapRequest) (*api.ClusterMapResponse, error) {
+	return &api.ClusterMapResponse{Nodes: []*api.ClusterMapResponse_Node{{Address: "a:1"}, {Address: "b:1"}}}, nil
+}
+
+func (f *fake) Get(_ context.Context, r *api.GetRequest) (*api.GetResponse, error) {
+	return &api.GetResponse{Entry: f.entries[string(r.Key)]}, nil
+}
+
+func (f *fake) Put(_ context.Context, r *api.PutRequest) (*api.PutResponse, error) {
+	version, err := f.set(r.Key, append([]byte{}, r.Value...), r.Condition)
+	return &api.PutResponse{Version: version}, err
+}
+
+func (f *fake) Delete(_ context.Context, r *api.DeleteRequest) (*api.DeleteResponse, error) {
+	return &api.DeleteResponse{}, errorOf(f.set(r.Key, nil, r.Condition))
+}
+
+func (*fake) DeleteMany(_ context.Context, r *api.DeleteManyRequest) (*api.BatchResponse, error) {
+	return &api.BatchResponse{Existed: slices.Repeat([]bool{true}, len(r.Keys))}, nil
+}
+
+func (f *fake) Edit(_ context.Context, r *api.EditRequest) (*api.EditResponse, error) {
+	value := r.GetValue()
+	if increment := r.GetIncrement(); increment != nil {
+		old, _ := strconv.ParseInt(string(f.entries[string(r.Key)].GetValue()), 10, 64)
+		value = fmt.Append(nil, old+increment.By)
+	}
+	return &api.EditResponse{}, errorOf(f.set(r.Key, value, r.Condition))
+}
+
+func (*fake) Update(context.Context, *api.UpdateRequest) (*api.Siblings, error) {
+	return &api.Siblings{}, nil
+}
+
+// Sql returns its parameters, and then an empty page.
+func (*fake) Sql(_ context.Context, r *api.SqlRequest) (*api.SqlResponse, error) {
+	if r.Cursor != "" {
+		return &api.SqlResponse{}, nil
+	}
+	return &api.SqlResponse{Rows: []*api.SqlResponse_Row{{Values: r.Parameters}}, Changed: 1, Cursor: "more"}, nil
+}
+
+const lockTTL = 4 * time.Second
+
+func (f *fake) AcquireLease(_ context.Context, r *api.AcquireLeaseRequest) (*api.PutResponse, error) {
+	version, err := f.set(r.Key, r.Value, &api.Condition{Kind: &api.Condition_IfAbsent{}})
+	if err == nil {
+		f.entries[string(r.Key)].Leased, f.leaseEnd = true, time.Now().Add(lockTTL)
+	}
+	return &api.PutResponse{Version: version}, err
+}
+
+func (f *fake) RenewLease(_ context.Context, r *api.RenewLeaseRequest) (*api.PutResponse, error) {
+	if f.entries[string(r.Key)].GetVersion() != r.Token {
+		return nil, no(Fenced)
+	}
+	if !f.ignoresRenewals {
+		f.leaseEnd = time.Now().Add(lockTTL)
+	}
+	return &api.PutResponse{}, nil
+}
+
+// Scan breaks after each entry.
+func (f *fake) Scan(r *api.ScanRequest, out grpc.ServerStreamingServer[api.ScanPage]) error {
+	f.mutex.Lock()
+	defer f.mutex.Unlock()
+	keys := slices.DeleteFunc(slices.Sorted(maps.Keys(f.entries)), func(key string) bool { return key < string(r.Start) || key >= string(r.End) })
+	if len(keys) == 0 {
+		return out.Send(&api.ScanPage{})
+	}
+	key, resume := keys[0], keys[0]+"\x00"
+	if r.Reverse {
+		key, resume = keys[len(keys)-1], keys[len(keys)-1]
+	}
+	return losesAnswer(out.Context(), func() error {
+		return out.Send(&api.ScanPage{Entries: []*api.Entry{f.entries[key]}, Resume: []byte(resume)})
+	})
+}
+
+// Watch meets its fault after the first response.
+func (f *fake) Watch(r *api.WatchRequest, out grpc.ServerStreamingServer[api.WatchResponse]) error {
+	history := func() []*api.Change {
+		f.mutex.Lock()
+		defer f.mutex.Unlock()
+		return f.history
+	}
+	at, err := strconv.Atoi(r.Position)
+	if err != nil || f.ignoresPositions {
+		at = len(history())
+	}
+	err = out.Send(&api.WatchResponse{Position: strconv.Itoa(at)})
+	return f.nextFault("Watch")(out.Context(), func() error {
+		for err == nil {
+			sleep(out.Context(), time.Second)
+			changes := history()[at:]
+			at += len(changes)
+			err = cmp.Or(out.Context().Err(), out.Send(&api.WatchResponse{Changes: changes, Position: strconv.Itoa(at)}))
+		}
+		return err
+	})
+}

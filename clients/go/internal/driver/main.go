@@ -1,0 +1,232 @@
+// Driver makes one call for each line of its input: see clients/cases/README.md.
+package main
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"iter"
+	"log"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"ringhold.io/ringhold"
+)
+
+type driver struct {
+	client   *ringhold.Client
+	store    ringhold.Store[string]
+	watch    *ringhold.Watch[string]
+	endWatch context.CancelFunc
+	lock     *ringhold.Lock
+	seen     string
+}
+
+func main() {
+	client, err := ringhold.Connect()
+	if err != nil {
+		log.Fatal(err)
+	}
+	defer client.Close()
+	d := driver{client: client, store: client.Keyspace("default").Strings(), endWatch: func() {}}
+	lines := bufio.NewScanner(os.Stdin)
+	lines.Buffer(nil, 16<<20)
+	for lines.Scan() {
+		words := strings.Split(lines.Text(), " ")
+		answer, err := d.run(context.Background(), words[0], words[1:])
+		if failed, ok := errors.AsType[*ringhold.Error](err); ok {
+			log.Print(err)
+			answer = fmt.Sprintf("error %s %s", failed.Kind, failed.Reason)
+		} else if err != nil {
+			log.Fatal(err)
+		}
+		fmt.Println(answer)
+	}
+	if err := lines.Err(); err != nil {
+		log.Fatal(err)
+	}
+}
+
+func (d *driver) run(ctx context.Context, command string, words []string) (answer any, err error) {
+	switch command {
+	case "use":
+		d.store = d.client.Keyspace(words[0]).Prefix(strings.Join(words[1:], "")).Strings()
+		return "ok", nil
+	case "put":
+		return d.store.Put(ctx, words[0], words[1], d.options(words[2:])...)
+	case "get":
+		return orNone(d.store.Get(ctx, words[0]))
+	case "entry":
+		entry, found, err := d.store.Entry(ctx, words[0])
+		fate := "expires"
+		if entry.ExpiresAt.IsZero() {
+			fate = "stays"
+		}
+		return orNone(fmt.Sprintf("%s %d %s", entry.Value, entry.Version, fate), found, err)
+	case "delete":
+		return d.store.Delete(ctx, words[0], d.options(words[1:])...)
+	case "update":
+		return d.store.Update(ctx, words[0], func(old string) string { return old + words[1] })
+	case "increment":
+		return d.store.Increment(ctx, words[0], integer(words[1]))
+	case "ttl":
+		left, expires, err := d.store.TTL(ctx, words[0])
+		return orNone(left.Milliseconds(), expires, err)
+	case "expire":
+		return d.store.Expire(ctx, words[0], duration(words[1]))
+	case "persist":
+		return d.store.Persist(ctx, words[0])
+	case "get-many":
+		values, err := d.store.GetMany(ctx, words)
+		var pairs []string
+		for _, key := range words {
+			if value, found := values[key]; found {
+				pairs = append(pairs, key+"="+value)
+			}
+		}
+		return pairs, err
+	case "delete-many":
+		return d.store.DeleteMany(ctx, words)
+	case "batch":
+		batch := d.store.Batch()
+		for _, word := range words {
+			if key, value, isPut := strings.Cut(word, "="); isPut {
+				batch.Put(key, value)
+			} else {
+				batch.Delete(key)
+			}
+		}
+		_, err = batch.Commit(ctx)
+		return "ok", err
+	case "scan":
+		return collect(d.store.Scan(ctx), func(entry ringhold.Entry[string]) string { return entry.Key + "=" + entry.Value })
+	case "keys":
+		return collect(d.store.Keys(ctx), func(key string) string { return key })
+	case "count":
+		return d.store.Count(ctx)
+	case "delete-prefix":
+		return d.store.DeletePrefix(ctx, strings.Join(words, ""))
+	case "watch":
+		d.endWatch()
+		ctx, d.endWatch = context.WithCancel(ctx)
+		d.watch, err = d.store.Watch(ctx)
+		return "ok", err
+	case "next":
+		change, err := d.watch.Next()
+		if change.Deleted {
+			return "delete " + change.Key, err
+		}
+		return "put " + change.Key + " " + change.Value, err
+	case "lock":
+		lock, err := d.store.Lock(ctx, words[0], duration(words[1]))
+		if err != nil {
+			return nil, err
+		}
+		d.lock = lock
+		return lock.Token(), nil
+	case "held":
+		return d.lock.Held(), nil
+	case "lost":
+		<-d.lock.Lost()
+		return "ok", nil
+	case "unlock":
+		return "ok", d.lock.Unlock()
+	case "sql":
+		dashes := slices.Index(words, "--")
+		return d.sql(ctx, strings.Join(words[dashes+1:], " "), words[:dashes])
+	case "available":
+		return d.available(ctx, d.client.Keyspace(words[0]).Strings().Available(), words[1], words[2], strings.Join(words[3:], ""))
+	}
+	return nil, fmt.Errorf("unknown command %q", command)
+}
+
+func (d *driver) options(words []string) (options []ringhold.Option) {
+	for _, word := range words {
+		switch name, value, _ := strings.Cut(word, "="); name {
+		case "ttl":
+			options = append(options, ringhold.TTL(duration(value)))
+		case "keep-ttl":
+			options = append(options, ringhold.KeepTTL())
+		case "if-absent":
+			options = append(options, ringhold.IfAbsent())
+		case "if-version":
+			options = append(options, ringhold.IfVersion(uint64(integer(value))))
+		case "fence":
+			options = append(options, d.lock.Fence())
+		default:
+			log.Fatalf("unknown option %q", word)
+		}
+	}
+	return options
+}
+
+func (d *driver) sql(ctx context.Context, statement string, words []string) (any, error) {
+	parameters := make([]any, len(words))
+	for i, word := range words {
+		parameters[i] = word
+		if number, err := strconv.ParseUint(word, 10, 63); err == nil {
+			parameters[i] = number
+		}
+	}
+	result, err := d.client.SQL(ctx, statement, parameters...)
+	var rows []string
+	for _, row := range result.Rows {
+		var texts []string
+		for _, value := range row {
+			if value == nil {
+				value = "none"
+			}
+			texts = append(texts, fmt.Sprint(value))
+		}
+		rows = append(rows, strings.Join(texts, ","))
+	}
+	return fmt.Sprint(result.Changed, rows), err
+}
+
+func (d *driver) available(ctx context.Context, store ringhold.Available[string], verb, key, argument string) (any, error) {
+	switch verb {
+	case "get":
+		siblings, err := store.Get(ctx, key)
+		d.seen = siblings.Context
+		slices.Sort(siblings.Values)
+		return siblings.Values, err
+	case "put":
+		return "ok", store.Put(ctx, key, argument, "")
+	case "resolve":
+		return "ok", store.Put(ctx, key, argument, d.seen)
+	case "delete":
+		return "ok", store.Delete(ctx, key, "")
+	case "increment":
+		return "ok", store.Increment(ctx, key, integer(argument))
+	case "add":
+		return "ok", store.Add(ctx, key, argument)
+	case "remove":
+		return "ok", store.Remove(ctx, key, argument, "")
+	}
+	return nil, fmt.Errorf("unknown verb %q", verb)
+}
+
+func collect[T any](items iter.Seq2[T, error], text func(T) string) (texts []string, err error) {
+	for item, err := range items {
+		if err != nil {
+			return nil, err
+		}
+		texts = append(texts, text(item))
+	}
+	return texts, nil
+}
+
+func orNone(answer any, found bool, err error) (any, error) {
+	if !found {
+		return "none", err
+	}
+	return answer, err
+}
+
+func integer(word string) int64 { return ringhold.Must(strconv.ParseInt(word, 10, 64)) }
+
+func duration(word string) time.Duration { return time.Duration(integer(word)) * time.Millisecond }

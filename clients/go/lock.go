@@ -1,0 +1,134 @@
+package ringhold
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"sync"
+	"time"
+
+	"ringhold.io/ringhold/internal/api"
+)
+
+// A Lock is a key that one client holds. A goroutine renews it until [Lock.Unlock]. A paused
+// process can lose it without noticing, so only writes with its [Lock.Fence] are safe.
+type Lock struct {
+	keys  Keyspace
+	key   string
+	token uint64
+	ttl   time.Duration
+	life  context.Context
+	end   context.CancelFunc
+
+	mutex sync.Mutex
+	// Counted from before the request was sent, so it comes before the end on the shard.
+	validUntil time.Time
+}
+
+// Lock waits until key is free, and takes it; ctx limits only that wait. If this process dies,
+// others wait for ttl, which is from 1 s to a day. The value of the key names host and process.
+func (s Store[V]) Lock(ctx context.Context, key string, ttl time.Duration) (*Lock, error) {
+	for {
+		if lock, err := acquire(ctx, s.keys, key, ttl, usualPatience); !isNotOurs(err) {
+			return lock, err
+		}
+	}
+}
+
+// TryLock is like Lock, but does not wait for another holder.
+func (s Store[V]) TryLock(ctx context.Context, key string, ttl time.Duration) (lock *Lock, acquired bool, err error) {
+	if lock, err = acquire(ctx, s.keys, key, ttl, 0); isNotOurs(err) {
+		return nil, false, nil
+	}
+	return lock, err == nil, err
+}
+
+func isNotOurs(err error) bool { return isRefused(err, ConditionFailed) || isRefused(err, Fenced) }
+
+func acquire(ctx context.Context, keys Keyspace, key string, ttl, wait time.Duration) (*Lock, error) {
+	ttlMs, err := milliseconds(ttl)
+	if err != nil {
+		return nil, err
+	}
+	host, _ := os.Hostname() // only for people who look at the key
+	holder := fmt.Appendf(nil, "%d@%s", os.Getpid(), host)
+	request := &api.AcquireLeaseRequest{Keyspace: keys.name, Key: keys.absolute(key), Value: holder, TtlMs: ttlMs, WaitMs: wait.Milliseconds()}
+	l := &Lock{keys: keys, key: key, ttl: ttl, validUntil: time.Now().Add(ttl)}
+	response, err := write(ctx, keys.client, api.KvClient.AcquireLease, request, &request.Identity)
+	if err != nil {
+		return nil, err
+	}
+	l.token = response.Version
+	if l.untilRenewal() < 0 { // the wait has used up time that the holder counts on
+		if l.validUntil, err = l.renew(ctx); err != nil {
+			if failed, ok := errors.AsType[*Error](err); ok && !isNotOurs(err) {
+				failed.Kind = ErrIndeterminate // the key stays until its time to live ends
+			}
+			return nil, err
+		}
+	}
+	l.life, l.end = context.WithCancel(keys.client.life)
+	go l.keepAlive()
+	return l, nil
+}
+
+// Token is higher than that of each earlier holder.
+func (l *Lock) Token() uint64 { return l.token }
+
+// Fence is the option for writes that must fail once the lock has ended.
+func (l *Lock) Fence() Fence { return Fence{Key: string(l.keys.absolute(l.key)), Token: l.token} }
+
+// Held reports whether this process still has the lock, as far as it knows. Once false, it stays so.
+func (l *Lock) Held() bool {
+	l.mutex.Lock()
+	defer l.mutex.Unlock()
+	if !time.Now().Before(l.validUntil) {
+		l.end()
+	}
+	return l.life.Err() == nil
+}
+
+// Lost is closed when the lock may be lost, or is unlocked.
+func (l *Lock) Lost() <-chan struct{} { return l.life.Done() }
+
+// Unlock releases the lock, unless it has ended already. If that fails, the lock ends after its time
+// to live. It takes no context, because it is most needed when the holder's has been canceled.
+func (l *Lock) Unlock() error {
+	l.end()
+	if _, err := l.keys.Bytes().Delete(context.Background(), l.key, IfVersion(l.token)); !isNotOurs(err) {
+		return err
+	}
+	return nil
+}
+
+// keepAlive alone writes validUntil, and so reads it without the mutex.
+func (l *Lock) keepAlive() {
+	defer l.end()
+	for sleep(l.life, l.untilRenewal()); l.Held(); sleep(l.life, l.untilRenewal()) {
+		ctx, cancel := context.WithDeadline(l.life, l.validUntil)
+		until, err := l.renew(ctx)
+		if errors.Is(err, ErrUnavailable) {
+			sleep(ctx, 100*time.Millisecond)
+		}
+		cancel()
+		if errors.Is(err, ErrRefused) {
+			return
+		}
+		if err == nil {
+			l.mutex.Lock()
+			l.validUntil = until
+			l.mutex.Unlock()
+		}
+	}
+}
+
+func (l *Lock) untilRenewal() time.Duration { return time.Until(l.validUntil) - l.ttl*3/4 }
+
+func (l *Lock) renew(ctx context.Context) (validUntil time.Time, err error) {
+	validUntil = time.Now().Add(l.ttl)
+	request := &api.RenewLeaseRequest{Keyspace: l.keys.name, Key: l.keys.absolute(l.key), Token: l.token}
+	// Waiting longer for a dead node would cost the holder its lock.
+	_, err = call(ctx, l.keys.client, policy{patience: min(usualPatience, l.ttl/3)}, api.KvClient.RenewLease, request)
+	return validUntil, err
+}

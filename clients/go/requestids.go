@@ -1,0 +1,47 @@
+package ringhold
+
+import (
+	"crypto/rand"
+	"sync"
+	"time"
+
+	"ringhold.io/ringhold/internal/api"
+)
+
+// window is how many answers a shard keeps for one client id.
+const window = 4096
+
+// requestIDs gives writes the identities under which the shards apply them once.
+type requestIDs struct {
+	mutex   sync.Mutex
+	session *session
+}
+
+type session struct {
+	id               [16]byte
+	next, lowestOpen uint64
+	ended            [window]bool
+}
+
+// open returns a new identity, and a function to call when the request will not be sent again.
+func (r *requestIDs) open() (*api.RequestIdentity, func()) {
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
+	// Beyond the window a shard could forget an answer that a retry needs. Waiting for room would let
+	// one stuck shard stop the writes to all others, so later writes take another client id.
+	if r.session == nil || r.session.next-r.session.lowestOpen == window {
+		r.session = &session{next: 1, lowestOpen: 1}
+		rand.Read(r.session.id[:])
+	}
+	s := r.session
+	identity := &api.RequestIdentity{ClientId: s.id[:], RequestId: s.next, AcknowledgedBelow: s.lowestOpen, IssuedAtMs: time.Now().UnixMilli()}
+	s.next++
+	return identity, func() {
+		r.mutex.Lock()
+		defer r.mutex.Unlock()
+		s.ended[identity.RequestId%window] = true
+		for ; s.ended[s.lowestOpen%window]; s.lowestOpen++ {
+			s.ended[s.lowestOpen%window] = false
+		}
+	}
+}

@@ -1,0 +1,95 @@
+package ringhold
+
+import (
+	"context"
+	"iter"
+
+	"google.golang.org/grpc"
+
+	"ringhold.io/ringhold/internal/api"
+)
+
+// A Range is the keys from From up to, but without, To. An empty end is open.
+type Range struct {
+	From, To string
+	Reverse  bool // begin with the last key
+}
+
+type content bool
+
+const onlyKeys, withValues content = true, false
+
+// Scan visits the entries of the store in key order. It is no snapshot, but a key that exists all
+// the time comes exactly once. Any error but [CodecFailed] ends it.
+func (s Store[V]) Scan(ctx context.Context) iter.Seq2[Entry[V], error] {
+	return s.ScanRange(ctx, Range{})
+}
+
+// ScanRange is like Scan for a part of the store.
+func (s Store[V]) ScanRange(ctx context.Context, keys Range) iter.Seq2[Entry[V], error] {
+	return flatten(s.pages(ctx, keys, withValues), s.entry)
+}
+
+// Keys is like Scan without the values.
+func (s Store[V]) Keys(ctx context.Context) iter.Seq2[string, error] {
+	return flatten(s.pages(ctx, Range{}, onlyKeys), func(entry *api.Entry) (string, error) { return s.keys.relative(entry.Key), nil })
+}
+
+// Count returns how many keys Scan would find. The nodes visit each of them.
+func (s Store[V]) Count(ctx context.Context) (count int, err error) {
+	request := &api.CountRequest{Keyspace: s.keys.name}
+	request.Start, request.End = s.keys.bounds()
+	for {
+		step, err := call(ctx, s.keys.client, policy{patience: longPatience}, api.KvClient.Count, request)
+		if err != nil {
+			return 0, err
+		}
+		if count += int(step.Keys); step.Resume == nil {
+			return count, nil
+		}
+		request.Start = step.Resume
+	}
+}
+
+func (s Store[V]) pages(ctx context.Context, keys Range, wanted content) iter.Seq2[[]*api.Entry, error] {
+	return func(yield func([]*api.Entry, error) bool) {
+		ctx, cancel := context.WithCancel(ctx)
+		defer cancel()
+		request := &api.ScanRequest{Keyspace: s.keys.name, Start: s.keys.absolute(keys.From), Reverse: keys.Reverse, KeysOnly: wanted == onlyKeys}
+		if _, request.End = s.keys.bounds(); keys.To != "" {
+			request.End = s.keys.absolute(keys.To)
+		}
+		pages := stream[api.ScanPage]{client: s.keys.client, life: ctx}
+		pages.open = func(ctx context.Context, kv api.KvClient) (grpc.ServerStreamingClient[api.ScanPage], error) {
+			return kv.Scan(ctx, request)
+		}
+		for {
+			page, err := pages.next()
+			if !yield(page.GetEntries(), err) || page.GetResume() == nil {
+				return
+			}
+			if keys.Reverse {
+				request.End = page.Resume
+			} else {
+				request.Start = page.Resume
+			}
+		}
+	}
+}
+
+func flatten[T any](pages iter.Seq2[[]*api.Entry, error], convert func(*api.Entry) (T, error)) iter.Seq2[T, error] {
+	return func(yield func(T, error) bool) {
+		for page, err := range pages {
+			if err != nil {
+				var none T
+				yield(none, err)
+				return
+			}
+			for _, entry := range page {
+				if !yield(convert(entry)) {
+					return
+				}
+			}
+		}
+	}
+}

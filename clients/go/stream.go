@@ -1,0 +1,58 @@
+package ringhold
+
+import (
+	"context"
+	"io"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/status"
+
+	"ringhold.io/ringhold/internal/api"
+)
+
+// A stream is a call with many responses that is opened again when it breaks or falls silent.
+type stream[R any] struct {
+	client *Client
+	life   context.Context
+	// open continues after the last response that next has returned.
+	open func(context.Context, api.KvClient) (grpc.ServerStreamingClient[R], error)
+
+	node      *node // nil while no call is open
+	responses grpc.ServerStreamingClient[R]
+	cancel    context.CancelFunc
+}
+
+func (s *stream[R]) next() (response *R, err error) {
+	err = s.client.retry(s.life, policy{patience: longPatience, first: s.node}, func(attempt context.Context, from *node) (sent bool, err error) {
+		response, sent, err = s.receive(attempt, from)
+		if err == io.EOF { // a healthy node ends a watch now and then, to check the login again
+			response, sent, err = s.receive(attempt, from)
+		}
+		if err != nil && attempt.Err() != nil {
+			err = status.FromContextError(attempt.Err()).Err()
+		}
+		return sent, err
+	})
+	return response, err
+}
+
+// receive ends the call if the attempt ends first. Otherwise the call outlives the attempt.
+func (s *stream[R]) receive(attempt context.Context, from *node) (response *R, sent bool, err error) {
+	var ctx context.Context
+	if s.node == nil {
+		ctx, s.cancel = context.WithCancel(s.life)
+	}
+	stop := context.AfterFunc(attempt, s.cancel)
+	if s.node == nil {
+		s.node = from
+		s.responses, err = s.open(ctx, from.kv)
+	}
+	if err == nil {
+		response, err = s.responses.Recv()
+	}
+	if !stop() || err != nil {
+		s.cancel()
+		s.node = nil
+	}
+	return response, s.responses != nil, err
+}

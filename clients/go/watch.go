@@ -1,0 +1,98 @@
+package ringhold
+
+import (
+	"context"
+	"errors"
+	"iter"
+	"time"
+
+	"google.golang.org/grpc"
+
+	"ringhold.io/ringhold/internal/api"
+)
+
+// A Change is a put or a delete. There is none when a value expires.
+type Change[V any] struct {
+	Key       string
+	Value     V // zero for a delete
+	Deleted   bool
+	Version   uint64
+	ExpiresAt time.Time // zero if it never expires
+}
+
+// A Watch gives each change of a store once, and those of one key in their order. When its node
+// fails, it continues on another. One goroutine reads it; cancel its context to end it.
+type Watch[V any] struct {
+	store         Store[V]
+	responses     stream[api.WatchResponse]
+	pending       []*api.Change
+	before, after string // the positions around the last response
+}
+
+// Watch sees every write to the store that begins after it has returned, until ctx ends.
+func (s Store[V]) Watch(ctx context.Context) (*Watch[V], error) { return s.WatchFrom(ctx, "") }
+
+// WatchFrom continues at the [Watch.Position] of an earlier watch. An empty one means now.
+func (s Store[V]) WatchFrom(ctx context.Context, position string) (*Watch[V], error) {
+	w := &Watch[V]{store: s, after: position}
+	w.responses = stream[api.WatchResponse]{client: s.keys.client, life: ctx, open: w.open}
+	if err := w.receive(); err != nil {
+		return nil, err
+	}
+	return w, nil
+}
+
+// Next waits for a change. After [ErrUnavailable] it can be called again, and misses nothing.
+// After [HistoryGone] you need a new watch.
+func (w *Watch[V]) Next() (change Change[V], err error) {
+	for len(w.pending) == 0 {
+		if err := w.receive(); err != nil {
+			return change, err
+		}
+	}
+	wire := w.pending[0]
+	w.pending = w.pending[1:]
+	change = Change[V]{Key: w.store.keys.relative(wire.Key), Deleted: wire.Value == nil, Version: wire.Version, ExpiresAt: expiry(wire.ExpiresAtMs)}
+	if !change.Deleted {
+		change.Value, err = w.store.decode(change.Key, wire.Value)
+	}
+	return change, err
+}
+
+// Changes yields what Next returns. Any error but [CodecFailed] ends it.
+func (w *Watch[V]) Changes() iter.Seq2[Change[V], error] {
+	return func(yield func(Change[V], error) bool) {
+		for {
+			change, err := w.Next()
+			if !yield(change, err) || err != nil && !errors.Is(err, CodecFailed) {
+				return
+			}
+		}
+	}
+}
+
+// Position is where [Store.WatchFrom] continues without a gap. That watch can repeat changes that
+// arrived together with some that have not been read yet.
+func (w *Watch[V]) Position() string {
+	if len(w.pending) > 0 {
+		return w.before
+	}
+	return w.after
+}
+
+func (w *Watch[V]) receive() error {
+	response, err := w.responses.next()
+	if err == nil {
+		w.pending, w.before, w.after = response.Changes, w.after, response.Position
+	}
+	return err
+}
+
+func (w *Watch[V]) open(ctx context.Context, kv api.KvClient) (grpc.ServerStreamingClient[api.WatchResponse], error) {
+	start, end := w.store.keys.bounds()
+	responses, err := kv.Watch(ctx, &api.WatchRequest{Keyspace: w.store.keys.name, Start: start, End: end, Position: w.after})
+	if err == nil && w.after != "" {
+		_, err = responses.Recv() // it only repeats our position, and so does not show that the shards answer
+	}
+	return responses, err
+}

@@ -1,0 +1,56 @@
+package ringhold
+
+import (
+	"context"
+	"testing"
+	"time"
+)
+
+func TestAWatchResumes(t *testing.T) {
+	changeAfterTheNodeDies := func(ctx context.Context, f *fake) string {
+		watch := Must(f.store.Watch(ctx))
+		Must(f.store.Put(ctx, "before", "v"))
+		Must(watch.Next())
+		f.servers["a:1"].Stop()
+		Must(f.store.Put(ctx, "meanwhile", "v"))
+		defer time.AfterFunc(time.Minute, func() { f.store.Put(ctx, "later", "v") }).Stop()
+		return Must(watch.Next()).Key
+	}
+	onFake(t, "without a gap or a repetition", func(t *testing.T, ctx context.Context, f *fake) {
+		same(t, changeAfterTheNodeDies(ctx, f), "meanwhile")
+	})
+	onFake(t, "control: without positions it misses a change", func(t *testing.T, ctx context.Context, f *fake) {
+		f.ignoresPositions = true
+		same(t, changeAfterTheNodeDies(ctx, f), "later")
+	})
+	onFake(t, "after silence, and after the stream has ended", func(t *testing.T, ctx context.Context, f *fake) {
+		f.plan("Watch", hangs, func(context.Context, func() error) error { return nil })
+		watch := Must(f.store.Watch(ctx))
+		Must(f.store.Put(ctx, "k", ""))
+		Must(f.store.Delete(ctx, "k"))
+		same(t, Must(watch.Next()).Deleted, false)
+		same(t, Must(watch.Next()).Deleted, true)
+	})
+	onFake(t, "after it has reported an outage", func(t *testing.T, ctx context.Context, f *fake) {
+		f.plan("Watch", always(isOverloaded)...)
+		watch := Must(f.store.Watch(ctx))
+		Must(f.store.Put(ctx, "k", "v"))
+		is(t, errorOf(watch.Next()), ErrUnavailable, context.DeadlineExceeded)
+		f.plan("Watch")
+		same(t, Must(watch.Next()).Key, "k")
+	})
+	onFake(t, "from a position before the unread changes", func(t *testing.T, ctx context.Context, f *fake) {
+		watch := Must(f.store.Watch(ctx))
+		Must(f.store.Put(ctx, "first", "v"))
+		Must(f.store.Put(ctx, "second", "v"))
+		Must(watch.Next())
+		same(t, Must(Must(f.store.WatchFrom(ctx, watch.Position())).Next()).Key, "first")
+	})
+	onFake(t, "but not if the history is gone", func(t *testing.T, ctx context.Context, f *fake) {
+		f.plan("Watch", refuses(HistoryGone))
+		var last error
+		for _, last = range Must(f.store.Watch(ctx)).Changes() {
+		}
+		is(t, last, ErrRefused, HistoryGone)
+	})
+}
