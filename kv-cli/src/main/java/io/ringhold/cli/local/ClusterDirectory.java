@@ -83,7 +83,7 @@ record ClusterDirectory(Path path) {
           file() + " is damaged (" + e.getMessage() + "); the data of the nodes is not affected");
     } catch (IOException e) {
       throw Failure.refused(
-          "there is no local cluster in " + path + "; start one: ./kv local up --data " + path);
+          "there is no local cluster in " + path + "; start one: kv local up --data " + path);
     }
   }
 

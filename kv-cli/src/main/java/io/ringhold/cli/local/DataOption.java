@@ -17,6 +17,13 @@ final class DataOption {
     return ClusterDirectory.of(data, console);
   }
 
+  /// A user's first cluster needs no `--data`.
+  ClusterDirectory orFirst(Console console) {
+    return data.isEmpty() && LastCluster.directory(console.environment()).isEmpty()
+        ? ClusterDirectory.of(StateDirectory.of(console.environment()) + "/local", console)
+        : directory(console);
+  }
+
   /// Of a cluster that exists, which thereby becomes the one used last.
   ClusterDirectory existing(Console console) {
     ClusterDirectory directory = directory(console);

@@ -35,7 +35,7 @@ final class LocalRollCommand implements Callable<Integer> {
   @Option(
       names = "--build",
       paramLabel = "DIR",
-      description = "Run the server that is built in this checkout (default: the same as before).")
+      description = "Run the server of this release or checkout (default: the same as before).")
   private @Nullable Path build;
 
   @Option(
@@ -59,7 +59,7 @@ final class LocalRollCommand implements Callable<Integer> {
     Cluster cluster = directory.read();
     requireAllRunning(cluster);
     if (build != null) {
-      Servers.requireBuilt(build);
+      PackagedServer.in(build);
     }
     var servers = new Servers(directory, console);
     String kv = console.command();

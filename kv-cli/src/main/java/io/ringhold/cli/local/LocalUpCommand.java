@@ -20,6 +20,7 @@ import picocli.CommandLine.Option;
     header = "Starts a cluster. Ctrl-C stops it.",
     description = {
       "Creates a cluster in DIR, or starts the one that is already there.",
+      "Without --data, your first cluster goes into ~/.local/state/ringhold/local.",
       "Node i listens on P+i (gRPC), P+100+i (Raft), P+200+i (HTTP) and P+300+i (health and",
       "metrics), where P is the base port."
     })
@@ -56,7 +57,7 @@ final class LocalUpCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    ClusterDirectory directory = data.directory(console);
+    ClusterDirectory directory = data.orFirst(console);
     Cluster cluster = directory.holdsCluster() ? held(directory) : wanted();
     var servers = new Servers(directory, console);
     servers.requireFreePorts(cluster, cluster.nodes());

@@ -71,28 +71,15 @@ final class Servers {
     });
   }
 
-  /// The application in a checkout.
-  static Path requireBuilt(Path build) {
-    Path app = build.resolve("kv-server").resolve("target").resolve("quarkus-app");
-    if (!Files.exists(app.resolve("quarkus-run.jar"))) {
-      throw Failure.refused(
-          "the server is not built: there is no "
-              + app.resolve("quarkus-run.jar")
-              + "; build it with: make test");
-    }
-    return app;
-  }
-
   private NodeProcess launch(Cluster cluster, Cluster.Node node) {
-    Path build = node.build() == null ? home : Path.of(node.build());
-    Path app = requireBuilt(build);
+    var server = PackagedServer.in(node.build() == null ? home : Path.of(node.build()));
     Path log = directory.logOf(node);
     try {
       Files.createDirectories(log.getParent());
       ServerLog words = ServerLog.fromNowOn(log);
       var builder =
-          new ProcessBuilder(command(build, app))
-              .directory(app.toFile())
+          new ProcessBuilder(command(server))
+              .directory(server.app().toFile())
               .redirectInput(Redirect.from(new File("/dev/null")))
               .redirectErrorStream(true)
               .redirectOutput(Redirect.appendTo(log.toFile()));
@@ -105,7 +92,7 @@ final class Servers {
     }
   }
 
-  private static List<String> command(Path build, Path app) {
+  private static List<String> command(PackagedServer server) {
     var command = new ArrayList<String>();
     // In its own session the server does not get Ctrl-C from the terminal. This process stops it
     // in order.
@@ -113,7 +100,7 @@ final class Servers {
     if (Files.isExecutable(setsid)) {
       command.add(setsid.toString());
     }
-    command.addAll(ServerCommand.of(build.resolve("kv-server"), app, List.of()));
+    command.addAll(ServerCommand.of(server.module(), server.app(), List.of()));
     return command;
   }
 

@@ -21,7 +21,7 @@ import java.util.Map;
 /// @param outIsTerminal whether `out` is a terminal
 /// @param errIsTerminal whether `err` is a terminal
 /// @param command what the user typed to get here, for hints that can be copied
-/// @param home the checkout, where the server's jar is
+/// @param home the checkout or the release, where the server's jar is
 public record Console(
     InputStream in,
     OutputStream out,

@@ -9,7 +9,7 @@ import java.util.List;
 public final class ServerCommand {
   private ServerCommand() {}
 
-  /// @param module the `kv-server` of a checkout
+  /// @param module the `kv-server` of a checkout or a release
   /// @param app the packaged application
   /// @param flags more of them for the JVM
   public static List<String> of(Path module, Path app, List<String> flags) {
