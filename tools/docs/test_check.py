@@ -7,6 +7,7 @@ from pathlib import Path
 
 import check
 import checkout
+import versions
 
 FILES = checkout.read()
 KNOWN = set(check.problems(FILES))
@@ -56,6 +57,13 @@ class Controls(unittest.TestCase):
         changed = {path: FILES[path].replace("int grpcPort();", "int grpcPort(); int controlPort();")}
         self.finds(changed, "ringhold.control-port is on no page")
         self.finds(changed | {PAGE: "Set `RINGHOLD_CONTROL_PORT`."})
+
+    def test_another_version(self) -> None:
+        version = versions.of(FILES)
+        paths = ("kv-cli/pom.xml", "deploy/kv-operator.yaml", "docs/install.md", "helm/kv-cluster/Chart.yaml", "CHANGELOG.md")
+        changed = {path: FILES[path].replace(version, f"{version}-SNAPSHOT", 1) for path in paths}
+        self.finds(changed, *paths)
+        self.finds({"clients/control/pyproject.toml": '[project]\nversion = "0.0.9"'}, "toml:2: the version is 0.0.9")
 
     def test_a_stale_reference(self) -> None:
         path = "crds/kvclusters.ringhold.io-v1.yml"
