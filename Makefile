@@ -1,12 +1,15 @@
 # Bare `make` prints the menu. Every target finds a JDK 25 or newer and Maven by itself, or fetches them, or says how to get them.
 MVN := tools/mvn -T 2
 .DEFAULT_GOAL := menu
-.PHONY: menu run test test-nodes test-rules test-processes soak quick verify check check-docs fmt bench bench-storage image manifests alerts crds e2e sbom fuzz interfaces clients
+.PHONY: menu run test test-nodes test-rules test-processes soak quick verify check check-docs fmt bench bench-storage image manifests alerts crds e2e dist install test-dist sbom fuzz interfaces clients
 
 menu:
 	@echo "make run     3 nodes on this machine in the foreground, data in data/local, with commands to try"
+	@echo "make install kv and the server in /usr/local, or with PREFIX=~/.local"
+	@echo "make dist    the archive of a release, the packaged charts and the SBOM, in target/dist"
 	@echo "make test    all tests inside one process, and real servers for the main job"
 	@echo "make test-processes  the other tests with real servers"
+	@echo "make test-dist  the archive with only a JRE: three nodes, a load and a killed leader; needs Linux, helm and Python"
 	@echo "make soak    both at full size and with the timeouts of production, and upgrades from released commits"
 	@echo "make quick   the tests of single rules alone, in under a minute"
 	@echo "make verify  12 minutes of load and faults on real servers, every answer judged (as root also network faults)"
@@ -94,8 +97,12 @@ clients:
 fuzz:
 	@tools/fuzz $(FUZZ_SECONDS)
 
-sbom:
-	@$(MVN) -q org.cyclonedx:cyclonedx-maven-plugin:2.9.1:makeAggregateBom -DincludeTestScope=false
+# make install PREFIX=/usr DESTDIR=staged
+dist install sbom:
+	@tools/release/$@
+
+test-dist:
+	@tools/release/test
 
 crds:
 	@$(MVN) -q -pl kv-operator -am test -Dtest=CrdTest -Dsurefire.failIfNoSpecifiedTests=false -Dringhold.rewrite=true
