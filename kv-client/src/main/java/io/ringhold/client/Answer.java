@@ -20,7 +20,7 @@ public sealed interface Answer<T> {
   /// @throws KvException of [Kind#UNAVAILABLE] if it is unknown
   default T known() {
     if (this instanceof Unknown<T> unknown) {
-      throw new KvException(Kind.UNAVAILABLE, unknown.reason(), unknown.why(), Map.of(), null);
+      throw KvException.of(Kind.UNAVAILABLE, unknown.reason(), unknown.why(), Map.of(), null);
     }
     return ((Known<T>) this).value();
   }

@@ -95,7 +95,7 @@ final class Batches {
     String inWhole = positions.get(Integer.parseInt(inPart)).toString();
     var metadata = new HashMap<>(failure.metadata());
     metadata.put("operation", inWhole);
-    return new KvException(
+    return KvException.of(
         failure.kind(),
         failure.reason(),
         String.valueOf(failure.getMessage())
@@ -116,7 +116,7 @@ final class Batches {
       throw new IllegalStateException(e.getCause());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new KvException(
+      throw KvException.of(
           Kind.INDETERMINATE,
           "INTERRUPTED",
           "the caller was interrupted; some parts of the batch may have been applied",
@@ -154,7 +154,7 @@ final class Batches {
     metadata.put("parts", Integer.toString(parts));
     metadata.put("parts_applied", Integer.toString(applied));
     metadata.put("part_reason", worst.reason());
-    return new KvException(
+    return KvException.of(
         Kind.INDETERMINATE,
         "PARTIALLY_APPLIED",
         "%d of the batch's %d parts (one for each shard) were applied; of the others: %s"

@@ -19,9 +19,9 @@ final class Calls {
   private final KvClientOptions options;
   private final Semaphore places;
   private final Patience patience;
-  private final RetryBudget budget = new RetryBudget(System::nanoTime);
-  private final Speeds speeds = new Speeds(ThreadLocalRandom::current);
-  private final Map<Integer, RequestIds> requestIds = new ConcurrentHashMap<>();
+  private final RetryBudget budget;
+  private final Speeds speeds;
+  private final Map<Integer, RequestIds> requestIds;
 
   Calls(Channels channels, MapCache mapCache, KvClientOptions options) {
     this.channels = channels;
@@ -29,6 +29,21 @@ final class Calls {
     this.options = options;
     this.places = new Semaphore(options.maxOutstanding());
     this.patience = new Patience(options.attemptTimeout(), System::nanoTime);
+    this.budget = new RetryBudget(System::nanoTime);
+    this.speeds = new Speeds(ThreadLocalRandom::current);
+    this.requestIds = new ConcurrentHashMap<>();
+  }
+
+  /// For another deadline. The identities stay the same, since a shard remembers only so many.
+  Calls(Calls shared, KvClientOptions options) {
+    this.options = options;
+    channels = shared.channels;
+    mapCache = shared.mapCache;
+    places = shared.places;
+    patience = shared.patience;
+    budget = shared.budget;
+    speeds = shared.speeds;
+    requestIds = shared.requestIds;
   }
 
   /// Which shard a call is for.
@@ -135,12 +150,12 @@ final class Calls {
   /// A wait for something that had not been sent was interrupted.
   static KvException interrupted(InterruptedException e) {
     Thread.currentThread().interrupt();
-    return new KvException(
+    return KvException.of(
         Kind.UNAVAILABLE, "INTERRUPTED", "the caller was interrupted", Map.of(), e);
   }
 
   private static KvException busy(String others) {
-    return new KvException(
+    return KvException.of(
         Kind.UNAVAILABLE,
         "CLIENT_BUSY",
         "this client waits for the answers to " + others + " already, and none came in time",

@@ -58,6 +58,6 @@ record Failure(
   }
 
   KvException as(KvException.Kind kind, String message) {
-    return new KvException(kind, reason, message, metadata, cause);
+    return KvException.of(kind, reason, message, metadata, cause);
   }
 }

@@ -218,7 +218,7 @@ public final class KvAdmin {
     Keyspace created =
         create(CreateKeyspaceRequest.newBuilder().setAvailable(available), name, limits, epoch);
     if (created.available() == null) {
-      throw new KvException(
+      throw KvException.of(
           KvException.Kind.INDETERMINATE,
           "BUILD_TOO_OLD",
           "the cluster does not know AVAILABLE keyspaces, and has created %s as a STRONG one. Drop it, and upgrade the cluster"
@@ -349,7 +349,7 @@ public final class KvAdmin {
 
   private static KvException unknown(String node, ClusterMap map) {
     var names = map.nodes().stream().map(ClusterMap.Node::name).collect(Collectors.joining(", "));
-    return new KvException(
+    return KvException.of(
         Kind.REFUSED,
         "UNKNOWN_NODE",
         "cluster %s has no node %s; it has %s".formatted(map.cluster(), node, names),
@@ -360,7 +360,7 @@ public final class KvAdmin {
   private static int existing(int shard, ClusterMap map) {
     int shards = map.shards().size();
     if (shard < 0 || shard >= shards) {
-      throw new KvException(
+      throw KvException.of(
           Kind.REFUSED,
           "UNKNOWN_SHARD",
           "there is no shard %d; cluster %s has shards 0 to %d"

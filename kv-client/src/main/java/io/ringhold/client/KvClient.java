@@ -25,7 +25,7 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 
 /// A client of one cluster. Every call blocks until it is answered, and throws [KvException] when
-/// it is not.
+/// it is not. [Ringhold] adds prefixes, codecs and futures to it.
 ///
 /// Calls go straight to the leader of the key's shard and are repeated, under the same request
 /// identity, until the client's deadline. Linearizable gets go to the leader, too. When it is busy
@@ -55,12 +55,12 @@ public final class KvClient implements AutoCloseable {
   private final boolean ownsChannels;
   private final Wire.Guard guard;
 
-  private KvClient(KvClient owner, Wire.Guard guard) {
+  private KvClient(KvClient owner, Wire.Guard guard, KvClientOptions options) {
     this.guard = guard;
-    options = owner.options;
+    this.options = options;
     channels = owner.channels;
     mapCache = owner.mapCache;
-    calls = owner.calls;
+    calls = new Calls(owner.calls, options);
     leaseCalls = owner.leaseCalls;
     ownsChannels = false;
   }
@@ -414,13 +414,18 @@ public final class KvClient implements AutoCloseable {
             .setValue(Wire.bytes(holder))
             .setTtlMs(Wire.ttlMs(ttl));
     return Lease.acquire(
-        new KvClient(this, Wire.Guard.NONE), leaseCalls, request, Deadline.in(wait));
+        new KvClient(this, Wire.Guard.NONE, options), leaseCalls, request, Deadline.in(wait));
   }
 
   /// [Lease#fenced] or [Lease#attached], for a lease that another process renews. Closing the
   /// result does nothing.
   public KvClient fenced(Fence fence, boolean attach) {
-    return new KvClient(this, Wire.Guard.of(fence, attach));
+    return new KvClient(this, Wire.Guard.of(fence, attach), options);
+  }
+
+  /// Leases are still acquired and renewed with the deadline of the connection.
+  KvClient withDeadline(Duration deadline) {
+    return new KvClient(this, guard, options.withDeadline(deadline));
   }
 
   public KvClientOptions options() {
@@ -429,7 +434,7 @@ public final class KvClient implements AutoCloseable {
 
   /// This client, for code that closes what it is given: closing the result does nothing.
   public KvClient unclosable() {
-    return new KvClient(this, guard);
+    return new KvClient(this, guard, options);
   }
 
   /// @deprecated use [#clusterMap]

@@ -4,7 +4,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// A call that did not succeed. Its message is one sentence for a person.
-public final class KvException extends RuntimeException {
+///
+/// The client throws a [RefusedException], an [UnavailableException] or an
+/// [IndeterminateException].
+public class KvException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   /// What the caller may conclude.
@@ -33,6 +36,25 @@ public final class KvException extends RuntimeException {
     this.kind = kind;
     this.reason = reason;
     this.metadata = Map.copyOf(metadata);
+  }
+
+  static KvException of(
+      Kind kind,
+      String reason,
+      String message,
+      Map<String, String> metadata,
+      @Nullable Throwable cause) {
+    return switch (kind) {
+      case UNAVAILABLE -> new UnavailableException(reason, message, metadata, cause);
+      case INDETERMINATE -> new IndeterminateException(reason, message, metadata, cause);
+      case REFUSED ->
+          switch (reason) {
+            case Failure.CONDITION_FAILED ->
+                new ConditionFailedException(reason, message, metadata, cause);
+            case "FENCED" -> new FencedException(reason, message, metadata, cause);
+            default -> new RefusedException(reason, message, metadata, cause);
+          };
+    };
   }
 
   public Kind kind() {

@@ -1,6 +1,5 @@
 package io.ringhold.client;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.grpc.CallOptions;
@@ -11,8 +10,6 @@ import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
@@ -22,7 +19,6 @@ final class LoginHeader implements ClientInterceptor {
   private static final Metadata.Key<String> AUTHORIZATION =
       Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
   private static final Duration READ_AGAIN = Duration.ofSeconds(10);
-  private static final int TOKEN_BYTES_MAX = 1 << 16;
 
   private final Login login;
   private volatile String value;
@@ -34,11 +30,7 @@ final class LoginHeader implements ClientInterceptor {
     try {
       this.value = read(login);
     } catch (IOException e) {
-      throw new IllegalArgumentException(
-          "the token cannot be read: "
-              + (e instanceof NoSuchFileException ? "there is no file " : "")
-              + e.getMessage(),
-          e);
+      throw new IllegalArgumentException("the token cannot be read: " + e.getMessage(), e);
     }
   }
 
@@ -50,20 +42,11 @@ final class LoginHeader implements ClientInterceptor {
     return "Bearer " + token(((Login.TokenFile) login).file());
   }
 
-  /// A token is ASCII. So UTF-16 and UTF-32 add only zeros to it, and perhaps a byte order mark.
   static String token(Path file) throws IOException {
-    String bytes;
-    try (var in = Files.newInputStream(file)) {
-      bytes = new String(in.readNBytes(TOKEN_BYTES_MAX + 1), ISO_8859_1);
-    }
-    String token =
-        bytes
-            .replace("\0", "")
-            .replaceFirst("^(\\xef\\xbb\\xbf|\\xff\\xfe|\\xfe\\xff)", "")
-            .strip();
-    if (bytes.length() > TOKEN_BYTES_MAX || !token.matches("[ -~]*")) {
-      throw new IOException(
-          file + " is not one line of ASCII within 64 KiB; give a file with only the token");
+    // UTF-32 without a byte order mark leaves zeros.
+    String token = SecretFile.read(file, "token").replace("\0", "").strip();
+    if (!token.matches("[ -~]*")) {
+      throw new IOException(file + " is not one line of ASCII; give a file with only the token");
     }
     return token;
   }

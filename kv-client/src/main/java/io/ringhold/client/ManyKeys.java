@@ -83,7 +83,7 @@ record ManyKeys(Calls calls, Wire.Guard guard, String keyspace) {
   private static KvException after(long deleted, KvException failure) {
     return deleted == 0
         ? failure
-        : new KvException(
+        : KvException.of(
             KvException.Kind.INDETERMINATE,
             "PARTIALLY_APPLIED",
             "the delete stopped after at least %d keys, which stay deleted; run it again to delete the rest. Its last step failed: %s"

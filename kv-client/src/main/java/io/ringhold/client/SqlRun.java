@@ -34,7 +34,7 @@ record SqlRun(Function<SqlRequest, SqlResponse> node) {
   /// The failure of one call may say that nothing was changed, which is false for the statement.
   private static KvException halfway(long before, KvException why) {
     long changed = before + Long.parseLong(why.metadata().getOrDefault("changed", "0"));
-    return new KvException(
+    return KvException.of(
         KvException.Kind.INDETERMINATE,
         "PARTIALLY_APPLIED",
         "the statement failed after it had changed at least %d rows, which stay changed: %s"

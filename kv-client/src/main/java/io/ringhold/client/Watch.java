@@ -111,7 +111,7 @@ public final class Watch implements Iterator<Change>, AutoCloseable {
         && request.getPosition().isEmpty()
         && !response.getBeganAfterVersion()) {
       close();
-      throw new KvException(
+      throw KvException.of(
           KvException.Kind.REFUSED,
           "BUILD_TOO_OLD",
           "node %s is too old to begin a watch after a version; finish the upgrade first"

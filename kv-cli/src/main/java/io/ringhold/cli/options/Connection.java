@@ -1,6 +1,7 @@
 package io.ringhold.cli.options;
 
 import io.ringhold.cli.local.LastCluster;
+import io.ringhold.client.Environment;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.KvClientOptions;
 import io.ringhold.tooling.connection.CredentialOptions;
@@ -66,17 +67,12 @@ public final class Connection {
 
   /// @param deadline replaces `--timeout`
   public KvClient open(Duration deadline) {
-    Endpoints nodes = endpoints();
-    KvClientOptions options = KvClientOptions.to(nodes.addresses().toArray(String[]::new));
-    Duration attempt =
-        options.attemptTimeout().compareTo(deadline) < 0 ? options.attemptTimeout() : deadline;
-    options = options.withDeadline(deadline).withAttemptTimeout(attempt).withConnectTo(connectTo());
     try {
-      options = credentials.in(options);
-      if (nodes.needTls() && options.tls() == null) {
-        throw Failure.usage(
-            "an address with https:// or grpcs:// needs --cacert (or RINGHOLD_CACERT); nothing was sent");
-      }
+      Environment environment = credentials.environment();
+      KvClientOptions options = environment.options(endpoints(environment));
+      Duration attempt =
+          options.attemptTimeout().compareTo(deadline) < 0 ? options.attemptTimeout() : deadline;
+      options = options.withDeadline(deadline).withAttemptTimeout(attempt);
       return KEPT.isBound() && deadline.equals(timeout)
           ? KEPT.get().computeIfAbsent(options, KvClient::connect).unclosable()
           : KvClient.connect(options);
@@ -85,31 +81,11 @@ public final class Connection {
     }
   }
 
-  /// Set by tools that have made port-forwards to the nodes.
-  private Map<String, String> connectTo() {
-    var connectTo = new HashMap<String, String>();
-    String deprecated = console.environment().getOrDefault("RINGHOLD_DETOURS", "");
-    String variable = console.environment().getOrDefault("RINGHOLD_CONNECT_TO", deprecated);
-    for (String pair : variable.isBlank() ? new String[0] : variable.strip().split(",", -1)) {
-      String[] fromAndTo = pair.split("=", -1);
-      if (fromAndTo.length != 2
-          || !Endpoints.isAddress(fromAndTo[0])
-          || !Endpoints.isAddress(fromAndTo[1])) {
-        throw Failure.usage(
-            "RINGHOLD_CONNECT_TO: '" + pair + "' is not like node-0.example:7400=127.0.0.1:7400");
-      }
-      connectTo.put(fromAndTo[0], fromAndTo[1]);
-    }
-    return connectTo;
-  }
-
-  private Endpoints endpoints() {
-    if (!endpoints.isEmpty()) {
-      return Endpoints.of(String.join(",", endpoints));
-    }
-    String variable = console.environment().getOrDefault("RINGHOLD_ENDPOINTS", "");
-    return variable.isBlank()
-        ? new Endpoints(LastCluster.endpoints(console.environment()), false)
-        : Endpoints.of(variable);
+  private String endpoints(Environment environment) {
+    return endpoints.isEmpty()
+        ? environment
+            .endpoints()
+            .orElseGet(() -> String.join(",", LastCluster.endpoints(console.environment())))
+        : String.join(",", endpoints);
   }
 }

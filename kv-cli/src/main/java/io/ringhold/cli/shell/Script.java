@@ -1,7 +1,7 @@
 package io.ringhold.cli.shell;
 
+import io.ringhold.client.Encoding;
 import io.ringhold.tooling.console.Console;
-import io.ringhold.tooling.console.Encoding;
 import io.ringhold.tooling.console.ExitCode;
 import io.ringhold.tooling.console.Failure;
 import java.io.BufferedInputStream;

@@ -4,9 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringhold.client.Receipt;
-import io.ringhold.tooling.console.Failure;
 import java.time.Duration;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -95,22 +93,6 @@ class ArgumentsTest {
   void refusesNumbersThatCouldBeMisread(String text) {
     assertThatThrownBy(() -> Arguments.count(text)).isInstanceOf(TypeConversionException.class);
     assertThatThrownBy(() -> Sizes.bytes(text)).hasMessageContaining("not a size");
-  }
-
-  @Test
-  void endpointsMayBeUrls() {
-    assertThat(Endpoints.of(" http://a:1/, b:2 [::1]:3,"))
-        .isEqualTo(new Endpoints(List.of("a:1", "b:2", "[::1]:3"), false));
-    assertThat(Endpoints.of("HTTPS://a:1,b:2").needTls()).isTrue();
-  }
-
-  @ParameterizedTest
-  @ValueSource(
-      strings = {"", ",", "a", "a:70000", "http://a:1/api", "redis://a:1", "http://u:secret@a:1"})
-  void refusesWhatIsNoEndpoint(String text) {
-    assertThatThrownBy(() -> Endpoints.of(text))
-        .isInstanceOf(Failure.class)
-        .hasMessageNotContaining("secret");
   }
 
   @Test

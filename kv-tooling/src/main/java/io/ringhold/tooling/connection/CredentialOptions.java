@@ -1,22 +1,25 @@
 package io.ringhold.tooling.connection;
 
+import io.ringhold.client.Environment;
 import io.ringhold.client.KvClientOptions;
-import io.ringhold.client.Login;
-import io.ringhold.client.TlsFiles;
 import io.ringhold.tooling.console.Console;
-import io.ringhold.tooling.console.Encoding;
 import io.ringhold.tooling.console.Failure;
-import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
-import java.nio.file.FileSystemException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /// Whom kv trusts, and who it says that it is.
 public final class CredentialOptions {
-  private static final int SECRET_BYTES_MAX = 1 << 16;
+  private static final Map<String, String> OPTION_OF_VARIABLE =
+      Map.of(
+          "RINGHOLD_CACERT", "--cacert",
+          "RINGHOLD_CERT", "--cert",
+          "RINGHOLD_CERT_KEY", "--cert-key",
+          "RINGHOLD_USER", "--user",
+          "RINGHOLD_PASSWORD_FILE", "--password-file",
+          "RINGHOLD_TOKEN_FILE", "--token-file");
 
   private final Console console;
 
@@ -68,87 +71,43 @@ public final class CredentialOptions {
   }
 
   public KvClientOptions in(KvClientOptions options) {
-    TlsFiles tls = tls();
-    Login login = login();
-    if (login != null && tls == null) {
-      throw Failure.usage(
-          "a user or a token needs --cacert (or RINGHOLD_CACERT): without TLS anybody on the way could read the secret");
+    try {
+      return environment().secure(options);
+    } catch (IllegalArgumentException e) {
+      throw Failure.usage(String.valueOf(e.getMessage()));
     }
-    KvClientOptions secured = tls == null ? options : options.withTls(tls);
-    return login == null ? secured : secured.withLogin(login);
   }
 
-  private @Nullable TlsFiles tls() {
-    Path authorities = file(cacert, "RINGHOLD_CACERT");
-    Path certificate = file(cert, "RINGHOLD_CERT");
-    Path key = file(certKey, "RINGHOLD_CERT_KEY");
-    if ((certificate == null) != (key == null)) {
-      throw Failure.usage(
-          "--cert (or RINGHOLD_CERT) and --cert-key (or RINGHOLD_CERT_KEY) need each other, and one is missing");
-    }
-    if (authorities == null && certificate != null) {
-      throw Failure.usage(
-          "--cert needs --cacert (or RINGHOLD_CACERT), as it is used only with TLS");
-    }
-    return authorities == null ? null : new TlsFiles(authorities, certificate, key);
-  }
-
-  private @Nullable Login login() {
+  /// The variables, overruled by the options.
+  public Environment environment() {
     if (user != null && tokenFile != null) {
       throw Failure.usage("--user and --token-file both say who you are; give only one of them");
     }
-    // Options take precedence over variables, and a server looks at a login before a certificate.
-    if (cert != null && user == null && tokenFile == null) {
-      return null;
+    var variables = new HashMap<>(console.environment());
+    // A user would win over a token, and either over a certificate.
+    if (cert != null || tokenFile != null) {
+      variables.remove("RINGHOLD_USER");
+      variables.remove("RINGHOLD_TOKEN_FILE");
     }
-    String name = user == null && tokenFile == null ? variable("RINGHOLD_USER") : user;
-    if (name == null) {
-      Path token = file(tokenFile, "RINGHOLD_TOKEN_FILE");
-      return token == null ? null : new Login.TokenFile(token);
+    overrule(variables, "RINGHOLD_CACERT", cacert);
+    overrule(variables, "RINGHOLD_CERT", cert);
+    overrule(variables, "RINGHOLD_CERT_KEY", certKey);
+    overrule(variables, "RINGHOLD_USER", user);
+    overrule(variables, "RINGHOLD_PASSWORD_FILE", passwordFile);
+    overrule(variables, "RINGHOLD_TOKEN_FILE", tokenFile);
+    return new Environment(variables, name -> OPTION_OF_VARIABLE.get(name) + " (or " + name + ")");
+  }
+
+  private static void overrule(
+      Map<String, String> variables, String name, @Nullable Object option) {
+    if (option == null) {
+      return;
     }
-    Path file = file(passwordFile, "RINGHOLD_PASSWORD_FILE");
-    String password = file == null ? variable("RINGHOLD_PASSWORD") : content(file);
-    if (password == null) {
+    // An empty variable counts as not set: `--cacert "$TYPO"` must not switch TLS off.
+    if (option.toString().isBlank()) {
       throw Failure.usage(
-          "the password of user " + name + " is missing: --password-file or RINGHOLD_PASSWORD");
+          OPTION_OF_VARIABLE.get(name) + " is empty, so nothing was sent; give it a value");
     }
-    return new Login.Password(name, password);
-  }
-
-  private static String content(Path file) {
-    try {
-      return Encoding.text(bytes(file)).strip();
-    } catch (CharacterCodingException _) {
-      throw Failure.usage(
-          "the password in "
-              + file
-              + " is not UTF-8 or UTF-16, so it was not sent; save the file as UTF-8");
-    }
-  }
-
-  private static byte[] bytes(Path file) {
-    try (var in = Files.newInputStream(file)) {
-      byte[] bytes = in.readNBytes(SECRET_BYTES_MAX + 1);
-      if (bytes.length > SECRET_BYTES_MAX) {
-        throw Failure.usage(file + " has more than 64 KiB; give a file with only the password");
-      }
-      return bytes;
-    } catch (IOException e) {
-      String why =
-          e instanceof FileSystemException known
-              ? Failure.reason(known)
-              : file + ": " + e.getMessage();
-      throw Failure.usage("the password cannot be read: " + why);
-    }
-  }
-
-  private @Nullable String variable(String name) {
-    String value = console.environment().getOrDefault(name, "");
-    return value.isBlank() ? null : value.strip();
-  }
-
-  private @Nullable Path file(@Nullable Path option, String variable) {
-    String named = variable(variable);
-    return option != null || named == null ? option : Path.of(named);
+    variables.put(name, option.toString());
   }
 }

@@ -48,6 +48,7 @@ final class Commands {
       lines.addAll(names("JSON field of kv", JSON_FIELD, checkout, part));
       lines.addAll(names("variable of kv", VARIABLE, checkout, part));
     }
+    lines.addAll(names("variable of kv", VARIABLE, checkout, "client"));
     lines.addAll(names("setting of a node", SETTING, checkout, "server/ServerConfig.java"));
     return lines;
   }

@@ -1,9 +1,7 @@
-package io.ringhold.tooling.console;
+package io.ringhold.client;
 
 import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
-import static java.nio.charset.StandardCharsets.UTF_32BE;
-import static java.nio.charset.StandardCharsets.UTF_32LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.ByteBuffer;
@@ -17,6 +15,9 @@ import java.util.List;
 /// @param markBytes the length of its byte order mark; 0 if it has none
 public record Encoding(Charset charset, int markBytes) {
   public static final int HEAD_BYTES = 4;
+
+  private static final Charset UTF_32LE = Charset.forName("UTF-32LE");
+  private static final Charset UTF_32BE = Charset.forName("UTF-32BE");
 
   public static Encoding of(byte[] head) {
     // The mark of UTF-32LE begins with that of UTF-16LE.
@@ -34,7 +35,7 @@ public record Encoding(Charset charset, int markBytes) {
   }
 
   /// The text of a whole file, without its mark.
-  public static String text(byte[] file) throws CharacterCodingException {
+  static String text(byte[] file) throws CharacterCodingException {
     Encoding encoding = of(file);
     ByteBuffer content = ByteBuffer.wrap(file).position(encoding.markBytes);
     return encoding.charset.newDecoder().decode(content).toString();

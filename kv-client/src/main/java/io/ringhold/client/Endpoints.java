@@ -1,6 +1,5 @@
-package io.ringhold.cli.options;
+package io.ringhold.client;
 
-import io.ringhold.tooling.console.Failure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -23,10 +22,11 @@ record Endpoints(List<String> addresses, boolean needTls) {
       String address = url.matches() ? url.group(2) : typed;
       if (address.contains("@")) {
         // Not repeated in the message, since it may hold a password.
-        throw Failure.usage("an address cannot name a user; use --user and --password-file");
+        throw new IllegalArgumentException(
+            "an address cannot name a user; give the user and the password separately");
       }
       if (!isAddress(address)) {
-        throw Failure.usage(
+        throw new IllegalArgumentException(
             "'"
                 + typed
                 + "' is not an address such as 127.0.0.1:7400; give a host and its gRPC port");

@@ -1,0 +1,105 @@
+package io.ringhold.client;
+
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/// The keys under a prefix of an [AvailableKeyspace], with values of one type. A write is not
+/// retried once a node may have begun it: it then throws [IndeterminateException].
+public final class AvailableStore<V> {
+  /// What a key holds.
+  ///
+  /// @param values the concurrent values, the elements of a set, or the count of a counter; none if
+  ///   the key does not exist
+  /// @param context give it to the next write of this key, which then supersedes these values
+  public record Values<V>(List<V> values, String context) {}
+
+  private final ObservedClient calls;
+  private final String keyspace;
+  private final Layout<V> layout;
+  private final AvailableKeyspace replicas;
+
+  AvailableStore(
+      ObservedClient calls, String keyspace, Layout<V> layout, AvailableKeyspace replicas) {
+    this.calls = calls;
+    this.keyspace = keyspace;
+    this.layout = layout;
+    this.replicas = replicas;
+  }
+
+  /// This store with other quorums for single keys, each from 1 to N. 0 means that of the keyspace.
+  public AvailableStore<V> withQuorums(int r, int w) {
+    return new AvailableStore<>(calls, keyspace, layout, replicas.withQuorums(r, w));
+  }
+
+  public Values<V> get(String key) {
+    Siblings found = call("get", () -> replicas.get(layout.key(key)));
+    return new Values<>(decode(key, found.values()), found.context());
+  }
+
+  /// Writes without a context: the value becomes a sibling of those that are there.
+  public void put(String key, V value) {
+    put(key, value, "");
+  }
+
+  /// Supersedes the values that came with the context.
+  public void put(String key, V value, String context) {
+    call("put", () -> replicas.put(layout.key(key), layout.encode(key, value), context));
+  }
+
+  /// Supersedes all values that the node finds.
+  public void replace(String key, V value) {
+    call("replace", () -> replicas.replace(layout.key(key), layout.encode(key, value)));
+  }
+
+  /// Deletes all values that the node finds.
+  public void delete(String key) {
+    delete(key, "");
+  }
+
+  /// Deletes the values that came with the context.
+  public void delete(String key, String context) {
+    call("delete", () -> replicas.delete(layout.key(key), context));
+  }
+
+  /// For the policy `COUNTER`. Read the count with [Codec#LONGS].
+  public void increment(String key, long by) {
+    call("increment", () -> replicas.increment(layout.key(key), by));
+  }
+
+  /// For the policy `ADD_WINS_SET`.
+  public void add(String key, V element) {
+    call("add", () -> replicas.add(layout.key(key), layout.encode(key, element)));
+  }
+
+  /// For the policy `ADD_WINS_SET`: removes the element as far as the node finds it.
+  public void remove(String key, V element) {
+    remove(key, element, "");
+  }
+
+  /// Removes the element, unless it was added again after the context was read.
+  public void remove(String key, V element, String context) {
+    call("remove", () -> replicas.remove(layout.key(key), layout.encode(key, element), context));
+  }
+
+  /// All keys of this store, each with its values.
+  public Listing<Map.Entry<String, List<V>>> scan() {
+    return new Listing<>(
+        layout,
+        layout.range(""),
+        range ->
+            calls.call("scan", keyspace, kv -> Listing.Step.of(kv.scan(keyspace, range), range)),
+        entry -> {
+          String key = layout.shortKey(entry.key());
+          return Map.entry(key, decode(key, entry.values()));
+        });
+  }
+
+  private List<V> decode(String key, List<byte[]> values) {
+    return values.stream().map(value -> layout.decode(key, value)).toList();
+  }
+
+  private Siblings call(String verb, Supplier<Siblings> body) {
+    return calls.call(verb, keyspace, kv -> body.get());
+  }
+}

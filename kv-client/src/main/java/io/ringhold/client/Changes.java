@@ -1,0 +1,67 @@
+package io.ringhold.client;
+
+import java.time.Instant;
+import java.util.Iterator;
+import java.util.Optional;
+
+/// A [Watch] of a [Store]: each change once, and those of one key in their order. It reconnects by
+/// itself. One thread reads, and any thread may close it, which ends a loop over it.
+///
+/// After an [UnavailableException] or a [CodecException] you can read on.
+public final class Changes<V> implements Iterable<Changes.Event<V>>, AutoCloseable {
+  /// A put or a delete.
+  ///
+  /// @param key without the prefix of the store
+  /// @param value empty for a delete
+  /// @param expiresAt empty for never. No further event comes when the value expires
+  public record Event<V>(
+      String key, Optional<V> value, long version, Optional<Instant> expiresAt) {}
+
+  private final Watch watch;
+  private final Layout<V> layout;
+
+  Changes(Watch watch, Layout<V> layout) {
+    this.watch = watch;
+    this.layout = layout;
+  }
+
+  /// Waits for the next change.
+  ///
+  /// @throws java.util.NoSuchElementException when the watch is closed
+  public Event<V> next() {
+    Change change = watch.next();
+    String key = layout.shortKey(change.key());
+    return new Event<>(
+        key,
+        Optional.ofNullable(change.value()).map(value -> layout.decode(key, value)),
+        change.version(),
+        Optional.ofNullable(change.expiresAt()));
+  }
+
+  /// Where [Store#watch(String, String)] can continue. That misses no change, but can repeat the
+  /// last ones.
+  public String position() {
+    return watch.position();
+  }
+
+  /// The changes that have not been read yet.
+  @Override
+  public Iterator<Event<V>> iterator() {
+    return new Iterator<>() {
+      @Override
+      public boolean hasNext() {
+        return watch.hasNext();
+      }
+
+      @Override
+      public Event<V> next() {
+        return Changes.this.next();
+      }
+    };
+  }
+
+  @Override
+  public void close() {
+    watch.close();
+  }
+}

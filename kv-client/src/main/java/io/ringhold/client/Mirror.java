@@ -1,0 +1,130 @@
+package io.ringhold.client;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// A copy of a [Store] in memory, which a thread keeps current with a watch. Reads ask no node, and
+/// are safe on any thread.
+///
+/// It lags behind the cluster, also behind your own writes, and can show a part of a batch. Values
+/// expire by the clock of this machine. While the cluster does not answer, it serves what it has:
+/// see [#failure]. Once it or its connection is closed, reads throw [IllegalStateException].
+public final class Mirror<V> implements AutoCloseable {
+  private static final Duration BETWEEN_SWEEPS = Duration.ofSeconds(10);
+
+  private final KvClient client;
+  private final String keyspace;
+  private final Layout<V> layout;
+  private final Thread follower = new Thread(this::follow, "ringhold-mirror");
+  private volatile Copy copy;
+  private volatile @Nullable KvException failure;
+  private volatile boolean closed;
+
+  private record Copy(Watch watch, MirroredEntries entries) {}
+
+  private Mirror(KvClient client, String keyspace, Layout<V> layout) {
+    this.client = client;
+    this.keyspace = keyspace;
+    this.layout = layout;
+    copy = load();
+  }
+
+  static <V> Mirror<V> start(KvClient client, String keyspace, Layout<V> layout) {
+    var mirror = new Mirror<>(client, keyspace, layout);
+    mirror.follower.setDaemon(true);
+    mirror.follower.start();
+    return mirror;
+  }
+
+  /// The value; empty if the key does not exist. Each read decodes it anew.
+  public Optional<V> get(String key) {
+    return entries().get(layout.key(key), Instant.now()).map(entry -> value(key, entry));
+  }
+
+  /// All keys and values, in a new map.
+  public SortedMap<String, V> toMap() {
+    SortedMap<String, V> map = new TreeMap<>();
+    for (Entry entry : entries().all(Instant.now())) {
+      String key = layout.shortKey(entry.key());
+      map.put(key, value(key, entry));
+    }
+    return map;
+  }
+
+  /// Why the mirror gets no changes now; empty while it does. It keeps trying. A cluster that does
+  /// not answer shows here after the deadline of the store.
+  public Optional<KvException> failure() {
+    return Optional.ofNullable(failure);
+  }
+
+  private V value(String key, Entry entry) {
+    return layout.decode(key, entry.value().clone()); // a codec may hand the array out
+  }
+
+  private MirroredEntries entries() {
+    if (closed) {
+      throw new IllegalStateException("the mirror is closed and out of date; make a new one");
+    }
+    return copy.entries();
+  }
+
+  /// The watch begins first, so that no write falls between the two.
+  private Copy load() {
+    Watch watch = client.watch(keyspace, layout.range(""), Watch.FROM_NOW, false);
+    try (Scan scan = client.scan(keyspace, layout.range(""), ReadLevel.LINEARIZABLE)) {
+      var entries = new MirroredEntries();
+      scan.forEachRemaining(entries::put);
+      return new Copy(watch, entries);
+    } catch (RuntimeException e) {
+      watch.close();
+      throw e;
+    }
+  }
+
+  private void follow() {
+    var backoff = new Backoff();
+    var sweep = Deadline.in(BETWEEN_SWEEPS);
+    try {
+      while (!closed) {
+        try {
+          advance();
+          failure = null;
+        } catch (KvException e) {
+          failure = e;
+          if (e.reason().equals("CLOSED")) {
+            return;
+          }
+          Thread.sleep(backoff.next(Duration.ZERO).toMillis());
+        }
+        if (sweep.remaining().isZero()) {
+          copy.entries().dropExpired(Instant.now());
+          sweep = Deadline.in(BETWEEN_SWEEPS);
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      closed = true;
+      copy.watch().close();
+    }
+  }
+
+  private void advance() {
+    // After a refusal, such as HISTORY_GONE, the position may be of no use any more.
+    if (failure instanceof RefusedException) {
+      copy = load();
+    } else {
+      copy.watch().nextPage().forEach(copy.entries()::apply);
+    }
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    follower.interrupt();
+  }
+}

@@ -1,0 +1,94 @@
+package io.ringhold.client;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// A connection to a cluster. One is enough for all threads of a program.
+///
+/// ```java
+/// try (var ringhold = Ringhold.connect("localhost:7400")) {
+///   var sessions = ringhold.keyspace("default").prefix("session/").strings();
+///   sessions.put("ada", "cart=3", ttl(Duration.ofMinutes(30)));
+///   sessions.update("ada", old -> old + ",gift");
+/// }
+/// ```
+///
+/// `connect` asks no node yet. It throws [IllegalArgumentException] for an address or a file that
+/// cannot be used.
+public final class Ringhold implements AutoCloseable {
+  private final KvClient owner;
+  private final ObservedClient calls;
+
+  Ringhold(KvClient owner) {
+    this(owner, new ObservedClient(owner, List.of()));
+  }
+
+  private Ringhold(KvClient owner, ObservedClient calls) {
+    this.owner = owner;
+    this.calls = calls;
+  }
+
+  /// Takes the endpoints, TLS and the login from the [Environment], as a pod gets them.
+  public static Ringhold connect() {
+    return connect(new Environment(System.getenv()).options());
+  }
+
+  /// Connects without TLS. It reads no variable, so no secret goes to another cluster by accident.
+  ///
+  /// @param endpoints `host:port` of one or more nodes
+  public static Ringhold connect(String... endpoints) {
+    var none = new Environment(Map.of(), variable -> "KvClientOptions.withTls");
+    return connect(none.options(String.join(",", endpoints)));
+  }
+
+  /// Connects with exactly these options, and reads no variable.
+  public static Ringhold connect(KvClientOptions options) {
+    return new Ringhold(KvClient.connect(options));
+  }
+
+  /// All keys of a keyspace. The first read or write finds out whether it exists.
+  public Prefix keyspace(String name) {
+    return new Prefix(calls, name, "");
+  }
+
+  /// Runs a statement to its end, and holds all rows in memory. [KvClient#execute] gives them page
+  /// by page. A statement that may have written is not retried.
+  ///
+  /// @param parameters one for each `?`, as for [KvClient#execute]
+  public SqlAnswer sql(String statement, @Nullable Object... parameters) {
+    List<List<@Nullable Object>> rows = new ArrayList<>();
+    SqlSummary summary =
+        calls.call(
+            "sql",
+            "",
+            kv ->
+                kv.execute(statement, Arrays.asList(parameters), page -> rows.addAll(page.rows())));
+    return new SqlAnswer(summary.columns(), rows, summary.changed(), summary.notices());
+  }
+
+  /// The same connection with another [deadline][Store#withDeadline]. Closing either closes both.
+  public Ringhold withDeadline(Duration deadline) {
+    return new Ringhold(owner, calls.with(kv -> kv.withDeadline(deadline)));
+  }
+
+  /// The same connection with one more observer. Closing either closes both.
+  public Ringhold observedBy(CallObserver observer) {
+    return new Ringhold(owner, calls.observedBy(observer));
+  }
+
+  /// The same connection, for binary keys, receipts and administration. Observers do not see its
+  /// calls, and closing it does nothing.
+  public KvClient client() {
+    return calls.client().unclosable();
+  }
+
+  /// Ends the connection, with its watches and mirrors. Calls that are under way fail.
+  @Override
+  public void close() {
+    owner.close();
+  }
+}

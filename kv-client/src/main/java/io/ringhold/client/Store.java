@@ -1,0 +1,270 @@
+package io.ringhold.client;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+
+/// The keys under a prefix of a STRONG keyspace, with values of one type. All keys that you give
+/// and get are without that prefix.
+///
+/// Reads are linearizable, and each write is applied once, however often the client has to send it.
+/// Calls block, and throw [KvException] or [CodecException]. A store is immutable, cheap to make,
+/// and safe for any number of threads.
+public final class Store<V> {
+  private final ObservedClient calls;
+  private final String keyspace;
+  private final Layout<V> layout;
+  private final ReadLevel level;
+
+  Store(ObservedClient calls, String keyspace, Layout<V> layout, ReadLevel level) {
+    this.calls = calls;
+    this.keyspace = keyspace;
+    this.layout = layout;
+    this.level = level;
+  }
+
+  /// The value; empty if the key does not exist.
+  public Optional<V> get(String key) {
+    return read("get", key).map(Stored::value);
+  }
+
+  /// The value with its version and expiry.
+  public Optional<Stored<V>> entry(String key) {
+    return read("entry", key);
+  }
+
+  private Optional<Stored<V>> read(String verb, String key) {
+    return call(verb, kv -> kv.get(keyspace, layout.key(key), level).entry().map(layout::stored));
+  }
+
+  /// Writes a value, and returns its version. Without an option it never expires.
+  public long put(String key, V value, WriteOption... options) {
+    var all = WriteOption.all(options);
+    byte[] bytes = layout.encode(key, value);
+    return call(
+        "put",
+        kv ->
+            all.keepsTtl
+                ? kv.putKeepingTtl(keyspace, layout.key(key), bytes, all.condition).version()
+                : kv.put(keyspace, layout.key(key), bytes, all.condition, all.ttl).version());
+  }
+
+  /// Deletes a key, and tells whether it existed.
+  public boolean delete(String key, WriteOption... condition) {
+    Condition only = WriteOption.onlyCondition(condition);
+    return call("delete", kv -> kv.delete(keyspace, layout.key(key), only).existed());
+  }
+
+  /// Changes a value by compare-and-set, and returns the new one. The key keeps its time to live.
+  ///
+  /// @param change runs again when somebody else has written the key meanwhile, but never after a
+  ///   write that may have been applied
+  /// @throws RefusedException with the reason `KEY_MISSING` if the key does not exist
+  public V update(String key, UnaryOperator<V> change) {
+    return call("update", kv -> new Update<>(kv, keyspace, layout, key).run(null, change));
+  }
+
+  /// Like [#update(String, UnaryOperator)], but a missing key counts as having the value `initial`.
+  public V update(String key, V initial, UnaryOperator<V> change) {
+    // Each round decodes a copy of its own, since the function may modify what it gets.
+    byte[] bytes = layout.encode(key, initial);
+    return call("update", kv -> new Update<>(kv, keyspace, layout, key).run(bytes, change));
+  }
+
+  /// Adds to a number in decimal text, and returns the sum. A missing key counts as 0.
+  ///
+  /// @param options a time to live counts only if this creates the key
+  public long increment(String key, long by, WriteOption... options) {
+    var all = WriteOption.all(options);
+    return call(
+        "increment",
+        kv -> kv.increment(keyspace, layout.key(key), by, all.condition, all.ttl).number());
+  }
+
+  /// The time left; empty if the key does not exist or never expires.
+  public Optional<Duration> ttl(String key) {
+    return call("ttl", kv -> kv.ttl(keyspace, layout.key(key)).filter(left -> !left.isZero()));
+  }
+
+  /// Lets a key expire after this time from now. False if it does not exist.
+  public boolean expire(String key, Duration ttl, WriteOption... condition) {
+    return setTtl("expire", key, WriteOption.ttl(ttl).ttl, WriteOption.onlyCondition(condition));
+  }
+
+  /// Lets a key stay for ever. False if it does not exist.
+  public boolean persist(String key, WriteOption... condition) {
+    return setTtl("persist", key, Duration.ZERO, WriteOption.onlyCondition(condition));
+  }
+
+  private boolean setTtl(String verb, String key, Duration ttl, Condition condition) {
+    return call(verb, kv -> kv.setTtl(keyspace, layout.key(key), ttl, condition).isPresent());
+  }
+
+  /// The values of those keys that exist, in the given order. They are no snapshot.
+  public Map<String, V> getMany(Collection<String> keys) {
+    return call(
+        "getMany",
+        kv -> {
+          Map<String, V> found = new LinkedHashMap<>();
+          for (Read read : kv.getMany(keyspace, layout.keys(keys), level)) {
+            read.entry().map(layout::stored).ifPresent(one -> found.put(one.key(), one.value()));
+          }
+          return found;
+        });
+  }
+
+  /// Deletes keys, and tells how many existed. It is not atomic.
+  public long deleteMany(Collection<String> keys) {
+    List<byte[]> distinct = layout.keys(keys.stream().distinct().toList());
+    return Collections.frequency(call("deleteMany", kv -> kv.deleteMany(keyspace, distinct)), true);
+  }
+
+  /// Applies all of some writes or none, and returns their versions. The keys need the same
+  /// `{tag}`.
+  ///
+  /// ```java
+  /// sessions.batch(writes -> writes.put("{ada}order", "3").delete("{ada}cart"));
+  /// ```
+  public List<Long> batch(Consumer<Batch<V>> writes) {
+    var batch = new Batch<>(layout);
+    writes.accept(batch);
+    return call("batch", kv -> kv.batch(keyspace, batch.operations, Scope.ATOMIC).versions());
+  }
+
+  /// All entries of this store.
+  public Listing<Stored<V>> scan() {
+    return scan("");
+  }
+
+  /// The entries whose keys begin with `prefix`.
+  public Listing<Stored<V>> scan(String prefix) {
+    return new Listing<>(
+        layout,
+        layout.range(prefix),
+        range -> call("scan", kv -> Listing.Step.of(kv.scan(keyspace, range, level), range)),
+        layout::stored);
+  }
+
+  /// All keys of this store. No values are fetched.
+  public Listing<String> keys() {
+    return keys("");
+  }
+
+  /// The keys that begin with `prefix`.
+  public Listing<String> keys(String prefix) {
+    return new Listing<>(
+        layout,
+        layout.range(prefix),
+        range -> call("keys", kv -> Listing.Step.of(kv.scanKeys(keyspace, range, level), range)),
+        entry -> layout.shortKey(entry.key()));
+  }
+
+  /// How many keys this store has. The nodes visit each of them.
+  public long count() {
+    return count("");
+  }
+
+  /// How many keys begin with `prefix`.
+  public long count(String prefix) {
+    return call("count", kv -> kv.count(keyspace, layout.range(prefix)));
+  }
+
+  /// Deletes the keys that begin with `prefix`, and tells how many. It is not atomic.
+  ///
+  /// @throws RefusedException with the reason `INVALID_RANGE` if that would be the whole keyspace
+  public long deletePrefix(String prefix) {
+    if (layout.fullKey(prefix).isEmpty()) {
+      throw new RefusedException(
+          "INVALID_RANGE",
+          "an empty prefix covers the whole keyspace, so nothing was deleted; if you mean that, use KvClient.deleteRange",
+          Map.of(),
+          null);
+    }
+    return call("deletePrefix", kv -> kv.deleteRange(keyspace, layout.range(prefix)));
+  }
+
+  /// Sees each write to this store that begins after this method has returned. Close it.
+  public Changes<V> watch() {
+    return watch("");
+  }
+
+  /// Like [#watch()], for the keys that begin with `prefix`.
+  public Changes<V> watch(String prefix) {
+    return watch(prefix, Watch.FROM_NOW);
+  }
+
+  /// Continues an earlier watch from its [Changes#position].
+  public Changes<V> watch(String prefix, String position) {
+    return call(
+        "watch",
+        kv -> new Changes<>(kv.watch(keyspace, layout.range(prefix), position, false), layout));
+  }
+
+  /// Loads this store into memory, and keeps the copy current. Close it.
+  public Mirror<V> mirror() {
+    return call("mirror", kv -> Mirror.start(kv, keyspace, layout));
+  }
+
+  /// Waits until the key is free, however long that takes, and holds it until you close the lease.
+  ///
+  /// @param ttl from 1 s to 1 day: how long others wait if this process dies
+  public Lease lock(String key, Duration ttl) {
+    return call("lock", kv -> kv.acquire(keyspace, layout.fullKey(key), new byte[0], ttl));
+  }
+
+  /// Like [#lock(String, Duration)]. Others can read `holder` as the value of the key.
+  public Lease lock(String key, V holder, Duration ttl) {
+    return call(
+        "lock", kv -> kv.acquire(keyspace, layout.fullKey(key), layout.encode(key, holder), ttl));
+  }
+
+  /// Like [#lock(String, Duration)], but empty if the key is still taken after `wait`.
+  public Optional<Lease> tryLock(String key, Duration ttl, Duration wait) {
+    return call(
+        "tryLock", kv -> kv.tryAcquire(keyspace, layout.fullKey(key), new byte[0], ttl, wait));
+  }
+
+  /// This store, with writes that throw [FencedException] once the lock has ended. Their keys need
+  /// the `{tag}` of the lock.
+  public Store<V> fenced(Fence fence) {
+    return new Store<>(calls.with(kv -> kv.fenced(fence, false)), keyspace, layout, level);
+  }
+
+  /// Like [#fenced]. In addition, the keys that it puts are deleted when the lock ends.
+  public Store<V> attached(Fence fence) {
+    return new Store<>(calls.with(kv -> kv.fenced(fence, true)), keyspace, layout, level);
+  }
+
+  /// This store with another limit for each call, retries included. A call on many keys gets that
+  /// time for each of its steps. It does not limit the wait for a lock or for a change.
+  public Store<V> withDeadline(Duration deadline) {
+    return new Store<>(calls.with(kv -> kv.withDeadline(deadline)), keyspace, layout, level);
+  }
+
+  /// This store with another level for `get`, `entry`, `getMany`, `scan` and `keys`.
+  public Store<V> withReadLevel(ReadLevel level) {
+    return new Store<>(calls, keyspace, layout, level);
+  }
+
+  /// The same calls with futures. They share up to 256 daemon threads in the whole program.
+  public AsyncStore<V> async() {
+    return async(AsyncStore.THREADS);
+  }
+
+  /// The same calls with futures. Each blocks a thread of the executor, so virtual ones are best.
+  public AsyncStore<V> async(Executor executor) {
+    return new AsyncStore<>(this, calls.client().options().deadline(), executor);
+  }
+
+  private <R> R call(String verb, Function<KvClient, R> body) {
+    return calls.call(verb, keyspace, body);
+  }
+}
