@@ -19,7 +19,7 @@ menu:
 	@echo "make check   format, linters, module walls, docs, charts and alerts; needs helm, promtool and shellcheck"
 	@echo "make check-docs  only the docs: their links, and that they have every error reason, setting and field; needs Python"
 	@echo "make fmt     format the sources"
-	@echo "make e2e     tests on the Kubernetes of KUBECONFIG"
+	@echo "make e2e     tests on the Kubernetes of KUBECONFIG, or without it on k3s in Docker"
 	@echo "make crds    write the definitions in crds/ anew from their classes, and their reference in docs/resources.md"
 	@echo "make image   container images of the server and the operator, with docker, podman or buildah"
 	@echo "make manifests  copy the CRD, the operator's rights and the alerts to where charts and kustomize need them"
@@ -53,7 +53,7 @@ test-rules:
 
 test-processes:
 	@tools/build kv-verify
-	@$(MVN) -pl kv-verify -am test-compile $(FAILSAFE) $(if $(ITS),,-Dit.excludedTags=main,soak)
+	@$(MVN) -pl kv-testing,kv-verify -am test-compile $(FAILSAFE) $(if $(ITS),,-Dit.excludedTags=main,soak)
 
 soak:
 	@tools/build kv-verify

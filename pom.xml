@@ -25,6 +25,7 @@
     <module>kv-api</module>
     <module>kv-server</module>
     <module>kv-client</module>
+    <module>kv-testing</module>
     <module>kv-backup</module>
     <module>kv-tooling</module>
     <module>kv-cli</module>
