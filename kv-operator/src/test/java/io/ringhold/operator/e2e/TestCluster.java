@@ -89,6 +89,9 @@ final class TestCluster implements AutoCloseable {
     spec.resources.setRequests(
         Map.of("cpu", new Quantity("100m"), "memory", new Quantity("512Mi")));
     spec.resources.setLimits(Map.of("memory", new Quantity("1Gi")));
+    if (System.getenv("RINGHOLD_E2E_K3S") != null) {
+      spec.topology.hosts = KvClusterSpec.Spread.Preferred; // it has only one machine
+    }
     more.accept(spec);
     return client.resource(cluster).create();
   }
