@@ -3,9 +3,11 @@ package io.ringhold.client;
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.inprocess.InProcessChannelBuilder;
+import io.grpc.stub.StreamObserver;
 import io.ringhold.api.v1.ClusterMapResponse;
 import io.ringhold.api.v1.Entry;
 import io.ringhold.api.v1.Receipt;
+import io.ringhold.api.v1.WatchResponse;
 import io.ringhold.ring.Sharding;
 import java.io.IOException;
 import java.time.Duration;
@@ -16,8 +18,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.TreeMap;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +47,9 @@ final class FakeCluster implements AutoCloseable {
 
   /// What questions to the meta group meet, one after the other.
   final Queue<FakeNode.Fault> metaFaults = new ConcurrentLinkedQueue<>();
+
+  /// The streams of watches that have begun. The test sends their changes.
+  final BlockingQueue<StreamObserver<WatchResponse>> watches = new LinkedBlockingQueue<>();
 
   private final String[] leaders = new String[SHARDS];
   private final Map<Object, Object> answered = new HashMap<>();

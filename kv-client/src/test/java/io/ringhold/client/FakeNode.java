@@ -25,6 +25,8 @@ import io.ringhold.api.v1.ClusterMapRequest;
 import io.ringhold.api.v1.ClusterMapResponse;
 import io.ringhold.api.v1.DeleteRequest;
 import io.ringhold.api.v1.DeleteResponse;
+import io.ringhold.api.v1.EditRequest;
+import io.ringhold.api.v1.EditResponse;
 import io.ringhold.api.v1.Entry;
 import io.ringhold.api.v1.GetRequest;
 import io.ringhold.api.v1.GetResponse;
@@ -36,6 +38,8 @@ import io.ringhold.api.v1.PutResponse;
 import io.ringhold.api.v1.RenewLeaseRequest;
 import io.ringhold.api.v1.ScanPage;
 import io.ringhold.api.v1.ScanRequest;
+import io.ringhold.api.v1.WatchRequest;
+import io.ringhold.api.v1.WatchResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -230,6 +234,34 @@ final class FakeNode extends KvGrpc.KvImplBase {
                         .build()));
   }
 
+  /// Knows only the edit that replaces the value.
+  @Override
+  public void edit(EditRequest request, StreamObserver<EditResponse> observer) {
+    byte[] key = request.getKey().toByteArray();
+    Supplier<EditResponse> replace =
+        () -> {
+          var old = cluster.get(key);
+          var condition = request.getCondition();
+          if ((condition.hasIfAbsent() || condition.hasIfVersion())
+              && condition.getIfVersion() != (old == null ? 0 : old.getVersion())) {
+            throw Errors.conditionFailed(0);
+          }
+          return EditResponse.newBuilder().setVersion(cluster.put(key, request.getValue())).build();
+        };
+    try {
+      answer(request, key, observer, () -> cluster.once(request.getIdentity(), replace));
+    } catch (StatusRuntimeException e) {
+      observer.onError(e);
+    }
+  }
+
+  @Override
+  public void watch(WatchRequest request, StreamObserver<WatchResponse> observer) {
+    cluster.seen.add(new FakeCluster.Seen(name, DIRECT.get(), request));
+    observer.onNext(WatchResponse.newBuilder().setPosition("start").build());
+    cluster.watches.add(observer);
+  }
+
   @Override
   public void delete(DeleteRequest request, StreamObserver<DeleteResponse> observer) {
     byte[] key = request.getKey().toByteArray();
@@ -277,7 +309,8 @@ final class FakeNode extends KvGrpc.KvImplBase {
         case PUT -> put(one.getPut(), part(observer, answer, answer::setPut));
         case GET -> get(one.getGet(), part(observer, answer, answer::setGet));
         case DELETE -> delete(one.getDelete(), part(observer, answer, answer::setDelete));
-        case GET_SIBLINGS, UPDATE, EDIT, REQUEST_NOT_SET -> throw new IllegalArgumentException();
+        case EDIT -> edit(one.getEdit(), part(observer, answer, answer::setEdit));
+        case GET_SIBLINGS, UPDATE, REQUEST_NOT_SET -> throw new IllegalArgumentException();
       }
     }
     observer.onCompleted();
