@@ -14,7 +14,6 @@ PLACES = (
     (r"\.(xml|md)$", MAVEN),
     ("", r"ringhold[:/]kv-[a-z]+:"),
     (r"\.md$|^Makefile$", r"(?:TAG=|ringhold-|kv-[a-z]+-|\bkv )"),
-    (r"\.md$|go\.mod$", r"ringhold\S* v"),
     (r"^(helm|deploy)/.*\.yaml$|\.md$", r"(?:[\s{]version|appVersion|newTag): \"?"),
     (r"^clients/.*(pyproject\.toml|__init__\.py)$", r"\n_*version_* = \""),
     (r"^CHANGELOG\.md$", r"\A[^\n]*\s+## "),
