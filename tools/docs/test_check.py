@@ -60,7 +60,7 @@ class Controls(unittest.TestCase):
 
     def test_another_version(self) -> None:
         version = versions.of(FILES)
-        paths = ("kv-cli/pom.xml", "deploy/kv-operator.yaml", "docs/install.md", "helm/kv-cluster/Chart.yaml", "CHANGELOG.md")
+        paths = ("kv-cli/pom.xml", "deploy/samples/load-job.yaml", "docs/install.md", "helm/kv-cluster/Chart.yaml", "CHANGELOG.md")
         changed = {path: FILES[path].replace(version, f"{version}-SNAPSHOT", 1) for path in paths}
         self.finds(changed, *paths)
         self.finds({"clients/control/pyproject.toml": '[project]\nversion = "0.0.9"'}, "toml:2: the version is 0.0.9")
