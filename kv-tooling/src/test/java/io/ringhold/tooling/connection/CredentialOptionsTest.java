@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
 
 class CredentialOptionsTest {
   @TempDir Path directory;
@@ -38,8 +39,23 @@ class CredentialOptionsTest {
     assertThatThrownBy(() -> login("ada", file)).hasMessageContaining("is not UTF-8");
   }
 
+  @Test
+  void anOptionOverrulesTheLoginOfTheVariables() {
+    Path file = Path.of("unread");
+    assertThat(login("ada", file, "--token-file", "mine"))
+        .isEqualTo(new Login.TokenFile(Path.of("mine")));
+    assertThat(login("ada", file, "--cert", "mine", "--cert-key", "key")).isNull();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--cacert", "--user", "--token-file"})
+  void anEmptyOptionDoesNotCountAsMissing(String option) {
+    assertThatThrownBy(() -> login("", Path.of("token"), option, ""))
+        .hasMessageStartingWith(option + " is empty");
+  }
+
   /// @param user empty to log in with a token
-  private @Nullable Login login(String user, Path file) {
+  private @Nullable Login login(String user, Path file, String... options) {
     var environment =
         Map.of(
             "RINGHOLD_CACERT",
@@ -52,6 +68,8 @@ class CredentialOptionsTest {
             file.toString());
     var console =
         new Console(System.in, System.out, System.err, false, false, "kv", directory, environment);
-    return new CredentialOptions(console).in(KvClientOptions.to("127.0.0.1:1")).login();
+    return CommandLine.populateCommand(new CredentialOptions(console), options)
+        .in(KvClientOptions.to("127.0.0.1:1"))
+        .login();
   }
 }

@@ -31,20 +31,21 @@ import picocli.CommandLine.Model.OptionSpec;
 final class ApiGuardsTest {
   private static final String SCHEMA = "/spec/versions/0/schema/openAPIV3Schema/properties";
 
-  @Test
-  void aRemovedMethodOfTheClient() throws Exception {
+  @ParameterizedTest
+  @CsvSource({"KvClient, admin", "Store, mirror"})
+  void aRemovedMethodOfTheClient(String type, String name) throws Exception {
     var classes = ClientClasses.onClassPath();
     byte[] whole = ClientClasses.jar(classes);
-    String client = "io/ringhold/client/KvClient.class";
+    String client = "io/ringhold/client/" + type + ".class";
     var without =
-        ClassTransform.dropping(part ->
-            part instanceof MethodModel method && method.methodName().equalsString("admin"));
+        ClassTransform.dropping(
+            part -> part instanceof MethodModel method && method.methodName().equalsString(name));
     var model = ClassFile.of().parse(requireNonNull(classes.get(client)));
     classes.put(client, ClassFile.of().transformClass(model, without));
     byte[] less = ClientClasses.jar(classes);
 
     assertThat(ClientApi.breaks(whole, less))
-        .containsExactly("METHOD_REMOVED: io.ringhold.client.KvClient.admin()");
+        .containsExactly("METHOD_REMOVED: io.ringhold.client.%s.%s()".formatted(type, name));
     assertThat(ClientApi.breaks(less, whole)).isEmpty();
   }
 
