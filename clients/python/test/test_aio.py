@@ -1,11 +1,12 @@
 """What only the client for asyncio has: tasks, and their cancellation."""
 
 import asyncio
+import threading
 
 import pytest
 from fake_node import LOST, FakeCluster, Fault
 
-from ringhold import aio
+from ringhold import Unavailable, aio
 
 
 def test_tasks_share_a_client_while_connections_break(cluster: FakeCluster) -> None:
@@ -15,6 +16,23 @@ def test_tasks_share_a_client_while_connections_break(cluster: FakeCluster) -> N
 
     cluster.script["Edit"] += [LOST] * 10
     assert sorted(asyncio.run(count())) == list(range(1, 101))
+
+
+def test_further_calls_wait_unsent_but_locks_do_not(cluster: FakeCluster, monkeypatch: pytest.MonkeyPatch) -> None:
+    async def crowd() -> list[int]:
+        async with aio.connect(cluster.start()) as client:
+            store = client.keyspace("default").strings()
+            first = asyncio.gather(*map(store.increment, "nn"))
+            async with store.lock("lock"):
+                with pytest.raises(Unavailable, match="CLIENT_BUSY"):
+                    await store.within(0.01).increment("n")
+            answer.set()
+            return await first
+
+    answer = threading.Event()
+    monkeypatch.setattr("ringhold.aio._REQUESTS_AT_ONCE", 1)
+    cluster.script["Edit"] = [lambda: answer.wait(10)] * 3
+    assert asyncio.run(crowd()) == [1, 2]
 
 
 def test_a_watch_goes_on_after_silence_and_a_cancelled_read(cluster: FakeCluster) -> None:

@@ -1,7 +1,9 @@
 """Gives each request its deadline, its attempts and, if it writes, its identity."""
 
+import asyncio
 import math
-from collections.abc import Awaitable, Callable
+from collections.abc import AsyncIterator, Awaitable, Callable
+from contextlib import asynccontextmanager
 from dataclasses import dataclass, field
 from functools import partial
 from typing import TypeAlias, TypeVar
@@ -33,6 +35,7 @@ class Calls:
     timeout: float
     attempt_timeout: float = ATTEMPT_SECONDS
     ids: RequestIds = field(default_factory=RequestIds)
+    places: asyncio.Semaphore | None = None  # threads are few enough without one
 
     def __post_init__(self) -> None:
         if not 0 < self.timeout < math.inf:
@@ -46,9 +49,8 @@ class Calls:
         return self.runtime.now() + self.timeout
 
     async def read(self, method: str, request: Message, answer: type[M]) -> M:
-        return answer.FromString(
-            await self.retry(partial(self.nodes.call, method, request), Effect.NONE, self.deadline())
-        )
+        async with self._place() as deadline:
+            return answer.FromString(await self.retry(partial(self.nodes.call, method, request), Effect.NONE, deadline))
 
     async def page(self, request: wire.ScanRequest) -> wire.ScanPage:
         """Only the first, so that a slow or abandoned scan holds nothing on the node."""
@@ -57,21 +59,23 @@ class Calls:
             async with self.nodes.stream("Scan", request, until) as answers:
                 return await answers.next(until - self.runtime.now())
 
-        return wire.ScanPage.FromString(await self.retry(attempt, Effect.NONE, self.deadline()))
+        async with self._place() as deadline:
+            return wire.ScanPage.FromString(await self.retry(attempt, Effect.NONE, deadline))
 
     async def write(self, method: str, request: Write, answer: type[M]) -> M:
-        deadline = self.deadline()
-        try:
+        async with self._place() as deadline:
+            try:
+                return answer.FromString(await self._with_one_identity(method, request, deadline))
+            except Refused as error:
+                if error.reason != "SESSION_EXPIRED":
+                    raise
+            # The shard has forgotten this client. No attempt was applied, or the error would be Indeterminate.
             return answer.FromString(await self._with_one_identity(method, request, deadline))
-        except Refused as error:
-            if error.reason != "SESSION_EXPIRED":
-                raise
-        # The shard has forgotten this client. No attempt was applied, or the error would be Indeterminate.
-        return answer.FromString(await self._with_one_identity(method, request, deadline))
 
     async def write_without_identity(self, method: str, request: Message, answer: type[M]) -> M:
         attempt = partial(self.nodes.call, method, request)
-        return answer.FromString(await self.retry(attempt, Effect.EACH_TIME, self.deadline()))
+        async with self._place() as deadline:
+            return answer.FromString(await self.retry(attempt, Effect.EACH_TIME, deadline))
 
     async def retry(self, attempt: Callable[[float], Awaitable[bytes]], effect: Effect, deadline: float) -> bytes:
         attempts = Attempts(effect, self.timeout if effect is Effect.EACH_TIME else self.attempt_timeout)
@@ -95,3 +99,19 @@ class Calls:
             return await self.retry(partial(self.nodes.call, method, request), Effect.ONCE, deadline)
         finally:
             self.ids.close(identity)
+
+    @asynccontextmanager
+    async def _place(self) -> AsyncIterator[float]:
+        """Gives the deadline. It counts from now on: a write that began with little time would end in doubt."""
+        if self.places:
+            try:
+                async with asyncio.timeout(self.timeout):
+                    await self.places.acquire()
+            except TimeoutError:
+                advice = "make fewer at once, or allow more time"
+                raise Unavailable("CLIENT_BUSY", f"the call waited too long behind others; {advice}") from None
+        try:
+            yield self.deadline()
+        finally:
+            if self.places:
+                self.places.release()

@@ -85,6 +85,7 @@ async def acquire(calls: Calls, request: wire.AcquireLeaseRequest, wait: float) 
 
 @asynccontextmanager
 async def holding(calls: Calls, request: wire.AcquireLeaseRequest, wait: float) -> AsyncIterator[Lock]:
+    calls = replace(calls, places=None)  # a renewal must not wait behind other calls, nor these behind a taken lock
     lock = await acquire(calls, request, wait)
     try:
         calls.runtime.spawn(lock._keep())

@@ -1,5 +1,6 @@
 """The client of Ringhold for asyncio. Errors, codecs and logins are those of `ringhold`."""
 
+import asyncio
 from collections.abc import Sequence
 from typing import Self
 
@@ -16,6 +17,9 @@ from ._view import View
 from ._watch import Watch
 
 __all__ = ["Available", "Client", "Keyspace", "Lock", "Store", "Watch", "connect"]
+
+# Thousands of requests at once would all time out. A node works on at least 320.
+_REQUESTS_AT_ONCE = 256
 
 
 class Keyspace:
@@ -75,4 +79,5 @@ def connect(
     timeout: Duration = 10,
 ) -> Client:
     """Like `ringhold.connect`."""
-    return Client(Calls(Nodes(settings(endpoints, tls, login), Tasks()), seconds(timeout)))
+    nodes = Nodes(settings(endpoints, tls, login), Tasks())
+    return Client(Calls(nodes, seconds(timeout), places=asyncio.Semaphore(_REQUESTS_AT_ONCE)))
