@@ -9,6 +9,7 @@ import (
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/peer"
+	"google.golang.org/protobuf/proto"
 
 	"ringhold.io/ringhold/internal/api"
 )
@@ -18,6 +19,9 @@ const (
 	usualPatience = 3 * time.Second
 	longPatience  = 7 * time.Second // for requests that visit many keys, and for streams
 )
+
+// requestBytesMax is what a node takes.
+const requestBytesMax = 8 << 20
 
 type effect int
 
@@ -31,13 +35,14 @@ const (
 type policy struct {
 	effect   effect
 	patience time.Duration // zero: usualPatience, and more after a timeout
+	grace    time.Duration // added to the client's timeout
 	first    *node         // nil: the current node
 }
 
 // retry makes attempts until one is answered or refused, or time is up. Once an attempt may have
 // been applied, every end but the shard's own answer is indeterminate.
 func (c *Client) retry(ctx context.Context, p policy, attempt func(context.Context, *node) (sent bool, err error)) error {
-	ctx, cancel := c.withDeadline(ctx)
+	ctx, cancel := withDeadline(ctx, c.timeout+p.grace)
 	defer cancel()
 	last := failure{reason: "INTERRUPTED", message: "the context ended before the request was sent"}
 	var doubt *failure
@@ -86,16 +91,19 @@ func (c *Client) retry(ctx context.Context, p policy, attempt func(context.Conte
 	return last.as(ErrUnavailable, ctx.Err())
 }
 
-func (c *Client) withDeadline(ctx context.Context) (context.Context, context.CancelFunc) {
+func withDeadline(ctx context.Context, timeout time.Duration) (context.Context, context.CancelFunc) {
 	if _, has := ctx.Deadline(); has {
 		return ctx, func() {}
 	}
-	return context.WithTimeout(ctx, c.timeout)
+	return context.WithTimeout(ctx, timeout)
 }
 
 type method[Q, R any] = func(api.KvClient, context.Context, Q, ...grpc.CallOption) (R, error)
 
-func call[Q, R any](ctx context.Context, c *Client, p policy, m method[Q, R], request Q) (response R, err error) {
+func call[Q proto.Message, R any](ctx context.Context, c *Client, p policy, m method[Q, R], request Q) (response R, err error) {
+	if size := proto.Size(request); size > requestBytesMax {
+		return response, refusal("LIMIT_EXCEEDED", "the request has %d bytes, and a node takes %d; send less", size, requestBytesMax)
+	}
 	err = c.retry(ctx, p, func(ctx context.Context, to *node) (sent bool, err error) {
 		var receiver peer.Peer // gRPC fills it in only if the call got a stream on a connection
 		response, err = m(to.kv, ctx, request, grpc.Peer(&receiver))
@@ -105,7 +113,7 @@ func call[Q, R any](ctx context.Context, c *Client, p policy, m method[Q, R], re
 }
 
 // write sets identity, which is a field of request, and sends the same one with every attempt.
-func write[Q, R any](ctx context.Context, c *Client, m method[Q, R], request Q, identity **api.RequestIdentity) (R, error) {
+func write[Q proto.Message, R any](ctx context.Context, c *Client, m method[Q, R], request Q, identity **api.RequestIdentity) (R, error) {
 	ids := &c.writes
 	if _, waits := any(request).(*api.AcquireLeaseRequest); waits {
 		ids = &c.locks

@@ -45,6 +45,7 @@ func TestAnErrorSaysWhetherTheWriteWasApplied(t *testing.T) {
 		"forgotten after doubt":  {[]fault{losesAnswer, refuses("SESSION_EXPIRED")}, []error{ErrIndeterminate}},
 		"overloaded":             {always(isOverloaded), []error{ErrUnavailable, Reason("OVERLOADED")}},
 		"overloaded after doubt": {append([]fault{losesAnswer}, always(isOverloaded)...), []error{ErrIndeterminate}},
+		"reset by a proxy":       {always(isReset), []error{ErrIndeterminate}},
 		"disk full":              {[]fault{refuses("DISK_FULL")}, []error{ErrUnavailable}},
 		"silent twice":           {[]fault{hangs, hangs}, []error{nil}},
 		"silent":                 {always(hangs), []error{ErrIndeterminate, context.DeadlineExceeded}},
@@ -66,6 +67,10 @@ func TestAnErrorSaysWhetherTheWriteWasApplied(t *testing.T) {
 		began := time.Now()
 		is(t, errorOf(f.store.Put(ctx, "k", "v")), ErrUnavailable, Reason("UNREACHABLE"))
 		same(t, time.Since(began), "0s")
+	})
+	onFake(t, "too large to send", func(t *testing.T, ctx context.Context, f *fake) {
+		is(t, errorOf(f.store.Put(ctx, "k", string(make([]byte, 8<<20)))), ErrRefused, Reason("LIMIT_EXCEEDED"))
+		same(t, f.dials.Load(), 0)
 	})
 	onFake(t, "closed", func(t *testing.T, ctx context.Context, f *fake) {
 		f.client.Close()

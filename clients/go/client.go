@@ -41,11 +41,12 @@ func Connect(endpoints ...string) (*Client, error) {
 func (c Config) Connect() (*Client, error) { return c.connect() }
 
 func (c Config) connect(options ...grpc.DialOption) (*Client, error) {
-	nodes, err := newNodes(c, options)
+	life, end := context.WithCancel(context.Background())
+	nodes, err := newNodes(life, c, options)
 	if err != nil {
+		end()
 		return nil, &Error{Kind: ErrRefused, Reason: Usage, Message: fmt.Sprint("cannot connect: ", err), cause: err}
 	}
-	life, end := context.WithCancel(context.Background())
 	return &Client{nodes: nodes, timeout: cmp.Or(c.Timeout, 10*time.Second), life: life, end: end}, nil
 }
 

@@ -79,7 +79,7 @@ func diagnoseTransport(answer *status.Status, sent bool, address string) failure
 		return own(notNow, "UNREACHABLE", "gave no connection in time")
 	case !sent:
 		return own(absent, "UNREACHABLE", "cannot be reached; check that a node has its gRPC port there, and if it uses TLS, CACertFile (RINGHOLD_CACERT)")
-	case isRefusal(c):
+	case isRefusal(c) && c != codes.ResourceExhausted: // that can be a proxy's reset of a call that it has passed on
 		return own(refused, Reason(code.Code(c).String()), "refused the request")
 	case c == codes.DeadlineExceeded:
 		return own(inDoubt, "TIMEOUT", "did not answer in time")

@@ -10,7 +10,7 @@ import (
 type Kind string
 
 const (
-	// ErrRefused means that nothing was changed, and that the same call would be refused again.
+	// ErrRefused means that nothing was changed, because the request or the stored data does not allow it.
 	ErrRefused Kind = "refused"
 	// ErrUnavailable means that nothing was changed, and that the call can be repeated later.
 	ErrUnavailable Kind = "unavailable"

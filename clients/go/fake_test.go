@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -25,10 +26,12 @@ import (
 	"ringhold.io/ringhold/internal/api"
 )
 
-// A fake is two nodes in memory, a:1 and b:1, with one shard.
+// A fake is two nodes in memory, a:1 and b:1, with one shard. tunnel:1 also leads to a:1.
 type fake struct {
 	api.UnimplementedKvServer
 	servers map[string]*grpc.Server
+	dialer  grpc.DialOption
+	dials   atomic.Int32
 	client  *Client
 	store   Store[string]
 
@@ -41,6 +44,7 @@ type fake struct {
 	history  []*api.Change
 	answers  map[string]any
 	leaseEnd time.Time
+	last     any // request
 }
 
 // A fault stands between the client and one call.
@@ -59,6 +63,11 @@ func hangs(ctx context.Context, _ func() error) error {
 
 func isOverloaded(context.Context, func() error) error {
 	return Must(status.Convert(no("OVERLOADED")).WithDetails(&errdetails.RetryInfo{RetryDelay: durationpb.New(time.Second)})).Err()
+}
+
+// isReset is what gRPC makes of a proxy's RST_STREAM with ENHANCE_YOUR_CALM.
+func isReset(_ context.Context, apply func() error) error {
+	return cmp.Or(apply(), status.Error(codes.ResourceExhausted, "calm down"))
 }
 
 func refuses(reason Reason) fault {
@@ -84,17 +93,23 @@ func onFake(t *testing.T, name string, test func(*testing.T, context.Context, *f
 				go server.Serve(listener)
 				defer server.Stop()
 			}
-			dial := func(ctx context.Context, address string) (net.Conn, error) {
+			listeners["tunnel:1"] = listeners["a:1"]
+			f.dialer = grpc.WithContextDialer(func(ctx context.Context, address string) (net.Conn, error) {
+				f.dials.Add(1)
 				return listeners[address].DialContext(ctx)
-			}
-			f.client = Must(Config{Endpoints: []string{"a:1"}}.connect(grpc.WithContextDialer(dial)))
-			defer f.client.Close()
-			f.store = f.client.Keyspace("default").Prefix("p/").Strings()
+			})
+			f.connect(t, Config{Endpoints: []string{"a:1"}})
 			ctx, cancel := context.WithCancel(t.Context())
 			defer time.AfterFunc(10*time.Minute, cancel).Stop()
 			test(t, ctx, f)
 		})
 	})
+}
+
+func (f *fake) connect(t *testing.T, config Config) {
+	client := Must(config.connect(f.dialer))
+	t.Cleanup(func() { client.Close() })
+	f.client, f.store = client, client.Keyspace("default").Prefix("p/").Strings()
 }
 
 func same(t *testing.T, got, want any) {
@@ -142,6 +157,7 @@ func (f *fake) intercept(ctx context.Context, request any, info *grpc.UnaryServe
 		f.mutex.Lock()
 		defer f.mutex.Unlock()
 		maps.DeleteFunc(f.entries, func(_ string, entry *api.Entry) bool { return entry.Leased && time.Now().After(f.leaseEnd) })
+		f.last = request
 		var identity string
 		if r, ok := request.(interface{ GetIdentity() *api.RequestIdentity }); ok && r.GetIdentity() != nil && !f.ignoresIdentities {
 			identity = fmt.Sprint(r.GetIdentity().ClientId, r.GetIdentity().RequestId)
@@ -154,7 +170,8 @@ func (f *fake) intercept(ctx context.Context, request any, info *grpc.UnaryServe
 		return err
 	})
 	if _, waits := request.(*api.AcquireLeaseRequest); waits && err != nil {
-		sleep(ctx, time.Second)
+		deadline, _ := ctx.Deadline()
+		sleep(ctx, time.Until(deadline)/2+10*time.Millisecond) // the node's wait, and the way back
 	}
 	return response, err
 }
@@ -206,6 +223,10 @@ func (f *fake) Edit(_ context.Context, r *api.EditRequest) (*api.EditResponse, e
 }
 
 func (*fake) Update(context.Context, *api.UpdateRequest) (*api.Siblings, error) {
+	return &api.Siblings{}, nil
+}
+
+func (*fake) GetSiblings(context.Context, *api.GetSiblingsRequest) (*api.Siblings, error) {
 	return &api.Siblings{}, nil
 }
 

@@ -26,12 +26,21 @@ type Lock struct {
 	validUntil time.Time
 }
 
+// lastAsk is the least time for which Lock asks again. A node waits for half of what is left, and
+// an answer that misses the deadline leaves the lock in doubt.
+const lastAsk = 250 * time.Millisecond
+
 // Lock waits until key is free, and takes it; ctx limits only that wait. If this process dies,
 // others wait for ttl, which is from 1 s to a day. The value of the key names host and process.
+// If the key stays taken until the deadline of ctx, Lock is refused with [ConditionFailed].
 func (s Store[V]) Lock(ctx context.Context, key string, ttl time.Duration) (*Lock, error) {
 	for {
 		if lock, err := acquire(ctx, s.keys, key, ttl, usualPatience); !isNotOurs(err) {
 			return lock, err
+		}
+		if deadline, has := ctx.Deadline(); has && time.Until(deadline) < lastAsk {
+			<-ctx.Done()
+			return nil, refusal(ConditionFailed, "the lock %q is taken; wait longer, or try again later: %w", s.keys.absolute(key), ctx.Err())
 		}
 	}
 }
@@ -60,7 +69,8 @@ func acquire(ctx context.Context, keys Keyspace, key string, ttl, wait time.Dura
 		return nil, err
 	}
 	l.token = response.Version
-	if l.untilRenewal() < 0 { // the wait has used up time that the holder counts on
+	// The wait uses up time that the holder counts on, and so do the retries of a renewal.
+	for time.Until(l.validUntil) < ttl/2 {
 		if l.validUntil, err = l.renew(ctx); err != nil {
 			if failed, ok := errors.AsType[*Error](err); ok && !isNotOurs(err) {
 				failed.Kind = ErrIndeterminate // the key stays until its time to live ends

@@ -53,6 +53,22 @@ func TestALock(t *testing.T) {
 		second := Must(f.store.Lock(ctx, "lock", lockTTL))
 		same(t, []bool{first.Held(), second.Held(), second.Token() > first.Token()}, "[false true true]")
 	})
+	onFake(t, "is called taken when the deadline ends the wait", func(t *testing.T, ctx context.Context, f *fake) {
+		Must(f.store.Lock(ctx, "lock", lockTTL))
+		ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
+		defer cancel()
+		is(t, errorOf(f.store.Lock(ctx, "lock", lockTTL)), ErrRefused, ConditionFailed, context.DeadlineExceeded)
+		same(t, f.client.nodes.current.Load().address, "a:1")
+	})
+	onFake(t, "is held after a first renewal longer than its time to live", func(t *testing.T, ctx context.Context, f *fake) {
+		mute := func(ctx context.Context, apply func() error) error {
+			apply()
+			return hangs(ctx, nil)
+		}
+		f.plan("AcquireLease", hangs)
+		f.plan("RenewLease", mute, mute, mute, mute)
+		same(t, Must(f.store.Lock(ctx, "lock", lockTTL)).Held(), true)
+	})
 	onFake(t, "is held after a wait longer than its time to live", func(t *testing.T, ctx context.Context, f *fake) {
 		f.plan("AcquireLease", hangs, hangs)
 		same(t, Must(f.store.Lock(ctx, "lock", lockTTL)).Held(), true)

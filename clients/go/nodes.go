@@ -20,23 +20,24 @@ type node struct {
 	address    string
 	connection *grpc.ClientConn
 	kv         api.KvClient
+	opened     time.Time
 	askAt      atomic.Int64 // when to ask it for the other nodes, in Unix milliseconds
 }
 
 // nodes chooses whom to call. Any node answers any request, so it stays with one until that fails.
 type nodes struct {
+	life      context.Context // the client's
 	endpoints []string
 	connectTo map[string]string
 	options   []grpc.DialOption
 	current   atomic.Pointer[node]
 	reached   atomic.Bool // whether any node has ever been there
 
-	mutex  sync.Mutex
-	all    []*node
-	closed bool
+	mutex sync.Mutex
+	all   []*node
 }
 
-func newNodes(config Config, options []grpc.DialOption) (*nodes, error) {
+func newNodes(life context.Context, config Config, options []grpc.DialOption) (*nodes, error) {
 	endpoints, err := config.addresses()
 	if err != nil {
 		return nil, err
@@ -45,7 +46,7 @@ func newNodes(config Config, options []grpc.DialOption) (*nodes, error) {
 	if err != nil {
 		return nil, err
 	}
-	n := &nodes{endpoints: endpoints, connectTo: config.ConnectTo, options: append(slices.Concat(options, credentials),
+	n := &nodes{life: life, endpoints: endpoints, connectTo: config.ConnectTo, options: append(slices.Concat(options, credentials),
 		grpc.WithDisableRetry(),
 		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(16<<20)),
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 10 * time.Second, Timeout: 3 * time.Second}),
@@ -75,8 +76,13 @@ func (n *nodes) discover(ctx context.Context, from *node) {
 	}
 	n.reached.Store(true)
 	addresses := append(slices.Clone(n.endpoints), from.address)
+	// On our side of a tunnel the members' addresses can lead to another cluster, even of the same name.
+	direct := n.connectTo[from.address] == "" &&
+		slices.ContainsFunc(cluster.Nodes, func(member *api.ClusterMapResponse_Node) bool { return member.Address == from.address })
 	for _, member := range cluster.Nodes {
-		addresses = append(addresses, member.Address)
+		if direct || n.connectTo[member.Address] != "" {
+			addresses = append(addresses, member.Address)
+		}
 	}
 	if n.keep(addresses) == nil {
 		from.askAt.Store(now.Add(time.Minute).UnixMilli())
@@ -94,25 +100,40 @@ func (n *nodes) keep(addresses []string) error {
 		return gone
 	})
 	for _, address := range addresses {
-		if n.closed || slices.ContainsFunc(n.all, func(known *node) bool { return known.address == address }) {
+		if n.life.Err() != nil || slices.ContainsFunc(n.all, func(known *node) bool { return known.address == address }) {
 			continue
 		}
-		// With passthrough each new connection looks the name up, and so finds a pod that has moved.
-		target := "passthrough:///" + cmp.Or(n.connectTo[address], address)
-		connection, err := grpc.NewClient(target, append(slices.Clone(n.options), grpc.WithAuthority(address))...)
+		added, err := n.open(address)
 		if err != nil {
 			return err
 		}
-		n.all = append(n.all, &node{address: address, connection: connection, kv: api.NewKvClient(connection)})
+		n.all = append(n.all, added)
 	}
 	return nil
 }
 
-// leave turns to the next node. It prefers a connected one, because from outside of Kubernetes the
-// members' own addresses lead nowhere, and trying them in turn would use up the deadline.
+func (n *nodes) open(address string) (*node, error) {
+	// With passthrough each new connection looks the name up, and so finds a pod that has moved.
+	target := "passthrough:///" + cmp.Or(n.connectTo[address], address)
+	connection, err := grpc.NewClient(target, append(slices.Clone(n.options), grpc.WithAuthority(address))...)
+	return &node{address: address, connection: connection, kv: api.NewKvClient(connection), opened: time.Now()}, err
+}
+
+// leave turns to the next node. It prefers a connected one, because trying those that are down in
+// turn would use up the deadline.
 func (n *nodes) leave(failed *node) {
 	n.mutex.Lock()
 	defer n.mutex.Unlock()
+	// A single address can be a load balancer, where only a new connection leads to another node.
+	if n.life.Err() == nil && len(n.all) == 1 && n.all[0] == failed && time.Since(failed.opened) >= usualPatience {
+		if fresh, err := n.open(failed.address); err == nil {
+			n.all[0] = fresh
+			go func() {
+				sleep(n.life, 3*usualPatience) // other attempts may still get their answers
+				failed.connection.Close()
+			}()
+		}
+	}
 	after := slices.Index(n.all, failed) + 1
 	order := slices.Concat(n.all[after:], n.all[:after])
 	for _, each := range order {
@@ -132,7 +153,6 @@ func (n *nodes) areWrong(absent map[string]bool) bool {
 func (n *nodes) close() {
 	n.mutex.Lock()
 	defer n.mutex.Unlock()
-	n.closed = true
 	for _, each := range n.all {
 		each.connection.Close()
 	}

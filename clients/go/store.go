@@ -104,7 +104,7 @@ func (s Store[V]) update(ctx context.Context, key string, initial *string, chang
 	if _, err := termsOf(options); err != nil {
 		return none, err
 	}
-	ctx, cancel := s.keys.client.withDeadline(ctx)
+	ctx, cancel := withDeadline(ctx, s.keys.client.timeout)
 	defer cancel()
 	for pauses := (pauses{}); ; sleep(ctx, pauses.next(0)) {
 		old, found, err := s.Entry(ctx, key)

@@ -7,6 +7,8 @@ import (
 	"reflect"
 	"testing"
 	"time"
+
+	"ringhold.io/ringhold/internal/api"
 )
 
 func exclaim(old string) string { return old + "!" }
@@ -89,5 +91,26 @@ func TestSQL(t *testing.T) {
 	onFake(t, "does not call half a statement refused", func(t *testing.T, ctx context.Context, f *fake) {
 		f.plan("Sql", passes, refuses("PERMISSION_DENIED"))
 		is(t, errorOf(f.client.SQL(ctx, "DELETE")), ErrIndeterminate, PartiallyApplied)
+	})
+}
+
+func TestTheNodeIsTold(t *testing.T) {
+	onFake(t, "whether a fence attaches", func(t *testing.T, ctx context.Context, f *fake) {
+		token := Must(f.store.Put(ctx, "lock", "holder"))
+		for _, attach := range []bool{false, true} {
+			Must(f.store.Put(ctx, "k", "v", Fence{Key: "p/lock", Token: token, Attach: attach}))
+			same(t, f.last.(*api.PutRequest).Condition.Fence.Attach, attach)
+		}
+	})
+	onFake(t, "to replace siblings", func(t *testing.T, ctx context.Context, f *fake) {
+		is(t, f.store.Available().Replace(ctx, "k", "v"), nil)
+		same(t, f.last, &api.UpdateRequest{Keyspace: "default", Key: []byte("p/k"), Change: &api.UpdateRequest_Put{Put: []byte("v")}, Replace: true})
+	})
+	onFake(t, "the quorums", func(t *testing.T, ctx context.Context, f *fake) {
+		store := f.store.Available().WithQuorums(1, 3)
+		Must(store.Get(ctx, "k"))
+		same(t, f.last.(*api.GetSiblingsRequest).R, 1)
+		is(t, store.Put(ctx, "k", "v", ""), nil)
+		same(t, f.last.(*api.UpdateRequest).W, 3)
 	})
 }

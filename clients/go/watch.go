@@ -35,7 +35,7 @@ func (s Store[V]) Watch(ctx context.Context) (*Watch[V], error) { return s.Watch
 // WatchFrom continues at the [Watch.Position] of an earlier watch. An empty one means now.
 func (s Store[V]) WatchFrom(ctx context.Context, position string) (*Watch[V], error) {
 	w := &Watch[V]{store: s, after: position}
-	w.responses = stream[api.WatchResponse]{client: s.keys.client, life: ctx, open: w.open}
+	w.responses = stream[api.WatchResponse]{client: s.keys.client, life: ctx, grace: longPatience, open: w.open}
 	if err := w.receive(); err != nil {
 		return nil, err
 	}
@@ -43,10 +43,16 @@ func (s Store[V]) WatchFrom(ctx context.Context, position string) (*Watch[V], er
 }
 
 // Next waits for a change. After [ErrUnavailable] it can be called again, and misses nothing.
-// After [HistoryGone] you need a new watch.
+// After [HistoryGone] you need a new watch. Once the context has ended or the client is closed,
+// it is refused with the reason CLOSED.
 func (w *Watch[V]) Next() (change Change[V], err error) {
 	for len(w.pending) == 0 {
 		if err := w.receive(); err != nil {
+			if cause := w.responses.life.Err(); cause != nil {
+				err = refusal("CLOSED", "the watch has ended with its context; begin a new one: %w", cause)
+			} else if w.responses.client.life.Err() != nil {
+				err = refusal("CLOSED", "the client is closed; connect a new one")
+			}
 			return change, err
 		}
 	}

@@ -54,3 +54,23 @@ func TestAWatchResumes(t *testing.T) {
 		is(t, last, ErrRefused, HistoryGone)
 	})
 }
+
+func TestAWatch(t *testing.T) {
+	onFake(t, "that has ended does not invite another try", func(t *testing.T, ctx context.Context, f *fake) {
+		short, cancel := context.WithCancel(ctx)
+		canceled, closed := Must(f.store.Watch(short)), Must(f.store.Watch(ctx))
+		time.AfterFunc(time.Minute, cancel)
+		for range 2 {
+			is(t, errorOf(canceled.Next()), ErrRefused, Reason("CLOSED"), context.Canceled)
+		}
+		f.client.Close()
+		is(t, errorOf(closed.Next()), ErrRefused, Reason("CLOSED"))
+	})
+	onFake(t, "may be idle for longer than the timeout", func(t *testing.T, ctx context.Context, f *fake) {
+		f.connect(t, Config{Endpoints: []string{"a:1"}, Timeout: 200 * time.Millisecond})
+		watch := Must(f.store.Watch(ctx))
+		is(t, errorOf(f.store.WatchFrom(ctx, watch.Position())), nil)
+		defer time.AfterFunc(time.Minute, func() { f.store.Put(ctx, "k", "v") }).Stop()
+		is(t, errorOf(watch.Next()), nil)
+	})
+}
