@@ -30,7 +30,12 @@ public class ProcessLiveness implements HealthCheck {
   }
 
   private static boolean isWell(@Nullable ServingNode node) {
-    return ManagementFactory.getThreadMXBean().findDeadlockedThreads() == null
+    return areNone(ManagementFactory.getThreadMXBean().findDeadlockedThreads())
         && (node == null || node.raft().isAlive());
+  }
+
+  /// A JVM says "none" with null, a native image with an empty array.
+  static boolean areNone(long @Nullable [] threads) {
+    return threads == null || threads.length == 0;
   }
 }
