@@ -217,4 +217,27 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- For tools/native. -->
+    <profile>
+      <id>native-sources</id>
+      <properties>
+        <quarkus.native.enabled>true</quarkus.native.enabled>
+        <quarkus.native.sources-only>true</quarkus.native.sources-only>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>io.quarkus</groupId>
+            <artifactId>quarkus-maven-plugin</artifactId>
+            <configuration>
+              <!-- Quarkus would replace target/quarkus-app, from which nodes may be running. -->
+              <buildDir>${project.build.directory}/native</buildDir>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

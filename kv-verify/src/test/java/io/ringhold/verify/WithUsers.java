@@ -106,7 +106,7 @@ abstract class WithUsers {
     start(clusters, clusters.prepare(nodes, 2), timeouts);
   }
 
-  private ProcessCluster start(Clusters owner, ProcessCluster prepared, Timeouts timeouts)
+  ProcessCluster start(Clusters owner, ProcessCluster prepared, Timeouts timeouts)
       throws Exception {
     makeCertificates(owner);
     cluster = timeouts.on(prepared);
