@@ -1,7 +1,7 @@
 # Bare `make` prints the menu. Every target finds a JDK 25 or newer and Maven by itself, or fetches them, or says how to get them.
 MVN := tools/mvn -T 2
 .DEFAULT_GOAL := menu
-.PHONY: menu run test test-nodes test-rules test-processes soak quick verify check check-docs fmt bench bench-storage image manifests alerts crds e2e dist install test-dist sbom fuzz interfaces clients
+.PHONY: menu run test test-nodes test-rules test-processes soak quick verify check check-docs fmt bench bench-storage image manifests alerts crds e2e dist install test-dist sbom fuzz interfaces clients native native-sources
 
 menu:
 	@echo "make run     3 nodes on this machine in the foreground, data in data/local, with commands to try"
@@ -23,6 +23,7 @@ menu:
 	@echo "make crds    write the definitions in crds/ anew from their classes, and their reference in docs/resources.md"
 	@echo "make image   container images of the server and the operator, with docker, podman or buildah"
 	@echo "make manifests  copy the CRD, the operator's rights and the alerts to where charts and kustomize need them"
+	@echo "make native  the server as a native binary; needs Mandrel or GraalVM 25. make native-sources only prepares their input"
 	@echo "make sbom    the libraries that Ringhold contains, as CycloneDX, in target/bom.json"
 	@echo "make alerts  check the alert rules and run their tests; needs promtool"
 	@echo "make bench   ops/s, latency, CPU and failover of a 3-node cluster, beside etcd when it is installed"
