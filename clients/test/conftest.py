@@ -1,10 +1,13 @@
 import shutil
 from collections.abc import Iterator
+from concurrent.futures import Future, ThreadPoolExecutor
 
 import pytest
 
 from cluster import Cluster
 from drivers import CLIENTS, build
+from linters import LINTERS
+from processes import run
 
 
 @pytest.fixture(scope="module", params=CLIENTS)
@@ -20,6 +23,19 @@ def chosen(request: pytest.FixtureRequest) -> list[str]:
     for client in clients:
         build(client)
     return clients
+
+
+@pytest.fixture(scope="session", autouse=True)
+def findings(request: pytest.FixtureRequest) -> Iterator[dict[str, Future[str]]]:
+    """The linters begin at once, and use the time in which the other tests wait."""
+    tests = {item.name for item in request.session.items}
+    pool = ThreadPoolExecutor(1)
+    yield {
+        name: pool.submit(run, "nice", *command, cwd=directory)
+        for name, (directory, command) in LINTERS.items()
+        if f"test_linter[{name}]" in tests
+    }
+    pool.shutdown(cancel_futures=True)
 
 
 @pytest.fixture(scope="session")

@@ -1,19 +1,19 @@
 """Linters, the clients' own tests, and the text of the examples."""
 
 import sys
+from concurrent.futures import Future
 
 import pytest
 
 from cluster import KV
+from linters import LINTERS
 from processes import ROOT, run
 from session_store import LANGUAGES, page, source
 
 
-@pytest.mark.parametrize("directory", ["clients/python", "clients/test", "examples/python"])
-@pytest.mark.parametrize("linter", ["ruff check", "ruff format --check", "mypy --strict"])
-def test_python_linter(linter: str, directory: str) -> None:
-    cache = ROOT / "target/clients-linters"
-    run(sys.executable, "-m", *linter.split(), "--cache-dir", cache, ".", cwd=ROOT / directory)
+@pytest.mark.parametrize("linter", LINTERS)
+def test_linter(linter: str, findings: dict[str, Future[str]]) -> None:
+    assert findings[linter].result() == ""
 
 
 def test_python_rules() -> None:
@@ -21,9 +21,7 @@ def test_python_rules() -> None:
 
 
 @pytest.mark.parametrize("directory", ["clients/go", "examples/go"])
-def test_go_format_vet_and_rules(directory: str) -> None:
-    assert run("gofmt", "-d", directory) == ""
-    run("go", "vet", "./...", cwd=ROOT / directory)
+def test_go_rules(directory: str) -> None:
     run("go", "test", "-vet=off", "./...", cwd=ROOT / directory)
 
 
