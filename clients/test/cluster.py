@@ -52,6 +52,7 @@ class Cluster:
     def __init__(self, directory: Path) -> None:
         self.data = directory / "data"
         self.port = free_base_port()
+        self.alive = list(NODES)
         self.addresses = [f"127.0.0.1:{self.port + node}" for node in NODES]
         self.kv = Kv(XDG_STATE_HOME=directory, RINGHOLD_ENDPOINTS=self.endpoints(), RINGHOLD_SHARDS=3)
 
@@ -74,7 +75,7 @@ class Cluster:
 
     def number(self, key: str) -> int:
         """Reads a counter without any of the clients."""
-        with closing(HTTPConnection("127.0.0.1", self.port + 200)) as connection:
+        with closing(HTTPConnection("127.0.0.1", self.port + 200 + self.alive[0])) as connection:
             connection.request("GET", f"/api/v1/kv/{key}")
             response = connection.getresponse()
             return 0 if response.status == 404 else int(response.read())
@@ -82,3 +83,4 @@ class Cluster:
     def kill(self, node: int) -> None:
         """Without `kv`, in whose starting time the programs under test could finish."""
         os.kill(json.loads((self.data / "cluster.json").read_text())["nodes"][node]["pid"], signal.SIGKILL)
+        self.alive.remove(node)

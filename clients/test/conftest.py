@@ -10,6 +10,12 @@ from linters import LINTERS
 from processes import run
 
 
+@pytest.hookimpl(trylast=True)
+def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
+    """The killed node stays dead, or a client could pass by waiting for it."""
+    items.sort(key=lambda item: item.path.name == "test_killed_leader.py")
+
+
 @pytest.fixture(scope="module", params=CLIENTS)
 def client(request: pytest.FixtureRequest) -> str:
     return str(request.param)

@@ -37,6 +37,9 @@ class Proxy(grpc.GenericRpcHandler):
 
     def forward(self, path: str, request: bytes, context: grpc.ServicerContext) -> Iterator[bytes]:
         method = path.rpartition("/")[2]
+        if method == "Pipeline":
+            # As an older node does. Each request then comes under the name of its own method.
+            context.abort(grpc.StatusCode.UNIMPLEMENTED, "the proxy takes no pipelines")
         if self.lost and method in self.methods:
             if self.then_refuse:
                 context.abort(grpc.StatusCode.PERMISSION_DENIED, "the proxy refuses")

@@ -91,7 +91,6 @@ def outcome(cluster: Cluster, chosen: list[str], stores: dict[str, SessionStore]
             killed.set()
             # Only a lock that was renewed after the kill outlasts this.
             time.sleep(LOCK_SECONDS)
-        cluster.local(f"start {leader}")
         yield Outcome(drivers, sums, visits_at_kill)
 
 

@@ -2,13 +2,17 @@
 
 from collections.abc import Iterator
 from concurrent.futures import Future, ThreadPoolExecutor
+from contextlib import ExitStack
 from pathlib import Path
 
 import pytest
 
-from drivers import connect
+from drivers import Driver, connect
 from processes import until
 from secured import SecuredNode
+
+# First of all, because a client may keep its old token for some seconds.
+pytestmark = pytest.mark.usefixtures("renewed")
 
 # Streams need the login too.
 EVERY_KIND_OF_CALL = ("watch -> ok", "put a 1 -> $version", "next -> put a 1", "scan -> [a=1]")
@@ -22,9 +26,9 @@ def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[SecuredNode]:
         yield node
 
 
-@pytest.fixture(scope="module", autouse=True)
+@pytest.fixture(scope="module")
 def distrustful(node: SecuredNode, chosen: list[str]) -> Iterator[Answers]:
-    """Clients may try until their deadline, so these calls run beside the other tests."""
+    """Clients may try until their deadline, so these calls run side by side."""
     flaws = {
         "authority": (node.address, node.directory / "other-ca.crt"),
         "name": (f"localhost:{node.port}", node.authority),
@@ -38,22 +42,18 @@ def distrustful(node: SecuredNode, chosen: list[str]) -> Iterator[Answers]:
         yield {(client, flaw): pool.submit(put, client, *flaws[flaw]) for client in chosen for flaw in flaws}
 
 
-@pytest.fixture(scope="module", autouse=True)
-def renewed(node: SecuredNode, chosen: list[str]) -> Iterator[dict[str, Future[None]]]:
-    """Clients may keep a token for some seconds, so this too runs beside the other tests."""
-    reader, writer = node.token("bob"), node.token("ada")
-
-    def renew(client: str) -> None:
-        file = node.directory / f"{client}.token"
-        file.write_text(f"{reader}\n")
-        with connect(client, node.address, cacert=node.authority, token_file=file) as driver:
-            driver.check("get a -> none", "delete a -> error refused PERMISSION_DENIED")
-            file.write_text(writer)
-            until(lambda: driver.ask("delete a") == "false", "the client sends the new token")
-            driver.check(*EVERY_KIND_OF_CALL)
-
-    with ThreadPoolExecutor(len(chosen)) as pool:
-        yield {client: pool.submit(renew, client) for client in chosen}
+@pytest.fixture(scope="module")
+def renewed(node: SecuredNode, chosen: list[str]) -> Iterator[dict[str, Driver]]:
+    """Drivers whose token has changed from that of a reader to that of a writer."""
+    file = node.directory / "token"
+    file.write_text(f"{node.token('bob')}\n")
+    drivers = {}
+    with ExitStack() as stack:
+        for client in chosen:
+            drivers[client] = stack.enter_context(connect(client, node.address, cacert=node.authority, token_file=file))
+            drivers[client].check("get a -> none", "delete a -> error refused PERMISSION_DENIED")
+        file.write_text(node.token("ada"))
+        yield drivers
 
 
 def test_certificate(client: str, node: SecuredNode) -> None:
@@ -79,8 +79,10 @@ def test_wrong_password(client: str, node: SecuredNode) -> None:
         driver.check(*(f"{call} -> error refused UNAUTHENTICATED" for call in ("put a 1", "scan", "watch")))
 
 
-def test_token_file_is_read_again(client: str, renewed: dict[str, Future[None]]) -> None:
-    renewed[client].result()
+@pytest.mark.usefixtures("distrustful")  # to wait for both at once
+def test_token_file_is_read_again(client: str, renewed: dict[str, Driver]) -> None:
+    until(lambda: renewed[client].ask("delete a") == "false", "the client sends the new token")
+    renewed[client].check(*EVERY_KIND_OF_CALL)
 
 
 @pytest.mark.parametrize("flaw", ["authority", "name"])
