@@ -105,6 +105,12 @@ dist install sbom:
 test-dist:
 	@tools/release/test
 
+native:
+	@tools/native
+
+native-sources:
+	@tools/native --sources
+
 crds:
 	@$(MVN) -q -pl kv-operator -am test -Dtest=CrdTest -Dsurefire.failIfNoSpecifiedTests=false -Dringhold.rewrite=true
 	@tools/manifests
