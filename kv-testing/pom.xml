@@ -52,6 +52,10 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <!-- It needs a container engine, so it runs only when ITS names it. -->
+          <excludes>
+            <exclude>RingholdContainerIT</exclude>
+          </excludes>
           <environmentVariables>
             <KV>${project.basedir}/../kv</KV>
           </environmentVariables>

@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 ///   this JVM is killed, as the stop button of an IDE does
 record LocalNode(Process shell, Path directory, String endpoint) implements AutoCloseable {
   private static final String STARTED = "started";
+  private static final String SETSID = "/usr/bin/setsid";
   private static final String SCRIPT =
       """
       kv=${KV:-kv} directory=$1 port=$2
@@ -36,6 +37,10 @@ record LocalNode(Process shell, Path directory, String endpoint) implements Auto
     var builder =
         new ProcessBuilder(
             "/bin/sh", "-c", SCRIPT, "sh", directory.toString(), Integer.toString(port));
+    // Whoever kills the process group of the tests must not kill the shell too. macOS lacks it.
+    if (Files.isExecutable(Path.of(SETSID))) {
+      builder.command().add(0, SETSID);
+    }
     Map<String, String> variables = builder.environment();
     variables.putAll(environment);
     // These are meant for the application under test, but the node would read them too.

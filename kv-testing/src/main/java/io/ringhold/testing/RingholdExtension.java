@@ -18,7 +18,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 /// @RegisterExtension static final RingholdExtension NODE = new RingholdExtension();
 /// ```
 ///
-/// In a static field, the tests of a class share one node. In an instance field, each has its own.
+/// In a static field, the tests of a class share one node. In an instance field, each has its own,
+/// unless the class has `@TestInstance(PER_CLASS)`.
 public final class RingholdExtension
     implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
   // Classes and tests that have begun and not ended. They nest, and may run side by side.

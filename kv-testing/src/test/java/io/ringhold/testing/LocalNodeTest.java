@@ -42,6 +42,14 @@ class LocalNodeTest {
   }
 
   @Test
+  void theShellThatCleansUpLeadsItsOwnProcessGroup() throws IOException {
+    try (var node = LocalNode.start(Map.of("KV", kv("")), directory)) {
+      String pid = Long.toString(node.shell().pid());
+      assertThat(Files.readString(Path.of("/proc", pid, "stat")).split(" ", -1)[4]).isEqualTo(pid);
+    }
+  }
+
+  @Test
   void aMissingKvIsNamed() {
     assertThatThrownBy(() -> LocalNode.start(Map.of("KV", directory + "/absent"), directory))
         .hasMessageContainingAll("absent", "PATH", "variable KV");
