@@ -13,6 +13,13 @@ fail() {
 
 commit() { cat "$root/lib/commit"; }
 
+server_classpath() {
+  local jars jar classpath=''
+  read -r _ jars <"$server/classpath.args"
+  for jar in ${jars//:/ }; do classpath+=:$server/$jar; done
+  echo "${classpath#:}"
+}
+
 # Sets JAVA_HOME to the first of these that is new enough. Starts no JVM.
 choose_java() {
   local home
