@@ -2,8 +2,10 @@
 
 import asyncio
 import threading
+from collections.abc import Awaitable
 
 import pytest
+from clock import Clock
 from fake_node import LOST, FakeCluster, Fault
 
 from ringhold import Unavailable, aio
@@ -62,3 +64,54 @@ def test_a_cancelled_holder_releases_its_lock(cluster: FakeCluster) -> None:
     with pytest.raises(asyncio.CancelledError):
         asyncio.run(hold())
     assert [change.HasField("value") for change in cluster.history] == [True, False]
+
+
+@pytest.fixture
+def task_clock(monkeypatch: pytest.MonkeyPatch) -> Clock:
+    clock = Clock()
+    monkeypatch.setattr("ringhold._runtime.Tasks.now", clock.now)
+    return clock
+
+
+async def give_up(call: Awaitable[object], method: str, cluster: FakeCluster, clock: Clock) -> None:
+    """Cancels the call after the node has been silent on `method` for 2 s."""
+    task, thaw = asyncio.ensure_future(call), threading.Event()
+
+    def freeze() -> None:
+        clock.pass_time(2)
+        task.get_loop().call_soon_threadsafe(task.cancel)
+        thaw.wait(10)
+
+    cluster.script[method] = [freeze]
+    with pytest.raises(asyncio.CancelledError):
+        await task
+    thaw.set()
+
+
+def test_a_cancelled_first_renewal_releases_the_lock(cluster: FakeCluster, task_clock: Clock) -> None:
+    async def take() -> None:
+        async with aio.connect(cluster.start()) as client:
+            lock = client.keyspace("default").strings().lock("lock", ttl=4)
+            await give_up(lock.__aenter__(), "RenewLease", cluster, task_clock)
+
+    cluster.script["AcquireLease"] = [lambda: task_clock.pass_time(5)]
+    asyncio.run(take())
+    assert not cluster.entries
+
+
+@pytest.mark.parametrize("method", ["Get", "Watch"])
+@pytest.mark.parametrize("frozen", [True, False])
+def test_impatient_callers_leave_only_a_frozen_node(
+    cluster: FakeCluster, task_clock: Clock, method: str, frozen: bool
+) -> None:
+    async def ask() -> None:
+        async with aio.connect(cluster.start()) as client:
+            store = client.keyspace("default").strings()
+            async with store.watch(position="0") as changes:
+                for _ in range(4):
+                    await give_up(store.get("k") if method == "Get" else anext(changes), method, cluster, task_clock)
+                    if not frozen:
+                        await store.get("k")
+
+    asyncio.run(ask())
+    assert len(cluster.requests["ClusterMap"]) == (2 if frozen else 1)

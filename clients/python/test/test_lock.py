@@ -4,7 +4,7 @@ import pytest
 from clock import Clock
 from fake_node import NO_LEADER, FakeCluster, Fault
 
-from ringhold import ConditionFailed, Fenced, Store
+from ringhold import ConditionFailed, Error, Fenced, Indeterminate, Store, Unavailable
 from ringhold._runtime import finish
 
 
@@ -48,3 +48,26 @@ def test_an_exception_releases_it(store: Store[str]) -> None:
         assert store.get("lock") == "me"
         store.lock("lock", wait=0).__enter__()
     assert store.get("lock") is None
+
+
+def test_a_slow_first_renewal_is_repeated(cluster: FakeCluster, clock: Clock, store: Store[str]) -> None:
+    cluster.script.update(AcquireLease=[lambda: clock.pass_time(5)], RenewLease=[lambda: clock.pass_time(5)])
+    with store.lock("lock", ttl=4) as lock:
+        assert lock.held
+
+
+def test_slow_first_renewals_end_at_the_timeout(cluster: FakeCluster, clock: Clock, store: Store[str]) -> None:
+    cluster.script.update(AcquireLease=[lambda: clock.pass_time(5)], RenewLease=[lambda: clock.pass_time(5)] * 9)
+    with pytest.raises(Unavailable, match="TIMEOUT"):
+        store.lock("lock", ttl=4).__enter__()
+    assert not cluster.entries
+
+
+@pytest.mark.parametrize(("release", "kind"), [([], Unavailable), ([Fault("DISK_FULL")], Indeterminate)])
+def test_a_failed_first_renewal_frees_the_lock_or_says_so(
+    cluster: FakeCluster, clock: Clock, store: Store[str], release: list[Fault], kind: type[Error]
+) -> None:
+    cluster.script.update(AcquireLease=[lambda: clock.pass_time(5)], RenewLease=[Fault("DISK_FULL")], Delete=[*release])
+    with pytest.raises(kind):
+        store.lock("lock", ttl=4).__enter__()
+    assert bool(cluster.entries) == (kind is Indeterminate)

@@ -1,6 +1,7 @@
 import pickle
 from concurrent.futures import ThreadPoolExecutor
 
+import grpc
 import pytest
 from fake_node import LOST, NO_LEADER, FakeCluster, Fault
 
@@ -33,6 +34,7 @@ def test_threads_share_a_client_while_connections_break(cluster: FakeCluster) ->
         ([LOST, Fault("PERMISSION_DENIED")], Indeterminate, "PERMISSION_DENIED"),
         ([LOST, Fault("CONDITION_FAILED")], ConditionFailed, "CONDITION_FAILED"),
         ([LOST, Fault("SESSION_EXPIRED")], Indeterminate, "SESSION_EXPIRED"),
+        ([Fault(code=grpc.StatusCode.RESOURCE_EXHAUSTED), Fault("DISK_FULL")], Indeterminate, "SERVER_FAILED"),
         ([Fault("DISK_FULL")], Unavailable, "DISK_FULL"),
         ([LOST, NO_LEADER, Fault("DISK_FULL")], Indeterminate, "CONNECTION_LOST"),
     ],
@@ -65,15 +67,16 @@ def test_a_forgotten_client_begins_again(cluster: FakeCluster, store: Store[str]
 def test_an_open_request_is_neither_acknowledged_nor_left_behind() -> None:
     ids = RequestIds()
     first = ids.open()
-    assert first
     for _ in range(WINDOW - 1):
         later = ids.open()
-        assert later and later.acknowledged_below == 1
+        assert later.acknowledged_below == 1
         ids.close(later)
-    assert ids.open() is None
+    beyond = ids.open()
+    assert beyond.client_id != first.client_id
     ids.close(first)
-    last = ids.open()
-    assert last and last.acknowledged_below == WINDOW + 1
+    assert ids.open().acknowledged_below == beyond.request_id
+    ids.close(beyond)
+    assert ids.open().acknowledged_below == beyond.request_id + 1
 
 
 def test_the_next_node_takes_over(cluster: FakeCluster, client: Client, store: Store[str]) -> None:
@@ -124,10 +127,27 @@ def test_update_stops_after_a_put_in_doubt(cluster: FakeCluster, store: Store[st
     assert store.get("k") == "!"
 
 
-def test_a_closed_or_forked_client_sends_nothing(client: Client, store: Store[str]) -> None:
-    with pytest.MonkeyPatch.context() as patch, pytest.raises(RuntimeError, match="fork"):
-        patch.setattr("os.getpid", lambda: 0)
-        store.put("k", "v")
+def test_a_closed_client_sends_nothing(client: Client, store: Store[str]) -> None:
     client.close()
     with pytest.raises(Unavailable, match="CLOSED"):
         store.put("k", "v")
+
+
+def test_an_oversized_request_is_not_sent(cluster: FakeCluster, store: Store[str]) -> None:
+    with pytest.raises(Refused, match="LIMIT_EXCEEDED"):
+        store.put("k", "v" * (8 << 20))
+    assert not cluster.requests
+
+
+def test_a_forked_child_has_no_lock_and_takes_no_mutex(cluster: FakeCluster, client: Client, store: Store[str]) -> None:
+    with pytest.MonkeyPatch.context() as patch, client, store.watch() as changes, store.lock("lock") as lock:
+        patch.setattr("os.getpid", lambda: 0)
+        # Whoever takes one of these fails, where a real child could hang.
+        patch.setattr(client._core._calls.ids, "_guard", None)
+        patch.setattr(client._core._calls.nodes, "_guard", None)
+        patch.setattr(lock._core._ended, "_cond", None)
+        assert not lock.held
+        for call in (lambda: store.put("k", "v"), lambda: store.get("k"), changes.__next__, changes.__next__):
+            with pytest.raises(RuntimeError, match="fork"):
+                call()
+    assert list(cluster.entries) == [b"lock"]

@@ -49,3 +49,10 @@ def test_wrong_settings_fail_at_once(monkeypatch: pytest.MonkeyPatch, variables:
     set_variables(monkeypatch, **variables)
     with pytest.raises(ValueError, match=cause):
         ringhold.connect()
+
+
+@pytest.mark.parametrize("password", ["secret", "secret,secret", "secret secret"])
+def test_a_password_in_an_endpoint_is_not_repeated(password: str) -> None:
+    with pytest.raises(ValueError) as raised:
+        settings(f"grpcs://ada:{password}@db:7400", None, None)
+    assert "secret" not in str(raised.value)

@@ -1,7 +1,7 @@
 import pytest
 from fake_node import FakeCluster, Fault
 
-from ringhold import Refused, Store, Unavailable
+from ringhold import Client, Refused, Store, Unavailable
 from ringhold.v1 import kv_pb2 as wire
 
 
@@ -48,3 +48,10 @@ def test_a_silent_node_is_left(cluster: FakeCluster, store: Store[str], monkeypa
         cluster.script["Watch"] = [changes.stop]
         assert list(changes) == []
     assert cluster.requests["Watch"][1].position == "0"
+
+
+def test_the_watch_of_a_closed_client_invites_no_retry(client: Client, store: Store[str]) -> None:
+    with store.watch() as changes:
+        client.close()
+        with pytest.raises(Refused, match="CLOSED"):
+            next(changes)

@@ -9,7 +9,7 @@ from .v1 import kv_pb2 as wire
 
 
 class Available(Generic[V]):
-    """A write returns what the key then holds. It is not retried once a node may have begun it."""
+    """A write is not retried once a node may have begun it."""
 
     def __init__(self, calls: Calls, view: View[V], r: int, w: int) -> None:
         self._calls = calls
@@ -20,35 +20,34 @@ class Available(Generic[V]):
     async def get(self, key: str) -> Siblings[V]:
         """The concurrent values, the elements of a set, or the count of a counter."""
         request = wire.GetSiblingsRequest(keyspace=self._view.keyspace, key=self._view.key(key), r=self._r)
-        return self._siblings(await self._calls.read("GetSiblings", request, wire.Siblings))
+        answer = await self._calls.read("GetSiblings", request, wire.Siblings)
+        return Siblings([self._view.decode(key, value) for value in answer.values], answer.context)
 
-    async def put(self, key: str, value: V, *, context: str = "") -> Siblings[V]:
+    async def put(self, key: str, value: V, *, context: str = "") -> None:
         """Without a context the value becomes a sibling of those that are there."""
-        return await self._update(key, wire.UpdateRequest(put=self._view.codec.encode(value), context=context))
+        await self._update(key, wire.UpdateRequest(put=self._view.encode(key, value), context=context))
 
-    async def replace(self, key: str, value: V) -> Siblings[V]:
+    async def replace(self, key: str, value: V) -> None:
         """Supersedes all values that the node finds."""
-        return await self._update(key, wire.UpdateRequest(put=self._view.codec.encode(value), replace=True))
+        await self._update(key, wire.UpdateRequest(put=self._view.encode(key, value), replace=True))
 
-    async def delete(self, key: str, *, context: str = "") -> Siblings[V]:
+    async def delete(self, key: str, *, context: str = "") -> None:
         """Without a context it deletes all values that the node finds."""
-        return await self._update(key, wire.UpdateRequest(delete=True, context=context))
+        await self._update(key, wire.UpdateRequest(delete=True, context=context))
 
-    async def increment(self, key: str, by: int = 1) -> Siblings[V]:
+    async def increment(self, key: str, by: int = 1) -> None:
         """For the policy COUNTER."""
-        return await self._update(key, wire.UpdateRequest(increment=by))
+        await self._update(key, wire.UpdateRequest(increment=by))
 
-    async def add(self, key: str, element: V) -> Siblings[V]:
+    async def add(self, key: str, element: V) -> None:
         """For the policy ADD_WINS_SET."""
-        return await self._update(key, wire.UpdateRequest(add=self._view.codec.encode(element)))
+        await self._update(key, wire.UpdateRequest(add=self._view.encode(key, element)))
 
-    async def remove(self, key: str, element: V, *, context: str = "") -> Siblings[V]:
+    async def remove(self, key: str, element: V, *, context: str = "") -> None:
         """For the policy ADD_WINS_SET."""
-        return await self._update(key, wire.UpdateRequest(remove=self._view.codec.encode(element), context=context))
+        await self._update(key, wire.UpdateRequest(remove=self._view.encode(key, element), context=context))
 
-    async def _update(self, key: str, request: wire.UpdateRequest) -> Siblings[V]:
+    async def _update(self, key: str, request: wire.UpdateRequest) -> None:
         request.keyspace, request.key, request.w = self._view.keyspace, self._view.key(key), self._w
-        return self._siblings(await self._calls.write_without_identity("Update", request, wire.Siblings))
-
-    def _siblings(self, answer: wire.Siblings) -> Siblings[V]:
-        return Siblings([self._view.codec.decode(value) for value in answer.values], answer.context)
+        # The answer is not decoded: somebody else's value could fail a write that was applied.
+        await self._calls.write_without_identity("Update", request, wire.Siblings)

@@ -10,10 +10,10 @@ from typing import TypeAlias, TypeVar
 
 from google.protobuf.message import Message
 
-from ._attempts import SHORTEST_SECONDS, Attempts, Effect, pauses
+from ._attempts import Attempts, Effect
 from ._errors import Refused, Unavailable
 from ._failure import Failure
-from ._identity import WINDOW, RequestIds
+from ._identity import RequestIds
 from ._nodes import ATTEMPT_SECONDS, Nodes
 from ._runtime import Runtime
 from .v1 import kv_pb2 as wire
@@ -88,12 +88,7 @@ class Calls:
             await self.runtime.sleep(pause)
 
     async def _with_one_identity(self, method: str, request: Write, deadline: float) -> bytes:
-        waits = pauses()
-        while (identity := self.ids.open()) is None:
-            pause = next(waits)
-            if self.runtime.now() + pause + SHORTEST_SECONDS > deadline:
-                raise Unavailable("CLIENT_BUSY", f"a write {WINDOW} before this one has no answer; make fewer at once")
-            await self.runtime.sleep(pause)
+        identity = self.ids.open()
         try:
             request.identity.CopyFrom(identity)
             return await self.retry(partial(self.nodes.call, method, request), Effect.ONCE, deadline)
@@ -103,6 +98,7 @@ class Calls:
     @asynccontextmanager
     async def _place(self) -> AsyncIterator[float]:
         """Gives the deadline. It counts from now on: a write that began with little time would end in doubt."""
+        self.nodes.require_own_process()
         if self.places:
             try:
                 async with asyncio.timeout(self.timeout):

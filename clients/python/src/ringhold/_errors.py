@@ -21,7 +21,7 @@ class Error(Exception):
 
 
 class Refused(Error):
-    """Not applied, and the same call would be refused again."""
+    """Not applied, because the request or the stored data does not allow it."""
 
     kind = "refused"
     _meaning = "nothing was changed"

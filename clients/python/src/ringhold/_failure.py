@@ -79,7 +79,8 @@ def of_transport(code: str, details: str, address: str) -> Failure:
             return Failure(Verdict.IN_DOUBT, "CONNECTION_LOST", f"the connection to {address} failed: {details}")
         case "DEADLINE_EXCEEDED":
             return timed_out(address)
-        case _ if code in REFUSALS:
+        # RESOURCE_EXHAUSTED can be a proxy's reset of a call that it has passed on.
+        case _ if code in REFUSALS and code != "RESOURCE_EXHAUSTED":
             return Failure(Verdict.REFUSED, code, f"{address} refused the request: {details}")
         case _:
             return Failure(Verdict.IN_DOUBT, "SERVER_FAILED", f"{address} failed: {details}")

@@ -17,20 +17,21 @@ class RequestIds:
         self._next = 1
         self._open: dict[int, None] = {}  # in rising order
 
-    def open(self) -> wire.RequestIdentity | None:
-        """None while the window is full."""
+    def open(self) -> wire.RequestIdentity:
         with self._guard:
-            number = self._next
-            oldest = next(iter(self._open), number)
-            if number - oldest >= WINDOW:
-                return None
+            if self._next - next(iter(self._open), self._next) >= WINDOW:
+                # Waiting for room would let one stuck shard stop the writes to all others.
+                self._client, self._next, self._open = os.urandom(16), 1, {}
+            client, number = self._client, self._next
             self._next += 1
             self._open[number] = None
+            oldest = next(iter(self._open))
         return wire.RequestIdentity(
-            client_id=self._client, request_id=number, acknowledged_below=oldest, issued_at_ms=int(time.time() * 1000)
+            client_id=client, request_id=number, acknowledged_below=oldest, issued_at_ms=int(time.time() * 1000)
         )
 
     def close(self, identity: wire.RequestIdentity) -> None:
         """The request will not be sent again."""
         with self._guard:
-            del self._open[identity.request_id]
+            if identity.client_id == self._client:
+                del self._open[identity.request_id]

@@ -5,7 +5,7 @@ from contextlib import asynccontextmanager, suppress
 from dataclasses import replace
 
 from ._calls import Calls
-from ._errors import ConditionFailed, Error, Fenced, Refused, Unavailable
+from ._errors import ConditionFailed, Error, Fenced, Indeterminate, Refused, Unavailable
 from ._nodes import ATTEMPT_SECONDS
 from ._values import Fence
 from .v1 import kv_pb2 as wire
@@ -32,6 +32,8 @@ class Lock:
     @property
     def held(self) -> bool:
         """Whether this process still has it, as far as it knows. Once false, it stays false."""
+        if self._calls.nodes.forked:
+            return False
         if self._left() <= 0:
             self._ended.set()
         return not self._ended.is_set()
@@ -51,6 +53,33 @@ class Lock:
         asked_at = calls.runtime.now()
         await calls.read("RenewLease", self._renewal, wire.PutResponse)
         self._valid_until = asked_at + self._ttl
+
+    async def _begin(self, calls: Calls) -> None:
+        """The wait uses up time that the holder counts on, and so do the retries of a renewal."""
+        deadline = calls.deadline()
+        try:
+            while self._left() < self._ttl / 2:
+                if calls.runtime.now() >= deadline:
+                    raise Unavailable("TIMEOUT", "each renewal took over half of the lock's ttl; give a longer one")
+                await self._renew(calls)
+        except Fenced:
+            raise
+        except BaseException as error:
+            if not await self._release(calls) and isinstance(error, Error):
+                message = f"the lock may stay taken for its ttl, because its first renewal failed: {error.message}"
+                raise Indeterminate(error.reason, message, error.metadata) from None
+            raise
+
+    async def _release(self, calls: Calls) -> bool:
+        """False if the key may stay until its time to live ends."""
+        self._ended.set()
+        only_ours = wire.Condition(if_version=self.token)
+        request = wire.DeleteRequest(keyspace=self._renewal.keyspace, key=self._renewal.key, condition=only_ours)
+        try:
+            await calls.write("Delete", request, wire.DeleteResponse)
+        except Error as error:
+            return isinstance(error, ConditionFailed)
+        return True
 
     async def _keep(self) -> None:
         try:
@@ -74,8 +103,7 @@ async def acquire(calls: Calls, request: wire.AcquireLeaseRequest, wait: float) 
         try:
             token = (await calls.write("AcquireLease", request, wire.PutResponse)).version
             lock = Lock(calls, request, token, asked_at)
-            if lock._until_renewal() < 0:
-                await lock._renew(calls)
+            await lock._begin(calls)
             return lock
         except (ConditionFailed, Fenced) as error:
             if calls.runtime.now() >= give_up:
@@ -91,8 +119,5 @@ async def holding(calls: Calls, request: wire.AcquireLeaseRequest, wait: float) 
         calls.runtime.spawn(lock._keep())
         yield lock
     finally:
-        lock._ended.set()
-        only_ours = wire.Condition(if_version=lock.token)
-        release = wire.DeleteRequest(keyspace=request.keyspace, key=request.key, condition=only_ours)
-        with suppress(Error):  # it has ended already, or ends by itself
-            await calls.write("Delete", release, wire.DeleteResponse)
+        if not calls.nodes.forked:
+            await lock._release(calls)

@@ -1,11 +1,13 @@
 """The connection to one node at a time, and single attempts over it."""
 
+import asyncio
 import os
 import random
 import threading
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Awaitable
 from contextlib import asynccontextmanager, suppress
 from dataclasses import dataclass
+from typing import TypeVar
 
 import grpc
 from google.protobuf.message import Message
@@ -15,7 +17,9 @@ from ._runtime import Channel, Runtime, Stream
 from ._settings import Settings
 from .v1 import kv_pb2 as wire
 
+R = TypeVar("R")
 ATTEMPT_SECONDS = 3.0
+REQUEST_BYTES_MAX = 8 << 20  # what a node takes
 SERVICE = "/ringhold.v1.Kv/"
 # Another node would say the same, and a new connection would add to the load.
 STAY = {"QUOTA_EXCEEDED", "OVERLOADED", "CLOCK_AHEAD"}
@@ -27,6 +31,7 @@ class Link:
     channel: Channel
     users: int = 0
     has_answered: bool = False
+    silent_since: float | None = None
 
 
 class Nodes:
@@ -44,24 +49,49 @@ class Nodes:
         self._closed = False
 
     async def call(self, method: str, request: Message, until: float) -> bytes:
-        async with self._connected(until) as link:
+        async with self._connected(request, until) as link:
             return await self._send(link, method, request, until)
 
     @asynccontextmanager
     async def stream(self, method: str, request: Message, until: float) -> AsyncIterator["Answers"]:
-        async with self._connected(until) as link:
+        async with self._connected(request, until) as link:
             call = link.channel.unary_stream(SERVICE + method)(request.SerializeToString(), metadata=self._headers())
             try:
                 yield Answers(self, link, call)
             finally:
-                call.cancel()
+                if not self.forked:
+                    call.cancel()
 
-    def require_usable(self) -> None:
-        if os.getpid() != self._pid:
+    @property
+    def forked(self) -> bool:
+        """Ask before taking a mutex: in a child, the thread that held it is gone."""
+        return os.getpid() != self._pid
+
+    def require_own_process(self) -> None:
+        if self.forked:
             # Both processes would use the same request ids, and the shard would drop the writes of one as retries.
             raise RuntimeError("nothing was sent: this client is from before a fork; connect in each process")
+
+    def require_usable(self) -> None:
+        self.require_own_process()
         if self._closed:
             raise Failure(Verdict.UNABLE, "CLOSED", "the client is closed; connect a new one")
+
+    async def answer(self, link: Link, pending: Awaitable[R]) -> R:
+        """Callers may cancel each attempt before it times out, so a node's silence counts across attempts."""
+        if link.silent_since is None:
+            link.silent_since = self.runtime.now()
+        try:
+            answer = await pending
+        except asyncio.CancelledError:
+            if link.silent_since is not None and self.runtime.now() - link.silent_since >= ATTEMPT_SECONDS:
+                self.failed(link, timed_out(link.address))
+            raise
+        except grpc.RpcError:
+            link.silent_since = None
+            raise
+        link.silent_since = None
+        return answer
 
     def failed(self, link: Link, failure: Failure) -> Failure:
         if failure.verdict is not Verdict.REFUSED and failure.reason not in STAY:
@@ -71,6 +101,8 @@ class Nodes:
         return failure
 
     async def close(self) -> None:
+        if self.forked:
+            return
         with self._guard:
             link, self._link, self._closed = self._link, None, True
             if not link or link.users:
@@ -78,7 +110,11 @@ class Nodes:
         await self.runtime.result(link.channel.close())
 
     @asynccontextmanager
-    async def _connected(self, until: float) -> AsyncIterator[Link]:
+    async def _connected(self, request: Message, until: float) -> AsyncIterator[Link]:
+        if (size := request.ByteSize()) > REQUEST_BYTES_MAX:
+            message = f"the request has {size} bytes, and a node takes {REQUEST_BYTES_MAX}; send less"
+            raise Failure(Verdict.REFUSED, "LIMIT_EXCEEDED", message)
+        self.require_own_process()
         with self._guard:
             self.require_usable()
             link = self._link = self._link or self._next()
@@ -88,12 +124,16 @@ class Nodes:
                 await self._greet(link, min(until, self.runtime.now() + ATTEMPT_SECONDS))
             yield link
         finally:
-            # The last user closes a link that was given up: any earlier, other writes would end in doubt.
-            with self._guard:
-                link.users -= 1
-                abandoned = not link.users and link is not self._link
-            if abandoned:
-                await self.runtime.result(link.channel.close())
+            if not self.forked:
+                await self._let_go(link)
+
+    async def _let_go(self, link: Link) -> None:
+        """The last user closes a link that was given up: any earlier, other writes would end in doubt."""
+        with self._guard:
+            link.users -= 1
+            abandoned = not link.users and link is not self._link
+        if abandoned:
+            await self.runtime.result(link.channel.close())
 
     def _next(self) -> Link:
         if self._settings.tls:
@@ -117,7 +157,7 @@ class Nodes:
         call = link.channel.unary_unary(SERVICE + method)
         try:
             sent = call(request.SerializeToString(), timeout=until - self.runtime.now(), metadata=self._headers())
-            return bytes(await self.runtime.result(sent))
+            return bytes(await self.answer(link, self.runtime.result(sent)))
         except grpc.RpcError as error:
             raise self.failed(link, diagnose(error, link.address)) from error
 
@@ -138,7 +178,7 @@ class Answers:
     async def next(self, seconds: float) -> bytes:
         self.nodes.require_usable()
         try:
-            message = await self.nodes.runtime.read(self.call, seconds)
+            message = await self.nodes.answer(self.link, self.nodes.runtime.read(self.call, seconds))
         except grpc.RpcError as error:
             raise self.nodes.failed(self.link, diagnose(error, self.link.address)) from error
         if message is None:

@@ -95,6 +95,8 @@ def settings(endpoints: str | Sequence[str] | None, tls: Tls | None, login: Logi
     listed = endpoints.replace(",", " ").split() if isinstance(endpoints, str) else endpoints
     if not listed:
         raise ValueError("the endpoints are empty; give at least one HOST:PORT")
+    if any("@" in endpoint for endpoint in listed):  # before any is quoted: a comma may have split a password
+        raise ValueError("an endpoint has an @; give only HOST:PORT, and the user as login (or RINGHOLD_USER)")
     return Settings([address(endpoint, tls) for endpoint in listed], tls, login)
 
 

@@ -54,7 +54,7 @@ class Store(Generic[V]):
         fence: Fence | None = None,
     ) -> int:
         """Returns the new version. Without `ttl` or `keep_ttl` the key never expires."""
-        content, guard = self._view.codec.encode(value), condition(fence, if_version, if_absent)
+        content, guard = self._view.encode(key, value), condition(fence, if_version, if_absent)
         if keep_ttl and ttl is not None:
             raise ValueError("nothing was sent: ttl and keep_ttl exclude each other; give one")
         if keep_ttl:
@@ -82,7 +82,7 @@ class Store(Generic[V]):
             if entry := await self.entry(key):
                 value, version = change(entry.value), entry.version
             elif initial is not None:  # a copy, because `change` may alter it and then run again
-                value, version = change(self._view.codec.decode(self._view.codec.encode(initial))), None
+                value, version = change(self._view.decode(key, self._view.encode(key, initial))), None
             else:
                 raise Refused("KEY_MISSING", f"there is no key {key!r} to update; put it first, or give `initial`")
             try:
@@ -118,7 +118,7 @@ class Store(Generic[V]):
             request = wire.GetManyRequest(keyspace=self._view.keyspace, keys=some)
             answers += (await self._calls.read("GetMany", request, wire.GetManyResponse)).answers
         pairs = zip(keys, answers, strict=True)
-        return {key: self._view.codec.decode(answer.entry.value) for key, answer in pairs if answer.HasField("entry")}
+        return {key: self._view.decode(key, answer.entry.value) for key, answer in pairs if answer.HasField("entry")}
 
     async def delete_many(self, *keys: str, fence: Fence | None = None) -> int:
         """Returns how many existed. It is not atomic."""
@@ -181,7 +181,7 @@ class Store(Generic[V]):
 
         Raises ConditionFailed if the key is still taken after `wait`.
         """
-        value = b"" if holder is None else self._view.codec.encode(holder)
+        value = b"" if holder is None else self._view.encode(key, holder)
         request = wire.AcquireLeaseRequest(
             keyspace=self._view.keyspace, key=self._view.key(key), value=value, ttl_ms=ttl_ms(ttl)
         )

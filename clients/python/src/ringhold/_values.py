@@ -60,7 +60,7 @@ class Change(Generic[V]):
 
 @dataclass(frozen=True)
 class Fence:
-    """A write with it needs this lock to be held. With `attach`, a put key is deleted when the lock ends."""
+    """A write with it needs this lock to be held. With `attach`, a key that you put is deleted when the lock ends."""
 
     lease: bytes
     token: int

@@ -4,6 +4,7 @@ from dataclasses import dataclass
 from datetime import UTC, datetime
 from typing import Generic
 
+from ._errors import Refused
 from ._values import Change, Codec, Delete, Entry, Fence, Put, V, ttl_ms
 from .v1 import kv_pb2 as wire
 
@@ -26,21 +27,36 @@ class View(Generic[V]):
         stem = start.rstrip(b"\xff")
         return start, stem[:-1] + bytes([stem[-1] + 1]) if stem else b""
 
+    def encode(self, name: str, value: V) -> bytes:
+        try:
+            return self.codec.encode(value)
+        except Exception as error:
+            message = f"the codec cannot encode the value for {self.prefix + name!r}: {error}; give one that fits"
+            raise Refused("CODEC_FAILED", message) from error
+
+    def decode(self, name: str, content: bytes) -> V:
+        try:
+            return self.codec.decode(content)
+        except Exception as error:
+            message = f"the codec cannot decode the value of {self.prefix + name!r}: {error}; read it as bytes"
+            raise Refused("CODEC_FAILED", message) from error
+
     def entry(self, entry: wire.Entry) -> Entry[V]:
-        value, *siblings = map(self.codec.decode, [entry.value, *entry.siblings])
-        return Entry(self.name(entry.key), value, entry.version, expiry(entry.expires_at_ms), tuple(siblings))
+        name = self.name(entry.key)
+        value, *siblings = (self.decode(name, content) for content in [entry.value, *entry.siblings])
+        return Entry(name, value, entry.version, expiry(entry.expires_at_ms), tuple(siblings))
 
     def change(self, change: wire.Change) -> Change[V]:
-        deleted = not change.HasField("value")
-        value = None if deleted else self.codec.decode(change.value)
-        return Change(self.name(change.key), value, change.version, expiry(change.expires_at_ms), deleted)
+        name, deleted = self.name(change.key), not change.HasField("value")
+        value = None if deleted else self.decode(name, change.value)
+        return Change(name, value, change.version, expiry(change.expires_at_ms), deleted)
 
     def operation(self, step: Put[V] | Delete, fence: Fence | None) -> wire.BatchOperation:
         key = self.key(step.key)
         if isinstance(step, Delete):
             delete = wire.BatchOperation.Delete(key=key, condition=condition(fence, step.if_version))
             return wire.BatchOperation(delete=delete)
-        value, guard = self.codec.encode(step.value), condition(fence, step.if_version, step.if_absent)
+        value, guard = self.encode(step.key, step.value), condition(fence, step.if_version, step.if_absent)
         put = wire.BatchOperation.Put(key=key, value=value, condition=guard, ttl_ms=ttl_ms(step.ttl))
         return wire.BatchOperation(put=put)
 

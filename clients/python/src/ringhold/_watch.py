@@ -7,6 +7,7 @@ from typing import Generic, Self
 
 from ._attempts import Effect
 from ._calls import Calls
+from ._errors import Refused, Unavailable
 from ._nodes import Answers
 from ._values import Change, V
 from ._view import View
@@ -50,7 +51,13 @@ class Watch(Generic[V]):
     async def _fetch(self) -> None:
         # The time in which a frozen node is noticed must not use up the time to find another.
         deadline = self._calls.deadline() + (SILENCE_SECONDS if self._answers else 0)
-        if message := await self._calls.retry(self._receive, Effect.NONE, deadline):
+        try:
+            message = await self._calls.retry(self._receive, Effect.NONE, deadline)
+        except Unavailable as error:
+            if error.reason == "CLOSED":  # a reader who tried again would spin
+                raise Refused(error.reason, error.message) from None
+            raise
+        if message:
             page = wire.WatchResponse.FromString(message)
             self._before_changes, self._request.position = self._request.position, page.position
             self._changes.extend(page.changes)
