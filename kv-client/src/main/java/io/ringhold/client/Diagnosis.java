@@ -27,6 +27,8 @@ final class Diagnosis {
   private static final Set<String> FOREIGN_WORDS =
       Set.of("first received frame was not settings", "invalid content-type", "http/1.");
 
+  private static final String OVERSIZED = "gRPC message exceeds maximum size ";
+
   private Diagnosis() {}
 
   /// The failure behind a gRPC exception.
@@ -99,7 +101,7 @@ final class Diagnosis {
           "no node can be reached at %s (%s)".formatted(address, whyNot(status, thrown)),
           thrown);
     }
-    if (isRefusal(status.getCode())) {
+    if (isRefusalByTransport(status)) {
       return Failure.own(
           Verdict.REFUSED,
           status.getCode().name(),
@@ -123,6 +125,16 @@ final class Diagnosis {
               "%s failed: %s".formatted(address, rootMessage(thrown)),
               thrown);
     };
+  }
+
+  /// gRPC also says RESOURCE_EXHAUSTED when a proxy resets a call that it may have passed on
+  /// (ENHANCE_YOUR_CALM), and when the answer is beyond this client's own limit.
+  private static boolean isRefusalByTransport(Status status) {
+    if (status.getCode() != Status.Code.RESOURCE_EXHAUSTED) {
+      return isRefusal(status.getCode());
+    }
+    String words = String.valueOf(status.getDescription());
+    return words.contains(OVERSIZED) && !words.contains(OVERSIZED + KvClient.MESSAGE_BYTES_MAX);
   }
 
   // The codes with which a server turns down what it was asked, before doing any of it.

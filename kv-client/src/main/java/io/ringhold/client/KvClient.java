@@ -42,7 +42,7 @@ import java.util.function.LongConsumer;
 /// security property `networkaddress.cache.ttl`, by default 30. The other nodes pass its calls on
 /// meanwhile.
 public final class KvClient implements AutoCloseable {
-  private static final int MESSAGE_BYTES_MAX = 16 * 1024 * 1024;
+  static final int MESSAGE_BYTES_MAX = 16 * 1024 * 1024;
 
   private final KvClientOptions options;
   private final Channels channels;
@@ -423,7 +423,7 @@ public final class KvClient implements AutoCloseable {
     return new KvClient(this, Wire.Guard.of(fence, attach), options);
   }
 
-  /// Leases are still acquired and renewed with the deadline of the connection.
+  /// Leases are still renewed and released with the deadline of the connection.
   KvClient withDeadline(Duration deadline) {
     return new KvClient(this, guard, options.withDeadline(deadline));
   }

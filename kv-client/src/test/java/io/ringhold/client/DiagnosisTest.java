@@ -4,8 +4,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DiagnosisTest {
+  @ParameterizedTest
+  @CsvSource({
+    "RST_STREAM closed stream. HTTP/2 error code: ENHANCE_YOUR_CALM, IN_DOUBT",
+    "Connection closed after GOAWAY. HTTP/2 error code: ENHANCE_YOUR_CALM, IN_DOUBT",
+    ", IN_DOUBT",
+    "gRPC message exceeds maximum size 16777216: 20000000, IN_DOUBT",
+    "gRPC message exceeds maximum size 4194304: 5000000, REFUSED"
+  })
+  void exhaustionWithoutAReasonRefusesOnlyAnOversizedRequest(
+      String words, Failure.Verdict verdict) {
+    var thrown = Status.RESOURCE_EXHAUSTED.withDescription(words).asRuntimeException();
+    assertThat(Diagnosis.of(thrown, true, "node-0:7400").verdict()).isEqualTo(verdict);
+  }
+
   @Test
   void aRequestThatAPipelineDoesNotKnowIsForAnotherNode() {
     var thrown = Errors.refused(Status.Code.INVALID_ARGUMENT, "UNKNOWN_REQUEST");
