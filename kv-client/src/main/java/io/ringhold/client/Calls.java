@@ -3,6 +3,7 @@ package io.ringhold.client;
 import io.grpc.MethodDescriptor;
 import io.ringhold.api.v1.RequestIdentity;
 import io.ringhold.client.KvException.Kind;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -44,6 +45,10 @@ final class Calls {
     budget = shared.budget;
     speeds = shared.speeds;
     requestIds = shared.requestIds;
+  }
+
+  Duration deadline() {
+    return options.deadline();
   }
 
   /// Which shard a call is for.

@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 /// A paused process can lose its lease without noticing. So only writes through [#fenced] are safe.
 public final class Lease implements AutoCloseable {
   private static final Duration AFTER_FAILURE = Duration.ofMillis(100);
+  private static final int FIRST_RENEWALS_MAX = 3;
 
   private final KvClient client;
   private final Calls calls;
@@ -42,11 +43,12 @@ public final class Lease implements AutoCloseable {
     ttl = Duration.ofMillis(request.getTtlMs());
     validUntil = Deadline.in(ttl);
     PutResponse acquired =
-        calls.write(
-            KvGrpc.getAcquireLeaseMethod(),
-            map -> map.shardOf(request.getKey().toByteArray()),
-            identity ->
-                request.setIdentity(identity).setWaitMs(giveUp.remaining().toMillis()).build());
+        acquiring()
+            .write(
+                KvGrpc.getAcquireLeaseMethod(),
+                map -> map.shardOf(request.getKey().toByteArray()),
+                identity ->
+                    request.setIdentity(identity).setWaitMs(giveUp.remaining().toMillis()).build());
     fence = new Fence(request.getKey().toStringUtf8(), acquired.getVersion());
   }
 
@@ -55,13 +57,17 @@ public final class Lease implements AutoCloseable {
     do {
       try {
         var lease = new Lease(client, calls, request, giveUp);
-        if (lease.untilRenewal().isNegative()) {
-          lease.renew();
+        // The wait has used up some of its time, and so may a renewal that had to be retried.
+        for (int i = 0; i < FIRST_RENEWALS_MAX && lease.untilRenewal().isNegative(); i++) {
+          lease.renew(lease.acquiring());
         }
-        var renewer = new Thread(lease::keepAlive, "ringhold-lease");
-        renewer.setDaemon(true);
-        renewer.start();
-        return Optional.of(lease);
+        if (lease.isHeld()) {
+          var renewer = new Thread(lease::keepAlive, "ringhold-lease");
+          renewer.setDaemon(true);
+          renewer.start();
+          return Optional.of(lease);
+        }
+        lease.close();
       } catch (KvException e) {
         if (!isNotOurs(e)) {
           throw e;
@@ -69,6 +75,12 @@ public final class Lease implements AutoCloseable {
       }
     } while (!giveUp.remaining().isZero());
     return Optional.empty();
+  }
+
+  /// A deadline shorter than that of the connection would cut off the wait on the server.
+  private Calls acquiring() {
+    KvClientOptions view = client.options();
+    return view.deadline().compareTo(calls.deadline()) > 0 ? new Calls(calls, view) : calls;
   }
 
   private static boolean isNotOurs(KvException e) {
@@ -118,7 +130,7 @@ public final class Lease implements AutoCloseable {
     try {
       while (!ended.await(untilRenewal().toNanos(), TimeUnit.NANOSECONDS) && isHeld()) {
         try {
-          renew();
+          renew(calls);
         } catch (KvException e) {
           if (e.kind() == KvException.Kind.REFUSED) {
             return;
@@ -133,14 +145,14 @@ public final class Lease implements AutoCloseable {
     }
   }
 
-  private void renew() {
+  private void renew(Calls through) {
     Deadline next = Deadline.in(ttl);
     var request =
         RenewLeaseRequest.newBuilder()
             .setKeyspace(keyspace)
             .setKey(Wire.bytes(key()))
             .setToken(fence.token());
-    calls.read(KvGrpc.getRenewLeaseMethod(), map -> map.shardOf(key()), request.build());
+    through.read(KvGrpc.getRenewLeaseMethod(), map -> map.shardOf(key()), request.build());
     validUntil = next;
   }
 
@@ -153,7 +165,9 @@ public final class Lease implements AutoCloseable {
   public void close() {
     ended.countDown();
     try {
-      client.delete(keyspace, key(), Condition.ifVersion(fence.token()));
+      client
+          .withDeadline(calls.deadline())
+          .delete(keyspace, key(), Condition.ifVersion(fence.token()));
     } catch (KvException e) {
       // It has ended already, or will end by itself.
     }

@@ -215,6 +215,9 @@ public final class Store<V> {
 
   /// Waits until the key is free, however long that takes, and holds it until you close the lease.
   ///
+  /// The lock is a key of this store with an empty value, which scans, watches and mirrors try to
+  /// decode. So give locks a prefix of their own.
+  ///
   /// @param ttl from 1 s to 1 day: how long others wait if this process dies
   public Lease lock(String key, Duration ttl) {
     return call("lock", kv -> kv.acquire(keyspace, layout.fullKey(key), new byte[0], ttl));
@@ -244,7 +247,8 @@ public final class Store<V> {
   }
 
   /// This store with another limit for each call, retries included. A call on many keys gets that
-  /// time for each of its steps. It does not limit the wait for a lock or for a change.
+  /// time for each request that it sends. The wait for a lock or for a change ends only after an
+  /// outage of that length. For a lock, a limit below that of the connection has no effect.
   public Store<V> withDeadline(Duration deadline) {
     return new Store<>(calls.with(kv -> kv.withDeadline(deadline)), keyspace, layout, level);
   }
