@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 /// It lags behind the cluster, also behind your own writes, and can show a part of a batch. Values
 /// expire by the clock of this machine. While the cluster does not answer, it serves what it has:
 /// see [#failure]. Once it or its connection is closed, reads throw [IllegalStateException].
+///
+/// After a load it replays the writes made during the load. So a key that was put and deleted in
+/// that time can appear until its delete arrives.
 public final class Mirror<V> implements AutoCloseable {
   private static final Duration BETWEEN_SWEEPS = Duration.ofSeconds(10);
 
@@ -55,8 +58,9 @@ public final class Mirror<V> implements AutoCloseable {
     return map;
   }
 
-  /// Why the mirror gets no changes now; empty while it does. It keeps trying. A cluster that does
-  /// not answer shows here after the deadline of the store.
+  /// Why the mirror misses changes now. It keeps trying. A cluster or a shard that does not answer
+  /// shows here after the deadline of the store. A used-up quota does not show, nor does the outage
+  /// of one shard while the others send changes without a pause.
   public Optional<KvException> failure() {
     return Optional.ofNullable(failure);
   }
@@ -92,7 +96,7 @@ public final class Mirror<V> implements AutoCloseable {
       while (!closed) {
         try {
           advance();
-          failure = null;
+          failure = copy.watch().lastingFailure();
         } catch (KvException e) {
           failure = e;
           if (e.reason().equals("CLOSED")) {

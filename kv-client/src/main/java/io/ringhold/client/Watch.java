@@ -33,6 +33,7 @@ public final class Watch implements Iterator<Change>, AutoCloseable {
   private final MapCache mapCache;
   private final Duration timeout;
   private final WatchRequest.Builder request;
+  private final Outage outage;
   private Iterator<Change> changes = Collections.emptyIterator();
   private String beforeChanges = FROM_NOW;
   private @Nullable String address;
@@ -44,6 +45,7 @@ public final class Watch implements Iterator<Change>, AutoCloseable {
     this.mapCache = mapCache;
     this.timeout = timeout;
     this.request = request;
+    outage = new Outage(timeout, System::nanoTime);
     if (request.getPosition().isEmpty()) {
       nextPage();
     }
@@ -85,12 +87,14 @@ public final class Watch implements Iterator<Change>, AutoCloseable {
           if (response != null) {
             requireRightStart(response);
             request.setPosition(response.getPosition());
+            outage.received(response.getChangesCount());
             return response.getChangesList().stream().map(Wire::change).toList();
           }
           drop();
         } catch (FailedException e) {
           drop();
           if (!closed) {
+            outage.failed(e.failure());
             Scan.recover(e.failure(), mapCache, address, deadline, backoff);
           }
         }
@@ -104,6 +108,11 @@ public final class Watch implements Iterator<Change>, AutoCloseable {
         drop();
       }
     }
+  }
+
+  /// Why some changes have not come for longer than the deadline, even if others have.
+  @Nullable KvException lastingFailure() {
+    return outage.lasting();
   }
 
   private void requireRightStart(WatchResponse response) {

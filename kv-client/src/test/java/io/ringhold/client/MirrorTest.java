@@ -10,8 +10,10 @@ import io.ringhold.api.v1.ScanRequest;
 import io.ringhold.api.v1.WatchRequest;
 import io.ringhold.api.v1.WatchResponse;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -73,6 +75,59 @@ class MirrorTest {
       resumed.onNext(WatchResponse.newBuilder().setPosition("next").build());
       await().until(() -> mirror.failure().isEmpty());
       assertThat(cluster.seen(ScanRequest.class)).hasSize(1);
+    }
+  }
+
+  @Test
+  void tellsOfAShardThatFailsWhileAnotherSendsChanges() throws InterruptedException {
+    store.put("a", "1");
+    var page = WatchResponse.newBuilder().setPosition("next");
+    page.addChangesBuilder().setKey(text("s/b")).setVersion(2).setValue(text("2"));
+    try (var mirror = store.withDeadline(Duration.ofSeconds(1)).mirror()) {
+      await()
+          .until(() -> {
+            var stream = cluster.watches.take();
+            stream.onNext(page.build());
+            stream.onError(Errors.retry("NO_LEADER", 1, Map.of()));
+            return mirror.failure().isPresent();
+          });
+
+      cluster.watches.take().onNext(page.clearChanges().build());
+      await().until(() -> mirror.failure().isEmpty());
+    }
+  }
+
+  @Test
+  void aBusyWatchHasAnOutageOnlyWhileItKeepsFailing() {
+    var now = new AtomicLong();
+    var outage = new Outage(Duration.ofSeconds(1), now::get);
+    var failure = Failure.own(Failure.Verdict.NOT_NOW, "NO_LEADER", "no leader", null);
+    outage.failed(failure);
+    now.addAndGet(Duration.ofSeconds(2).toNanos());
+    outage.received(1);
+    assertThat(outage.lasting()).isNull();
+
+    outage.failed(failure);
+    outage.received(1);
+    assertThat(outage.lasting()).hasMessageContaining("no leader");
+
+    now.addAndGet(Duration.ofSeconds(10).toNanos());
+    outage.received(1);
+    assertThat(outage.lasting()).isNull();
+  }
+
+  @Test
+  void showsAKeyThatCameAndWentDuringTheLoadUntilItsDeleteArrives() throws InterruptedException {
+    var page = WatchResponse.newBuilder().setPosition("next");
+    var change = page.addChangesBuilder().setKey(text("s/k")).setVersion(5).setValue(text("1"));
+    try (var mirror = store.mirror()) {
+      var stream = cluster.watches.take();
+      stream.onNext(page.build());
+      await().until(() -> mirror.get("k").isPresent());
+
+      change.setVersion(6).clearValue();
+      stream.onNext(page.build());
+      await().until(() -> mirror.get("k").isEmpty());
     }
   }
 
