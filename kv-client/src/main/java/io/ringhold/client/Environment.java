@@ -18,16 +18,20 @@ public final class Environment {
   private static final String PASSWORD_FILE = "RINGHOLD_PASSWORD_FILE";
 
   private final Map<String, String> variables;
+  private final Map<String, String> overrides;
   private final UnaryOperator<String> naming;
 
   public Environment(Map<String, String> variables) {
-    this(variables, name -> name);
+    this(variables, Map.of(), name -> name);
   }
 
+  /// @param overrides win over the variables of their names, and count as they are, even if empty
   /// @param naming what messages call the variable of a file, in a program that also has an option
   ///   for it
-  public Environment(Map<String, String> variables, UnaryOperator<String> naming) {
+  public Environment(
+      Map<String, String> variables, Map<String, String> overrides, UnaryOperator<String> naming) {
     this.variables = Map.copyOf(variables);
+    this.overrides = Map.copyOf(overrides);
     this.naming = naming;
   }
 
@@ -130,10 +134,17 @@ public final class Environment {
   }
 
   private @Nullable Path file(String name) {
+    if ("".equals(overrides.get(name))) {
+      throw new IllegalArgumentException(
+          naming.apply(name) + " is empty, so nothing was sent; give it a file");
+    }
     return variable(name).map(Path::of).orElse(null);
   }
 
   private Optional<String> variable(String name) {
+    if (overrides.containsKey(name)) {
+      return Optional.of(overrides.get(name));
+    }
     return Optional.ofNullable(variables.get(name))
         .filter(text -> !text.isBlank())
         .map(String::strip);

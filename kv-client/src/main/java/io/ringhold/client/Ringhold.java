@@ -41,7 +41,7 @@ public final class Ringhold implements AutoCloseable {
   ///
   /// @param endpoints `host:port` of one or more nodes
   public static Ringhold connect(String... endpoints) {
-    var none = new Environment(Map.of(), variable -> "KvClientOptions.withTls");
+    var none = new Environment(Map.of(), Map.of(), variable -> "KvClientOptions.withTls");
     return connect(none.options(String.join(",", endpoints)));
   }
 

@@ -17,7 +17,6 @@ public final class CredentialOptions {
           "RINGHOLD_CACERT", "--cacert",
           "RINGHOLD_CERT", "--cert",
           "RINGHOLD_CERT_KEY", "--cert-key",
-          "RINGHOLD_USER", "--user",
           "RINGHOLD_PASSWORD_FILE", "--password-file",
           "RINGHOLD_TOKEN_FILE", "--token-file");
 
@@ -89,25 +88,21 @@ public final class CredentialOptions {
       variables.remove("RINGHOLD_USER");
       variables.remove("RINGHOLD_TOKEN_FILE");
     }
-    overrule(variables, "RINGHOLD_CACERT", cacert);
-    overrule(variables, "RINGHOLD_CERT", cert);
-    overrule(variables, "RINGHOLD_CERT_KEY", certKey);
-    overrule(variables, "RINGHOLD_USER", user);
-    overrule(variables, "RINGHOLD_PASSWORD_FILE", passwordFile);
-    overrule(variables, "RINGHOLD_TOKEN_FILE", tokenFile);
-    return new Environment(variables, name -> OPTION_OF_VARIABLE.get(name) + " (or " + name + ")");
+    var overrides = new HashMap<String, String>();
+    overrule(overrides, "RINGHOLD_CACERT", cacert);
+    overrule(overrides, "RINGHOLD_CERT", cert);
+    overrule(overrides, "RINGHOLD_CERT_KEY", certKey);
+    overrule(overrides, "RINGHOLD_USER", user);
+    overrule(overrides, "RINGHOLD_PASSWORD_FILE", passwordFile);
+    overrule(overrides, "RINGHOLD_TOKEN_FILE", tokenFile);
+    return new Environment(
+        variables, overrides, name -> OPTION_OF_VARIABLE.get(name) + " (or " + name + ")");
   }
 
   private static void overrule(
-      Map<String, String> variables, String name, @Nullable Object option) {
-    if (option == null) {
-      return;
+      Map<String, String> overrides, String name, @Nullable Object option) {
+    if (option != null) {
+      overrides.put(name, option.toString());
     }
-    // An empty variable counts as not set: `--cacert "$TYPO"` must not switch TLS off.
-    if (option.toString().isBlank()) {
-      throw Failure.usage(
-          OPTION_OF_VARIABLE.get(name) + " is empty, so nothing was sent; give it a value");
-    }
-    variables.put(name, option.toString());
   }
 }

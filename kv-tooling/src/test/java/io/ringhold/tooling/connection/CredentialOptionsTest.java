@@ -48,10 +48,26 @@ class CredentialOptionsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"--cacert", "--user", "--token-file"})
+  @ValueSource(strings = {"--cacert", "--cert", "--cert-key", "--token-file"})
   void anEmptyOptionDoesNotCountAsMissing(String option) {
     assertThatThrownBy(() -> login("", Path.of("token"), option, ""))
-        .hasMessageStartingWith(option + " is empty");
+        .hasMessageStartingWith(option + " ")
+        .hasMessageContaining("is empty");
+  }
+
+  @Test
+  void anEmptyPasswordFileMattersOnlyWithAUser() {
+    Path file = Path.of("token");
+    assertThat(login("", file, "--password-file", "")).isEqualTo(new Login.TokenFile(file));
+    assertThatThrownBy(() -> login("ada", file, "--password-file", ""))
+        .hasMessageContaining("is empty");
+  }
+
+  @Test
+  void optionsCountAsTheyAreTyped() throws IOException {
+    Path file = Files.writeString(directory.resolve("ends with a space "), "secret");
+    assertThat(login("ada", Path.of("unread"), "--user", "", "--password-file", file.toString()))
+        .isEqualTo(new Login.Password("", "secret"));
   }
 
   /// @param user empty to log in with a token
