@@ -15,10 +15,10 @@ public class Sessions {
       for (int i = 0; i < 1000; i++) {
         sessions.increment("visits", 1); // counts once, even if the leader dies
       }
-      try (var lock = sessions.lock("{guest}lock", Duration.ofSeconds(15))) {
-        var fenced = sessions.fenced(lock.fence()); // writes only while the lock is held
-        fenced.put("{guest}/1", "cart=0");
-        System.out.println("deleted: " + fenced.deletePrefix("{guest}/"));
+      var locks = ringhold.keyspace("default").prefix("lock/").strings();
+      try (var lock = locks.lock("{guest}", Duration.ofSeconds(15))) {
+        sessions.fenced(lock.fence()).put("{guest}/1", "cart=0"); // only while the lock is held
+        System.out.println("deleted: " + sessions.fenced(lock.fence()).deletePrefix("{guest}/"));
       }
     }
   }
