@@ -286,7 +286,9 @@ public final class CommandLane implements AutoCloseable {
       underWay = List.of();
       expected = Math.min(COMMANDS_PER_ENTRY_MAX, commands + queue.size());
       appliedAtNanos = System.nanoTime();
-      changed.signal();
+      if (!queue.isEmpty()) { // else the next command wakes the lane
+        changed.signal();
+      }
     } finally {
       lock.unlock();
     }
