@@ -97,7 +97,8 @@ final class VerbClient {
     if (steps < Verb.KEYS.size()) {
       return new Verb(Verb.Name.SET, folder, List.of(Verb.KEYS.get(steps)), steps);
     }
-    Verb.Name name = Verb.Name.values()[random.nextInt(Verb.Name.values().length)];
+    List<Verb.Name> names = List.of(Verb.Name.values());
+    Verb.Name name = names.get(random.nextInt(names.size()));
     List<String> keys = new ArrayList<>(Verb.KEYS);
     Collections.shuffle(keys, random);
     return switch (name) {

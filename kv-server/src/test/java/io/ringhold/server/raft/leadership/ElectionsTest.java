@@ -1,5 +1,6 @@
 package io.ringhold.server.raft.leadership;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -180,7 +181,7 @@ class ElectionsTest {
       var vote =
           RequestVoteRequestProto.newBuilder()
               .setPreVote(true)
-              .setCandidateLastEntry(Seat.lastEntry(asked).toProto());
+              .setCandidateLastEntry(requireNonNull(Seat.lastEntry(asked)).toProto());
       vote.getServerRequestBuilder()
           .setRequestorId(cluster.server(leader).getId().toByteString())
           .setReplyId(asked.getId().toByteString())
