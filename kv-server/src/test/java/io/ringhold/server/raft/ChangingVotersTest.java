@@ -27,6 +27,9 @@ class ChangingVotersTest {
   private static final Pattern NEW_IN_A_CHANGE =
       Pattern.compile("(?s)" + NEW + "\\x12.[0-9.:]+\\x02[\\x0a\\x12]");
 
+  /// A configuration whose length fits one byte: three peers, and no old ones beside them.
+  private static final Pattern END_OF_A_REMOVAL = Pattern.compile("(?s)\\x22.\\x0a.\\x0a.node-");
+
   @TempDir Path root;
 
   private record Voters(String leader, String staying, String leaving) {}
@@ -36,11 +39,13 @@ class ChangingVotersTest {
     try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
       Voters voters = four(cluster);
       cluster.firewall().isolate(NEW);
-      cluster.firewall().loseAnswers(voters.leader(), voters.leaving());
+      cluster.firewall().censor(voters.staying(), END_OF_A_REMOVAL);
+      cluster.firewall().censor(voters.leaving(), END_OF_A_REMOVAL);
       beginRemoval(cluster, voters, voters.leaving());
 
       cluster.stop(voters.leader());
       cluster.stop(voters.leaving());
+      assertThat(isChanging(cluster, voters.staying())).isTrue();
       cluster.start(voters.leaving());
 
       assertTheOthersGoOn(cluster, voters);
@@ -146,7 +151,12 @@ class ChangingVotersTest {
     await()
         .pollInterval(Duration.ofMillis(5))
         .atMost(TestCluster.TIMEOUT)
-        .until(() -> VotersOf.isJoint(cluster.replica(node).seat().division().getRaftConf()));
+        .ignoreExceptions() // one that leaves is opened anew whenever it misses its leader
+        .until(() -> isChanging(cluster, node));
+  }
+
+  private static boolean isChanging(TestCluster cluster, String node) throws IOException {
+    return VotersOf.isJoint(cluster.replica(node).seat().division().getRaftConf());
   }
 
   private static void assertTheOthersGoOn(TestCluster cluster, Voters voters) {

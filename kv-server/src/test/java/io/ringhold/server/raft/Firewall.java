@@ -76,11 +76,6 @@ public final class Firewall implements AutoCloseable {
     forwarders.values().forEach(Forwarder::loseAnswers);
   }
 
-  /// The same for the answers of one node to another.
-  void loseAnswers(String asking, String asked) {
-    Objects.requireNonNull(forwarders.get(new Link(asking, asked))).loseAnswers();
-  }
-
   /// A connection to the node breaks instead of passing on such bytes.
   void censor(String to, Pattern bytes) {
     censored.put(to, bytes);

@@ -4,7 +4,11 @@ import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
@@ -14,4 +18,14 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Retention(RetentionPolicy.RUNTIME)
 @Tag("side-by-side")
 @Execution(ExecutionMode.CONCURRENT)
-public @interface SideBySide {}
+@ExtendWith(SideBySide.OwnFailuresOnly.class)
+public @interface SideBySide {
+  /// Awaitility gives what any thread of the JVM throws to the test that began to wait last. That
+  /// may be a thread of a node that another test is stopping.
+  final class OwnFailuresOnly implements BeforeAllCallback {
+    @Override
+    public void beforeAll(ExtensionContext context) {
+      Awaitility.doNotCatchUncaughtExceptionsByDefault();
+    }
+  }
+}
