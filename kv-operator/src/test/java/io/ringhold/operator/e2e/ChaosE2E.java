@@ -86,7 +86,7 @@ final class ChaosE2E {
       abort(file + ": taken; it repeats what the others do and is not run here");
     }
     Set<String> volumes = volumes();
-    cluster.beginChecking(2, SEED);
+    cluster.beginChecking(SEED);
     client.resource(experiment).create();
     try {
       cluster.await(file + ", until injected", _ -> isInjected(experiment));
@@ -95,7 +95,6 @@ final class ChaosE2E {
       }
       Instant until = Instant.now().plus(HELD);
       Awaitility.await().atMost(TIMEOUT).until(() -> Instant.now().isAfter(until));
-      cluster.requireLoad();
     } finally {
       client.resource(experiment).delete();
       Awaitility.await("the experiment is over")

@@ -112,7 +112,7 @@ final class ClusterE2E {
   @Test
   @Order(2)
   void itGrowsAndShrinks() {
-    cluster.beginChecking(2.5, SEED);
+    cluster.beginChecking(SEED);
     cluster.edit(c -> c.getSpec().replicas = 5);
     cluster.awaitReady("3 -> 5");
     cluster.await(
@@ -129,7 +129,7 @@ final class ClusterE2E {
   @Test
   @Order(3)
   void podsOfLeadersAreDeleted() {
-    cluster.beginChecking(5, SEED + 1);
+    cluster.beginChecking(SEED + 1);
     for (int i = 0; i < LEADERS_DELETED; i++) {
       KvClusterStatus.Member leader =
           cluster.status().members.stream()
@@ -159,7 +159,7 @@ final class ClusterE2E {
   @Test
   @Order(4)
   void aBrokenImageIsMendedAndAnotherVersionRolledOut() {
-    cluster.beginChecking(3, SEED + 2);
+    cluster.beginChecking(SEED + 2);
     cluster.edit(c -> c.getSpec().version = "no-such-tag");
     cluster.await(
         "the first pod cannot run",
@@ -182,7 +182,7 @@ final class ClusterE2E {
   @Test
   @Order(5)
   void theOperatorIsKilledAllTheTime() {
-    cluster.beginChecking(3, SEED + 3);
+    cluster.beginChecking(SEED + 3);
     cluster.edit(c -> c.getSpec().replicas = 4);
     killOperatorUntil("3 -> 4 while the operator is killed", 4);
     cluster.edit(c -> c.getSpec().replicas = 3);
@@ -208,7 +208,7 @@ final class ClusterE2E {
   @Order(6)
   void twoOperatorsTakeTheLeaseFromEachOther() {
     Operators.scale(client, 2);
-    cluster.beginChecking(3, SEED + 4);
+    cluster.beginChecking(SEED + 4);
     for (int members : List.of(4, 3)) {
       cluster.edit(c -> c.getSpec().replicas = members);
       cluster.await(
@@ -226,7 +226,7 @@ final class ClusterE2E {
   @Order(7)
   void theApiServerAndTheOperatorAreAway() throws Exception {
     Machines.requireApiServer();
-    cluster.beginChecking(2.5, SEED + 5);
+    cluster.beginChecking(SEED + 5);
     Map<String, String> before = uids();
     Operators.scale(client, 0);
     Machines.apiServer("off");
@@ -258,7 +258,7 @@ final class ClusterE2E {
   @Order(8)
   void aMachineIsLostWithItsDisk() throws Exception {
     Machines.require();
-    cluster.beginChecking(3, SEED + 6);
+    cluster.beginChecking(SEED + 6);
     KvClusterStatus.Member member = cluster.membersFarFromTheChecker().getLast();
     String machine = requireNonNull(member.nodeName);
     String store = requireNonNull(member.storeId);
@@ -278,7 +278,7 @@ final class ClusterE2E {
   @Order(9)
   void aMachineIsCutOffAndHealed() throws Exception {
     Machines.require();
-    cluster.beginChecking(2, SEED + 7);
+    cluster.beginChecking(SEED + 7);
     String machine = requireNonNull(cluster.membersFarFromTheChecker().getLast().nodeName);
     Machines.change("cut", machine);
     try {
@@ -295,7 +295,7 @@ final class ClusterE2E {
   @Order(10)
   void aVolumeIsWiped() throws Exception {
     Machines.require();
-    cluster.beginChecking(2.5, SEED + 8);
+    cluster.beginChecking(SEED + 8);
     KvClusterStatus.Member member = cluster.membersFarFromTheChecker().getLast();
     String store = requireNonNull(member.storeId);
     Machines.change("wipe", requireNonNull(member.nodeName));
@@ -310,7 +310,7 @@ final class ClusterE2E {
   @Test
   @Order(11)
   void aMemberIsReplacedOnDemand() {
-    cluster.beginChecking(1.5, SEED + 9);
+    cluster.beginChecking(SEED + 9);
     String store = requireNonNull(cluster.status().members.get(1).storeId);
     cluster.edit(c -> c.getSpec().replaceDisks = List.of(store));
     cluster.await(
@@ -323,7 +323,7 @@ final class ClusterE2E {
   @Test
   @Order(12)
   void aMemberIsInMaintenance() {
-    cluster.beginChecking(1.5, SEED + 10);
+    cluster.beginChecking(SEED + 10);
     String name = TestCluster.NAME + "-1";
     cluster.edit(c -> c.getSpec().maintenance = List.of(name));
     cluster.await(

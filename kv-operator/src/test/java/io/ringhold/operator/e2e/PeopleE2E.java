@@ -54,7 +54,7 @@ final class PeopleE2E {
   @Test
   @Order(1)
   void allVolumeClaimsAreDeleted() {
-    cluster.beginChecking(4, SEED);
+    cluster.beginChecking(SEED);
     List<String> before = stores();
     client
         .persistentVolumeClaims()
@@ -124,7 +124,7 @@ final class PeopleE2E {
   void aMachineIsDrainedDeletedAndJoinsAgain() throws Exception {
     Machines.require();
     cluster.edit(c -> c.getSpec().failover.afterSeconds = 60);
-    cluster.beginChecking(4, SEED + 1);
+    cluster.beginChecking(SEED + 1);
     KvClusterStatus.Member member = cluster.membersFarFromTheChecker().getLast();
     String machine = requireNonNull(member.nodeName);
     // Not by an edit: its kubelet changes the resource all the time.
@@ -162,7 +162,7 @@ final class PeopleE2E {
     Machines.require();
     cluster.edit(c -> c.getSpec().replicas = 5);
     cluster.awaitReady("3 -> 5");
-    cluster.beginChecking(4, SEED + 2);
+    cluster.beginChecking(SEED + 2);
     KvClusterStatus.Member member = cluster.membersFarFromTheChecker().getFirst();
     String machine = requireNonNull(member.nodeName);
     Machines.change("delete", machine);

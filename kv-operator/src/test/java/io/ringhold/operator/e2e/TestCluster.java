@@ -38,6 +38,9 @@ final class TestCluster implements AutoCloseable {
   private static final int GIVEN_RECORDS = 63_666;
   private static final Duration TIMEOUT = Duration.ofMinutes(8);
 
+  /// With fewer, the rarest kinds of operation may be missing, and the run is VOID.
+  private static final int OPERATIONS_MIN = 15_000;
+
   final KubernetesClient client;
   final String namespace;
 
@@ -228,19 +231,19 @@ final class TestCluster implements AutoCloseable {
     return hasOwnRecords() ? OWN_RECORDS : GIVEN_RECORDS;
   }
 
-  /// Begins to load and to judge the cluster from inside, for so long. Returns when the load is
-  /// under way: what was disturbed and mended before would show nothing.
-  void beginChecking(double minutes, long seed) {
-    beginChecking(minutes, seed, "");
+  /// Begins to load and to judge the cluster from inside, until [#requireVerdict]. Returns when
+  /// the load is under way: what was disturbed and mended before would show nothing.
+  void beginChecking(long seed) {
+    beginChecking(seed, "");
   }
 
   /// The same as an administrator, over TLS.
-  void beginCheckingWithTls(double minutes, long seed) {
+  void beginCheckingWithTls(long seed) {
     beginChecking(
-        minutes, seed, "--cacert /tls/ca.crt --cert /tls/tls.crt --cert-key /tls/tls.key");
+        seed, "--cacert /tls/ca.crt --cert /tls/tls.crt --cert-key /tls/tls.key");
   }
 
-  private void beginChecking(double minutes, long seed, String options) {
+  private void beginChecking(long seed, String options) {
     System.out.println("e2e: checking with seed " + seed);
     if (client.pods().inNamespace(namespace).withName(CHECKER).get() == null) {
       client.resource(checker()).create();
@@ -250,8 +253,8 @@ final class TestCluster implements AutoCloseable {
     in(
         CHECKER,
         CHECKER,
-        "rm -rf /tmp/*; (%s %s --endpoints %s:7400 --minutes %s --seed %d --clients 32 --rate 200 --out /tmp/out >/tmp/log 2>&1; echo $? >/tmp/exit) >/dev/null 2>&1 &"
-            .formatted("/opt/ringhold/verify/verify", options, NAME, minutes, seed));
+        "rm -rf /tmp/*; (%s %s --endpoints %s:7400 --minutes 30 --until /tmp/done --seed %d --clients 32 --rate 200 --out /tmp/out >/tmp/log 2>&1; echo $? >/tmp/exit) >/dev/null 2>&1 &"
+            .formatted("/opt/ringhold/verify/verify", options, NAME, seed));
     Awaitility.await("the load is under way")
         .atMost(TIMEOUT)
         .pollInterval(Duration.ofSeconds(1))
@@ -259,17 +262,16 @@ final class TestCluster implements AutoCloseable {
         .until(() -> !in(CHECKER, CHECKER, "head -c 1 /tmp/out/history.jsonl").isBlank());
   }
 
-  /// Fails when the checker's clients have stopped: what is disturbed after that shows nothing.
-  void requireLoad() {
-    assertThat(in(CHECKER, CHECKER, "cat /tmp/log"))
-        .contains("verify: loading keyspace")
-        .doesNotContain("verify: reading everything");
-  }
-
-  /// Fails unless the checker's verdict is OK.
+  /// Ends the load, and fails unless the checker's verdict is OK.
   ///
   /// @return its last words
   String requireVerdict() {
+    Awaitility.await("enough operations for a verdict")
+        .atMost(TIMEOUT)
+        .pollInterval(Duration.ofSeconds(2))
+        .ignoreExceptions()
+        .until(() -> operations() >= OPERATIONS_MIN);
+    in(CHECKER, CHECKER, "touch /tmp/done");
     Awaitility.await("the checker's verdict")
         .atMost(TIMEOUT)
         .pollInterval(Duration.ofSeconds(2))

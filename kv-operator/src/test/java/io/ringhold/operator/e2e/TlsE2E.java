@@ -98,18 +98,16 @@ final class TlsE2E {
     assertThatThrownBy(() -> cluster.edit(resource -> resource.getSpec().tls = tls))
         .hasMessageContaining("allowPlaintext");
 
-    cluster.beginChecking(5, 2101);
+    cluster.beginChecking(2101);
     tls.allowPlaintext = true;
     cluster.edit(resource -> resource.getSpec().tls = tls);
     cluster.awaitReady("the members use TLS");
-    cluster.requireLoad();
     cluster.requireVerdict();
 
-    cluster.beginCheckingWithTls(3, 2102);
+    cluster.beginCheckingWithTls(2102);
     tls.allowPlaintext = false;
     cluster.edit(resource -> resource.getSpec().tls = tls);
     cluster.awaitReady("the members refuse plain text");
-    cluster.requireLoad();
     cluster.requireVerdict();
     assertThat(
             cluster.in("orders-0", "! RINGHOLD_CACERT= RINGHOLD_CERT= RINGHOLD_CERT_KEY= kv get x"))
@@ -129,7 +127,7 @@ final class TlsE2E {
     String withOldCertificate = "kv put stolen x --cert /tmp/tls.crt --cert-key /tmp/tls.key";
     cluster.in("orders-0", withOldCertificate);
 
-    cluster.beginCheckingWithTls(13.5, 2104);
+    cluster.beginCheckingWithTls(2104);
     // Cold JVMs are slow enough for timeouts, the checker's too.
     int beforeRotation =
         await()
@@ -150,7 +148,6 @@ final class TlsE2E {
               .contains("REFUSED");
         });
 
-    cluster.requireLoad();
     cluster.requireVerdict();
     assertThat(cluster.failures(beforeRotation)).isEmpty();
     client

@@ -1,13 +1,19 @@
 package io.ringhold.verify.run;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /// The wish of a user that a run ends now and is judged as far as it has come. For many threads.
 final class Halt {
+  private static final Duration LOOK_EVERY = Duration.ofMillis(200);
+
   private final CompletableFuture<Long> askedAtNanos = new CompletableFuture<>();
 
   /// Returns how long ago it was asked for first.
@@ -31,6 +37,22 @@ final class Halt {
     } catch (ExecutionException e) {
       throw new AssertionError("nothing makes it fail", e);
     }
+  }
+
+  /// Waits for the planned time, or until the file exists. Returns why the run is not OK then.
+  Optional<String> awaitEnd(Duration planned, @Nullable Path until) throws InterruptedException {
+    for (Duration left = planned; left.isPositive(); left = left.minus(LOOK_EVERY)) {
+      if (!sleep(LOOK_EVERY)) {
+        return Optional.of(reason(planned));
+      }
+      if (until != null && Files.exists(until)) {
+        return Optional.empty();
+      }
+    }
+    return Optional.ofNullable(until)
+        .map(file ->
+            "the load ended after %d s, before %s existed; give it more --minutes"
+                .formatted(planned.toSeconds(), file));
   }
 
   /// Why a run that was halted is not OK.

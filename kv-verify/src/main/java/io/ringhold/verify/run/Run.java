@@ -46,6 +46,7 @@ final class Run {
   /// @param foreign a cluster that is there already and to which somebody else does things; null =
   ///   a new one of `nodes` nodes is started and harmed
   /// @param length of load and faults together
+  /// @param until ends the load of a foreign cluster when it exists; it has to within `length`
   /// @param level what the clients' reads ask for, though they are judged as linearizable
   /// @param out directory for history, fault log and the servers' data
   record Plan(
@@ -54,6 +55,7 @@ final class Run {
       int nodes,
       int shards,
       Duration length,
+      @Nullable Path until,
       long seed,
       FaultChoice faults,
       int clients,
@@ -139,9 +141,7 @@ final class Run {
       watcher.phase("loading keyspace %s of %s".formatted(keyspace, cluster.endpoints()));
       try (var load = new Load(cluster, options(keyspace), recording(writer))) {
         load.start();
-        if (!halt.sleep(plan.length)) {
-          mishaps.add(Halt.reason(plan.length));
-        }
+        halt.awaitEnd(plan.length, plan.until).ifPresent(mishaps::add);
         end(load);
       }
       ReplicaComparison replicas = compare(() -> ReplicaComparison.of(client));

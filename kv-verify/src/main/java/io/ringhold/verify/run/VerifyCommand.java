@@ -66,6 +66,15 @@ final class VerifyCommand implements Callable<Integer> {
   private List<String> endpoints = List.of();
 
   @Option(
+      names = "--until",
+      paramLabel = "FILE",
+      description = {
+        "With --endpoints: end the load when you create this file. If --minutes pass first, the",
+        "run is VOID."
+      })
+  private @Nullable Path until;
+
+  @Option(
       names = "--mode",
       description = "strong (default), or available: judge an AVAILABLE keyspace.")
   private String mode = "strong";
@@ -276,6 +285,9 @@ final class VerifyCommand implements Callable<Integer> {
     if (minutes < 0.1) {
       throw Failure.usage("--minutes is at least 0.1, not " + minutes);
     }
+    if (until != null && (endpoints.isEmpty() || Files.exists(until))) {
+      throw Failure.usage("--until needs --endpoints, and a file that does not exist yet");
+    }
     long chosen = seed == null ? ThreadLocalRandom.current().nextInt(1_000_000) : seed;
     Path directory = out == null ? console.home().resolve("target/verify/" + chosen) : out;
     Directories.delete(directory.resolve("servers"));
@@ -287,6 +299,7 @@ final class VerifyCommand implements Callable<Integer> {
         nodes,
         shards,
         Duration.ofMillis((long) (minutes * 60_000)),
+        until,
         chosen,
         endpoints.isEmpty()
             ? FaultChoice.of(nemesis, Need.here(nodes))

@@ -2,9 +2,12 @@ package io.ringhold.verify.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class HaltTest {
   @Test
@@ -18,5 +21,16 @@ class HaltTest {
     halt.whenAsked(told::incrementAndGet);
     assertThat(halt.sleep(Duration.ofDays(1))).isFalse();
     assertThat(told).hasValue(2);
+  }
+
+  @Test
+  void aLoadEndsWhenItsFileExistsAndShowsNothingIfItEndsBefore(@TempDir Path directory)
+      throws Exception {
+    Path done = directory.resolve("done");
+    assertThat(new Halt().awaitEnd(Duration.ofMillis(1), null)).isEmpty();
+    assertThat(new Halt().awaitEnd(Duration.ofMillis(1), done).orElseThrow())
+        .contains("before " + done + " existed");
+    Files.createFile(done);
+    assertThat(new Halt().awaitEnd(Duration.ofDays(1), done)).isEmpty();
   }
 }

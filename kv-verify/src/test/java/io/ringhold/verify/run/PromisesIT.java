@@ -65,6 +65,7 @@ class PromisesIT {
         broken.nodes(),
         broken.nodes(),
         Duration.ofSeconds(seconds),
+        null,
         Seeds.next("PromisesIT") & 0xffff,
         FaultChoice.exactly(broken.faults()),
         CLIENTS,
