@@ -18,6 +18,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.apache.ratis.util.AwaitForSignal;
 import org.jspecify.annotations.Nullable;
 
 /// Sends a leader's log to a follower, and again what the follower has never confirmed.
@@ -44,6 +45,7 @@ public final class Appender extends GrpcLogAppender {
   /// The first entry of a new leader ends a change of the voters, though that may not be committed.
   private final RaftConfiguration whenElected = getServer().getRaftConf();
 
+  private final Bell bell = new Bell();
   private long waitingSince = System.nanoTime();
   private boolean hasOfferedSnapshot;
   private @Nullable Long heldBackSince;
@@ -55,6 +57,27 @@ public final class Appender extends GrpcLogAppender {
   @Override
   public GrpcServicesImpl getServerRpc() {
     return Transport.ratisOwn(getServer());
+  }
+
+  @Override
+  public AwaitForSignal getEventAwaitForSignal() {
+    return bell;
+  }
+
+  /// Ratis calls this five times for each entry, and only once there is something to send.
+  @Override
+  public void notifyLogAppender() {
+    if (getHeartbeatWaitTimeMs() <= 0 || isJoining() || lacksEntries()) {
+      bell.signal();
+    }
+  }
+
+  private boolean lacksEntries() {
+    try {
+      return hasAppendEntries();
+    } catch (IllegalStateException _) {
+      return true; // the log is closed, which ends the loop
+    }
   }
 
   /// Tells the follower how much is committed, if it does not know yet: reads wait for that there.

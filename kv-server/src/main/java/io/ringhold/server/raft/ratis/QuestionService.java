@@ -7,25 +7,18 @@ import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.ServerBuilder;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
-import org.apache.ratis.thirdparty.io.grpc.ServerCallExecutorSupplier;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.stub.ServerCallStreamObserver;
 import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
-import org.jspecify.annotations.Nullable;
 
 /// Serves [NodeEdge#questions] on the Raft port. Ratis has its own copy of gRPC, which knows none
 /// of our messages, so they pass as bytes.
 final class QuestionService {
-  private static final Executor MAY_BLOCK =
-      Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("raft-call-", 0).factory());
-
   private QuestionService() {}
 
   static void addTo(ServerBuilder<?> server, NodeEdge edge) {
@@ -42,19 +35,6 @@ final class QuestionService {
               (call, headers) -> start(edge, call, headers));
     }
     services.values().forEach(service -> server.addService(service.build()));
-    // Each linearizable read waits for such an answer, and another thread would cost more than it.
-    server
-        .directExecutor()
-        .callExecutor(
-            new ServerCallExecutorSupplier() {
-              @Override
-              public <Q, A> @Nullable Executor getExecutor(
-                  ServerCall<Q, A> call, Metadata headers) {
-                return edge.isInstant(call.getMethodDescriptor().getFullMethodName())
-                    ? null
-                    : MAY_BLOCK;
-              }
-            });
   }
 
   private static ServerCall.Listener<byte[]> start(

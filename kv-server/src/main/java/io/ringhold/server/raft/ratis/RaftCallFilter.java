@@ -91,7 +91,8 @@ public final class RaftCallFilter implements ServerInterceptor {
                 // No method reference: the type of the parameter is not public.
                 .ifPresent(tls -> builder.protocolNegotiator(new OptionalTls(tls)));
             QuestionService.addTo(builder, edge);
-            return builder.intercept(RaftCallFilter.this);
+            new CallThreads(edge).addTo(builder.intercept(RaftCallFilter.this));
+            return builder;
           }
         });
     certificates
