@@ -489,7 +489,6 @@ public final class RaftNode implements AutoCloseable {
     supervising.close();
     var _ = aside.shutdownNow();
     transfers.close();
-    confirmation.close();
     clocks.close();
     replicas().forEach(Replica::close);
     Thread closing = Thread.ofPlatform().daemon().name("raft-close").start(this::closeServer);

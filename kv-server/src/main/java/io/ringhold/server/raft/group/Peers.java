@@ -15,7 +15,8 @@ public interface Peers {
   long ANSWER_WITHIN_MS = 1_000;
 
   /// The current term of each shard at a peer, in the order asked; -1 for a shard that it does not
-  /// serve or is still opening, and for all of them when somebody else answers in its place.
+  /// serve or is still opening, and for all of them when somebody else answers in its place. It
+  /// does not block, and fails when the peer is silent for a second.
   ///
   /// @param peerId the node and the disk: only that disk's votes count
   CompletableFuture<long[]> terms(String peerId, int[] shards);

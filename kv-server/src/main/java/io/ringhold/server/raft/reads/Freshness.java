@@ -5,13 +5,12 @@ import io.ringhold.server.raft.group.Seat;
 import io.ringhold.server.raft.log.AppliedIndex;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.time.Alarms;
 import io.ringhold.server.time.Deadline;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /// Makes a read wait until its replica's state is as fresh as the level asks.
@@ -54,11 +53,11 @@ public final class Freshness {
     }
     long beganAtNanos = System.nanoTime();
     try {
-      long index = leaderIndex.ask().get(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
+      long index = Alarms.SYSTEM.within(deadline, leaderIndex.ask().copy()).get();
       newestReadPoint = new ReadPoint(index, beganAtNanos);
       // A follower that is behind refuses, and says who leads.
       return isSoonApplied(index, deadline) ? null : awaitOwnConfirmation(deadline);
-    } catch (ExecutionException | TimeoutException _) {
+    } catch (ExecutionException _) {
       return Refusal.of(
           Refusal.Reason.NO_LEADER,
           "the leader of shard %d did not confirm to node %s in time that it leads; the read was not served"

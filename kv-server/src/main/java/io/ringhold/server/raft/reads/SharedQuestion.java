@@ -1,7 +1,9 @@
 package io.ringhold.server.raft.reads;
 
+import io.ringhold.server.time.Alarms;
+import io.ringhold.server.time.Deadline;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// A read never joins the question that is under way: its answer may be older than the read.
 final class SharedQuestion<T> {
   /// As long as the leader waits for a majority to confirm it.
-  private static final long ANSWER_MS_MAX = 1_000;
+  private static final Duration ANSWER_MAX = Duration.ofSeconds(1);
 
   private final Supplier<CompletableFuture<T>> question;
   private @Nullable CompletableFuture<T> next;
@@ -36,7 +38,7 @@ final class SharedQuestion<T> {
   private void askWhileAnybodyWaits() {
     for (CompletableFuture<T> answer = begin(); answer != null; answer = begin()) {
       try {
-        answer.complete(question.get().orTimeout(ANSWER_MS_MAX, TimeUnit.MILLISECONDS).join());
+        answer.complete(Alarms.SYSTEM.within(Deadline.in(ANSWER_MAX), question.get()).join());
       } catch (Throwable e) { // an Error, too, must not end the questions that follow
         answer.completeExceptionally(e);
       }

@@ -7,7 +7,6 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /// Asks one peer for its terms, with two calls at a time. Questions that have to wait share the
 /// next call.
@@ -16,7 +15,6 @@ import java.util.concurrent.TimeUnit;
 /// in its queue, and no read is confirmed.
 final class TermCalls {
   static final int CALLS_MAX = 2;
-  private static final long TIMEOUT_MS = 1_000;
 
   private final Peers peers;
   private final String peer;
@@ -72,7 +70,7 @@ final class TermCalls {
 
   private CompletableFuture<long[]> call(int[] shards) {
     try {
-      return peers.terms(peer, shards).orTimeout(TIMEOUT_MS, TimeUnit.MILLISECONDS);
+      return peers.terms(peer, shards);
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }

@@ -5,22 +5,17 @@ import io.ringhold.server.raft.group.Peers;
 import io.ringhold.server.raft.group.Standing;
 import io.ringhold.server.raft.group.VotersOf;
 import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.time.Alarms;
 import io.ringhold.server.time.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -40,8 +35,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A round first asks only the majority that confirmed the shard last time. It asks the other
 /// voters when that majority is late. The next round begins then, or as soon as this one is
-/// confirmed.
-public final class TermConfirmation implements AutoCloseable {
+/// confirmed. It has no thread: a round is begun by the read that finds none under way, or by
+/// whoever ends the one before.
+public final class TermConfirmation {
   public static final Duration LATE_AFTER = Duration.ofMillis(10);
 
   private static final int ROUNDS_PER_CHOICE = 64;
@@ -50,83 +46,92 @@ public final class TermConfirmation implements AutoCloseable {
 
   private final String self;
   private final Peers peers;
-  private final BlockingQueue<Asked> waiting = new LinkedBlockingQueue<>();
+  private final List<Asked> waiting = new ArrayList<>();
   private final Duration lateAfter;
   private final Map<Integer, Set<String>> lastMajorities = new ConcurrentHashMap<>();
   private final Map<String, TermCalls> callsByVoter = new HashMap<>();
-  private final Thread dispatcher;
+  private boolean isUnderWay;
   private long rounds;
 
   public TermConfirmation(String self, Peers peers, Duration lateAfter) {
     this.lateAfter = lateAfter;
     this.self = self;
     this.peers = peers;
-    // A virtual thread would wait behind all the reads that wait for it.
-    this.dispatcher = Thread.ofPlatform().daemon().name("term-confirmation").start(this::run);
   }
 
   /// What a round says that begins after this call.
   public CompletableFuture<Confirmation> ask(Leader leader) {
     Asked asked = new Asked(leader, new CompletableFuture<>());
-    waiting.add(asked);
+    synchronized (waiting) {
+      waiting.add(asked);
+      if (isUnderWay) {
+        return asked.answer();
+      }
+      isUnderWay = true;
+    }
+    goOn();
     return asked.answer();
   }
 
   /// Blocks until a round that began after this call has confirmed the leader or failed to.
   public Confirmation confirm(Leader leader, Deadline deadline) throws InterruptedException {
     try {
-      return ask(leader).get(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
-    } catch (TimeoutException _) {
+      return Alarms.SYSTEM.within(deadline, ask(leader)).get();
+    } catch (ExecutionException _) {
       return denied(
           "no majority confirmed in time that this node leads shard %d".formatted(leader.shard()));
-    } catch (ExecutionException e) {
-      throw new IllegalStateException(e.getCause());
     }
   }
 
-  private void run() {
-    try {
-      while (true) {
-        List<Asked> round = new ArrayList<>();
-        round.add(waiting.take());
-        waiting.drainTo(round);
-        startOrDeny(round);
-        rounds++;
+  private void goOn() {
+    for (List<Asked> round = nextRound(); !round.isEmpty(); round = nextRound()) {
+      CompletableFuture<?> over = startOrDeny(round);
+      if (!over.isDone()) {
+        var _ = over.thenRun(this::goOn);
+        return;
       }
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
     }
   }
 
-  /// One round that cannot begin must not end all that follow.
-  private void startOrDeny(List<Asked> round) throws InterruptedException {
-    try {
-      start(round);
-    } catch (RuntimeException e) {
-      round.forEach(asked ->
-          asked
-              .answer()
-              .complete(
-                  denied(
-                      "the leadership of shard %d could not be confirmed: %s"
-                          .formatted(asked.leader().shard(), e))));
+  private List<Asked> nextRound() {
+    synchronized (waiting) {
+      List<Asked> round = List.copyOf(waiting);
+      waiting.clear();
+      isUnderWay = !round.isEmpty();
+      return round;
     }
   }
 
-  private void start(List<Asked> round) throws InterruptedException {
+  /// One round that fails must not end all that follow.
+  private CompletableFuture<?> startOrDeny(List<Asked> round) {
+    return CompletableFuture.completedFuture(round)
+        .thenCompose(this::start)
+        .exceptionally(e -> {
+          for (Asked asked : round) {
+            String why = "the leadership of shard %d could not be confirmed: %s";
+            asked.answer().complete(denied(why.formatted(asked.leader().shard(), e.getCause())));
+          }
+          return null;
+        });
+  }
+
+  /// Done when the round is confirmed or late.
+  private CompletableFuture<Void> start(List<Asked> round) {
     List<Ballot> ballots = ballots(round);
+    rounds++;
     ballots.forEach(ballot -> ballot.heard(self));
     CompletableFuture<?> first = ask(ballots, Ballot::isAskedFirst);
-    Deadline late = Deadline.in(lateAfter);
-    List<Ballot> open = new ArrayList<>();
-    for (Ballot ballot : ballots) {
-      if (!ballot.answered.await(late.remainingNanos(), TimeUnit.NANOSECONDS)) {
-        open.add(ballot);
-      }
-    }
-    CompletableFuture<?> others = ask(open, (ballot, voter) -> !ballot.isAskedFirst(voter));
-    var _ =
-        CompletableFuture.allOf(first, others).whenComplete((_, _) -> open.forEach(Ballot::close));
+    var answers = ballots.stream().map(ballot -> ballot.answered).toArray(CompletableFuture[]::new);
+    return Alarms.SYSTEM
+        .within(Deadline.in(lateAfter), CompletableFuture.allOf(answers))
+        .exceptionally(_ -> {
+          List<Ballot> open = ballots.stream().filter(ballot -> !ballot.answered.isDone()).toList();
+          CompletableFuture<?> others = ask(open, (ballot, voter) -> !ballot.isAskedFirst(voter));
+          var _ =
+              CompletableFuture.allOf(first, others)
+                  .whenComplete((_, _) -> open.forEach(Ballot::close));
+          return null;
+        });
   }
 
   /// One for each shard that this node leads. The reads of other shards are denied.
@@ -177,10 +182,10 @@ public final class TermConfirmation implements AutoCloseable {
   private final class Ballot {
     final Leader leader;
     final Standing.Claim claim;
-    final CountDownLatch answered = new CountDownLatch(1);
+    final CompletableFuture<Void> answered = new CompletableFuture<>();
     private final List<Asked> asked;
     private final @Nullable Set<String> lastMajority;
-    private final Set<String> heard = new HashSet<>();
+    private final Set<String> heard = ConcurrentHashMap.newKeySet();
 
     Ballot(Leader leader, Standing.Claim claim, List<Asked> asked) {
       this.leader = leader;
@@ -199,9 +204,9 @@ public final class TermConfirmation implements AutoCloseable {
       return claim.voters().stream().flatMap(Set::stream).distinct();
     }
 
-    synchronized void heard(String voter) {
+    void heard(String voter) {
       heard.add(voter);
-      if (answered.getCount() > 0
+      if (!answered.isDone()
           && VotersOf.majorityIn(claim.voters(), heard)
           && leader.stillLeads(claim.term())) {
         lastMajorities.put(leader.shard(), Set.copyOf(heard));
@@ -210,7 +215,7 @@ public final class TermConfirmation implements AutoCloseable {
     }
 
     /// Everybody who would answer has; a ballot that is still open has failed.
-    synchronized void close() {
+    void close() {
       answer(
           denied(
               "this node cannot reach a majority of shard %d to confirm that it still leads it; the read was not served"
@@ -219,16 +224,11 @@ public final class TermConfirmation implements AutoCloseable {
 
     private void answer(Confirmation confirmation) {
       asked.forEach(read -> read.answer().complete(confirmation));
-      answered.countDown();
+      answered.complete(null);
     }
   }
 
   private static Confirmation denied(String message) {
     return new Confirmation.Denied(Refusal.of(Refusal.Reason.NO_LEADER, message));
-  }
-
-  @Override
-  public void close() {
-    dispatcher.interrupt();
   }
 }

@@ -22,7 +22,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class TermConfirmationTest {
@@ -49,14 +48,6 @@ class TermConfirmationTest {
                 "e",
                 new LinkedBlockingQueue<>()));
 
-    /// Waits longer than a round does: how long the machine takes to run a test is nobody's fault.
-    private static final class FutureWithoutTimeout<T> extends CompletableFuture<T> {
-      @Override
-      public CompletableFuture<T> orTimeout(long timeout, TimeUnit unit) {
-        return this;
-      }
-    }
-
     record Call(List<Integer> shards, CompletableFuture<long[]> answer) {
       void terms(long... terms) {
         answer.complete(terms);
@@ -69,7 +60,7 @@ class TermConfirmationTest {
 
     @Override
     public CompletableFuture<long[]> terms(String node, int[] shards) {
-      Call call = new Call(Arrays.stream(shards).boxed().toList(), new FutureWithoutTimeout<>());
+      Call call = new Call(Arrays.stream(shards).boxed().toList(), new CompletableFuture<>());
       callsTo(node).add(call);
       return call.answer();
     }
@@ -128,11 +119,6 @@ class TermConfirmationTest {
     public boolean stillLeads(long term) {
       return !deposed && term == TERM;
     }
-  }
-
-  @AfterEach
-  void close() {
-    confirmation.close();
   }
 
   @Test
@@ -299,7 +285,6 @@ class TermConfirmationTest {
   }
 
   private void nobodyIsLate() {
-    confirmation.close();
     confirmation = new TermConfirmation(SELF, peers, Duration.ofDays(1));
   }
 
@@ -340,11 +325,9 @@ class TermConfirmationTest {
   @Test
   void aReadThatJoinsASentRoundIsCaughtConfirmingADeposedLeader() throws Exception {
     HeldPeers joining = new JoiningPeers();
-    try (TermConfirmation unsafe =
-        new TermConfirmation(SELF, joining, TermConfirmation.LATE_AFTER)) {
-      assertThat(readAfterAnotherWasElected(joining, unsafe))
-          .isInstanceOf(Confirmation.Confirmed.class);
-    }
+    var unsafe = new TermConfirmation(SELF, joining, TermConfirmation.LATE_AFTER);
+    assertThat(readAfterAnotherWasElected(joining, unsafe))
+        .isInstanceOf(Confirmation.Confirmed.class);
   }
 
   /// The peers answer a first read, and the answers are slow to arrive. Meanwhile they elect
