@@ -23,6 +23,9 @@ final class Scrub {
 
   private static final Duration PAUSE_MIN = Duration.ofSeconds(1);
 
+  /// Between two rounds: else a small store is read every few seconds.
+  private static final Duration REST = Duration.ofMinutes(1);
+
   private record Unread(Shard shard, TableId table) {}
 
   private final Collection<Shard> shards;
@@ -43,12 +46,12 @@ final class Scrub {
     }
     while (!unread.isEmpty()) {
       long bytes = read(unread.remove());
-      if (bytes > 0) {
+      if (bytes > 0 && !unread.isEmpty()) {
         var pause = Duration.ofMillis(bytes * 1_000 / BYTES_PER_SECOND);
         return pause.compareTo(PAUSE_MIN) < 0 ? PAUSE_MIN : pause;
       }
     }
-    return PAUSE_MIN;
+    return REST;
   }
 
   private void add(Shard shard) {
