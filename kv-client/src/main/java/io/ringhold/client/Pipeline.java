@@ -88,10 +88,17 @@ final class Pipeline {
   private <Q, R> R alone(MethodDescriptor<Q, R> method, Q request, Duration timeout)
       throws FailedException {
     var mark = new SendTracker();
+    // A blocking call would wake this thread for each event of the call, not only for its end.
+    var call = channel.newCall(method, mark.options(timeout).withExecutor(Runnable::run));
     try {
-      return ClientCalls.blockingUnaryCall(channel, method, mark.options(timeout), request);
-    } catch (StatusRuntimeException e) {
-      throw new FailedException(Diagnosis.of(e, mark.sent(), address));
+      return ClientCalls.futureUnaryCall(call, request).get();
+    } catch (ExecutionException | StatusRuntimeException e) {
+      throw failed(
+          Status.fromThrowable(e).asRuntimeException(Status.trailersFromThrowable(e)), mark.sent());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      call.cancel("interrupted", e);
+      throw failed(Status.CANCELLED.withCause(e).asRuntimeException(), true);
     }
   }
 
