@@ -1,11 +1,13 @@
 package io.ringhold.server.request;
 
 import io.ringhold.server.access.Identity;
+import io.ringhold.server.failure.Attempt;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.routing.Trip;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Function;
@@ -21,6 +23,12 @@ public record Caller(Identity who, boolean endsHere, Line line) {
   /// For a request of several shards, whose sender cannot be sent on to one leader.
   public Caller anywhere() {
     return new Caller(who, false, line);
+  }
+
+  /// For work that may block, when this thread must not.
+  <T> CompletableFuture<Result<T>> aside(Attempt<T> work) {
+    return CompletableFuture.supplyAsync(
+        () -> Result.of(() -> line.within(work)), Thread::startVirtualThread);
   }
 
   /// Works on all parts at once, and waits for them.

@@ -37,7 +37,8 @@ public final class Gate {
   /// @param answerBytes are charged afterwards
   <T> T pass(Identity who, Use use, long bytes, Attempt<T> work, ToLongFunction<T> answerBytes) {
     enter(who, use);
-    T answer = count(who, List.of(use), () -> bytes, work).orThrow();
+    charge(who, 1, () -> bytes);
+    T answer = logged(who, List.of(use), work).orThrow();
     chargeBytes(who, () -> answerBytes.applyAsLong(answer));
     return answer;
   }
@@ -126,9 +127,13 @@ public final class Gate {
     return usage.quotaOf(who);
   }
 
-  /// Charges for what was permitted and admitted, does it, and logs how it ended.
-  <T> Result<T> count(Identity who, List<Use> uses, LongSupplier bytes, Attempt<T> work) {
-    usage.charge(who, uses.size(), bytes);
+  /// For what was permitted and admitted, before it is done.
+  void charge(Identity who, int operations, LongSupplier bytes) {
+    usage.charge(who, operations, bytes);
+  }
+
+  /// Does the work, and logs how it ended.
+  <T> Result<T> logged(Identity who, List<Use> uses, Attempt<T> work) {
     Result<T> result = null;
     try {
       result = Result.of(work);
@@ -150,8 +155,12 @@ public final class Gate {
     };
   }
 
+  boolean audits(Identity who) {
+    return state.get().access().audits(who);
+  }
+
   private void log(Identity who, List<Use> uses, @Nullable Result<?> result) {
-    if (!state.get().access().audits(who)) {
+    if (!audits(who)) {
       return;
     }
     for (Use use : uses) {

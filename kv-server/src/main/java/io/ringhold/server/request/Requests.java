@@ -1,5 +1,7 @@
 package io.ringhold.server.request;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.ringhold.available.Quorums;
 import io.ringhold.available.Verb;
 import io.ringhold.bytes.Bytes;
@@ -70,20 +72,49 @@ public record Requests(
     return gate.pass(caller.who(), use, key.length(), () -> memory.answer(0, counted), bytes);
   }
 
-  /// Its result may come on any thread, also before this returns. An adapter that answers in a
-  /// callback needs no thread of its own for that.
+  /// Does not block. Its result may come on any thread, also before this returns, and what depends
+  /// on it must not block either.
   public CompletableFuture<Result<Write.Done>> write(Caller caller, Write write) {
-    return CompletableFuture.completedFuture(
-        Result.of(() -> {
-          Keyspace keyspace = keyspaces.named(caller, write.keyspace(), write.verb());
-          Command.Write command = Limits.command(keyspace, write);
-          boolean mayBeDivided =
-              Batches.mayBeDivided(strong.shards(), command, write.scope(), caller);
-          enter(caller, keyspace, List.of(command));
-          return mayBeDivided
-              ? writeByShard(caller, keyspace, command)
-              : write(caller, keyspace, command).orThrow();
-        }));
+    boolean mayBlock =
+        write.scope() != Write.Scope.SINGLE
+            || keyspaces.find(write.keyspace()).isEmpty()
+            || gate.audits(caller.who());
+    if (mayBlock) {
+      return caller.aside(() -> {
+        Admitted it = admitted(caller, write);
+        return it.mayBeDivided()
+            ? writeByShard(caller, it.keyspace(), it.command())
+            : write(caller, it.keyspace(), it.command()).orThrow();
+      });
+    }
+    return switch (Result.of(() -> admitted(caller, write))) {
+      case Result.Done<Admitted>(var it) -> begin(caller, it.keyspace(), it.command());
+      case Result.Failed<Admitted>(var why) -> completedFuture(new Result.Failed<>(why));
+    };
+  }
+
+  private record Admitted(Keyspace keyspace, Command.Write command, boolean mayBeDivided) {}
+
+  private Admitted admitted(Caller caller, Write write) throws InterruptedException {
+    Keyspace keyspace = keyspaces.named(caller, write.keyspace(), write.verb());
+    Command.Write command = Limits.command(keyspace, write);
+    boolean mayBeDivided = Batches.mayBeDivided(strong.shards(), command, write.scope(), caller);
+    enter(caller, keyspace, List.of(command));
+    return new Admitted(keyspace, command, mayBeDivided);
+  }
+
+  /// Takes a thread only to wait for an election or for another node.
+  private CompletableFuture<Result<Write.Done>> begin(
+      Caller caller, Keyspace keyspace, Command.Write command) {
+    charge(caller, command);
+    Attempt<Outcome.Written> patiently = () -> strong.write(caller, keyspace, command);
+    return strong
+        .shards()
+        .offer(command, caller.trip())
+        .thenCompose(outcome ->
+            outcome.isPresent()
+                ? completedFuture(settle(caller, command, () -> Errors.written(outcome.get())))
+                : caller.aside(() -> settle(caller, command, patiently).orThrow()));
   }
 
   /// For what was permitted and admitted.
@@ -108,7 +139,8 @@ public record Requests(
   }
 
   private Result<Write.Done> write(Caller caller, Keyspace keyspace, Command.Write command) {
-    return charge(caller, command, () -> strong.write(caller, keyspace, command));
+    charge(caller, command);
+    return settle(caller, command, () -> strong.write(caller, keyspace, command));
   }
 
   void enter(Caller caller, Keyspace keyspace, List<Command.Write> commands) {
@@ -142,11 +174,16 @@ public record Requests(
     };
   }
 
-  private Result<Write.Done> charge(
-      Caller caller, Command.Write command, Attempt<Outcome.Written> work) {
+  private void charge(Caller caller, Command.Write command) {
     LongSupplier bytes = () -> command.operations().stream().mapToLong(Limits::bytes).sum();
+    gate.charge(caller.who(), command.operations().size(), bytes);
+  }
+
+  /// For what was charged.
+  private Result<Write.Done> settle(
+      Caller caller, Command.Write command, Attempt<Outcome.Written> work) {
     Result<Write.Done> result =
-        gate.count(caller.who(), Use.of(command), bytes, () -> Write.Done.of(work.make()));
+        gate.logged(caller.who(), Use.of(command), () -> Write.Done.of(work.make()));
     // Only the shard knows how long the value is that it has written again.
     if (command.operations().getFirst() instanceof Operation.Edit(var _, Rewrite.Ttl _, var _)
         && result instanceof Result.Done<Write.Done>(var done)) {
@@ -164,7 +201,8 @@ public record Requests(
       enter(caller, keyspace, List.of(command));
       Attempt<Outcome.Written> acquire =
           () -> strong.leaders().acquire(keyspace, command, waitMs, caller.trip());
-      return charge(caller, command, acquire).orThrow();
+      charge(caller, command);
+      return settle(caller, command, acquire).orThrow();
     });
   }
 

@@ -188,7 +188,8 @@ public final class Watcher {
   }
 
   private <T> T count(long bytes, Attempt<T> work) {
-    return requests.gate().count(caller.who(), List.of(use), () -> bytes, work).orThrow();
+    requests.gate().charge(caller.who(), 1, () -> bytes);
+    return requests.gate().logged(caller.who(), List.of(use), work).orThrow();
   }
 
   /// The shards take turns, so a busy one does not starve the others.

@@ -16,6 +16,8 @@ import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.time.Time;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -58,10 +60,23 @@ public record ShardCalls(String self, Routes routes, Forwarding others, DiskGuar
             case Route.Refused(var refusal) -> new Outcome.Refused(refusal);
           };
         },
-        outcome ->
-            outcome instanceof Outcome.Refused(var refusal)
-                && isPassing(refusal)
-                && isOfOneShard(write));
+        outcome -> isPassing(outcome) && isOfOneShard(write));
+  }
+
+  /// One attempt that does not block, for a shard that this node leads. Empty means that nothing
+  /// was written, and that [#write] has to wait or to pass the request on.
+  public CompletableFuture<Optional<Outcome>> offer(Command.Write write, Trip trip) {
+    int shard = shardOf(Keyspace.userKey(write.operations().getFirst().key()));
+    Optional<CompletableFuture<Outcome>> begun =
+        routes.forWrite(shard, trip.endsHere()) instanceof Route.Local(var replica)
+                && noRoom() == null
+            ? replica.offer(write, trip.deadline())
+            : Optional.empty();
+    return begun.isEmpty()
+        ? CompletableFuture.completedFuture(Optional.empty())
+        : begun
+            .get()
+            .thenApply(outcome -> isPassing(outcome) ? Optional.empty() : Optional.of(outcome));
   }
 
   /// Whether all keys of a write are still in one shard. After a split they may be in two, unless
@@ -149,6 +164,10 @@ public record ShardCalls(String self, Routes routes, Forwarding others, DiskGuar
       }
       time.pass(Duration.ofNanos(Math.min(pause, left)));
     }
+  }
+
+  private static boolean isPassing(Outcome outcome) {
+    return outcome instanceof Outcome.Refused(var refusal) && isPassing(refusal);
   }
 
   /// Whether it will soon be otherwise.

@@ -7,10 +7,20 @@ import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.History;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.time.Deadline;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /// A replica, or other nodes, that a test asks for no lease and no history.
 public interface KeysOnly {
   interface Replica extends ShardReplica {
+    @Override
+    Outcome write(Command command, Deadline deadline);
+
+    @Override
+    default Optional<CompletableFuture<Outcome>> offer(Command command, Deadline deadline) {
+      return Optional.of(CompletableFuture.completedFuture(write(command, deadline)));
+    }
+
     @Override
     default void awaitAbsence(Bytes key, Deadline deadline) {
       throw new UnsupportedOperationException();

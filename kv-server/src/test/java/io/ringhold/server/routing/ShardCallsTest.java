@@ -173,6 +173,24 @@ class ShardCallsTest {
   }
 
   @Test
+  void anOfferIsLeftToTheWaitingWriteOnlyIfNothingWasWritten() throws IOException {
+    var put = new Operation.Put(KEYSPACE.storageKey(KEY), KEY, new Condition.None());
+    var write = new Command.Write(null, List.of(put));
+    var trip = new Trip(Deadline.in(LONG), false, () -> false);
+    routes.next = new Route.Remote("b");
+    assertThat(calls.offer(write, trip).resultNow()).isEmpty();
+    routes.next = new Route.Local(here);
+    assertThat(calls(Long.MAX_VALUE).offer(write, trip).resultNow()).isEmpty();
+    assertThat(here.asked).isZero();
+
+    assertThat(calls.offer(write, trip).resultNow()).contains(WRITTEN);
+    here.outcome = () -> new Outcome.Refused(refusal(Refusal.Reason.NOT_LEADER));
+    assertThat(calls.offer(write, trip).resultNow()).isEmpty();
+    here.outcome = () -> new Outcome.Indeterminate("deposed");
+    assertThat(calls.offer(write, trip).resultNow()).contains(here.outcome.get());
+  }
+
+  @Test
   void whatIsServedHereIsAnsweredHere() throws Exception {
     routes.next = new Route.Local(here);
     assertThat(write(client(LONG))).isEqualTo(WRITTEN);

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -48,16 +49,22 @@ public final class Calls {
   private Calls() {}
 
   public static <T> void unary(StreamObserver<T> observer, Callable<T> call) {
-    later(observer, () -> CompletableFuture.completedFuture(call.call()));
+    answer(VIRTUAL_THREADS, observer, () -> CompletableFuture.completedFuture(call.call()));
   }
 
-  /// A call whose answer may come on another thread.
+  /// A call that never blocks, and so begins on the event loop. Its answer may come on any thread.
   public static <T> void later(StreamObserver<T> observer, Callable<CompletableFuture<T>> call) {
+    answer(Runnable::run, observer, call);
+  }
+
+  private static <T> void answer(
+      Executor thread, StreamObserver<T> observer, Callable<CompletableFuture<T>> call) {
     if (observer instanceof ServerCallStreamObserver<T> ours) {
       // With a handler, answering a client that has gone is no error.
       ours.setOnCancelHandler(() -> {});
     }
     run(
+        thread,
         // One for all attempts together.
         Context.current().withValue(OURS, Deadline.in(DEADLINE_DEFAULT)),
         thrown -> observer.onError(GrpcErrors.of(thrown)),
@@ -100,6 +107,14 @@ public final class Calls {
 
   static void run(
       Context context, Consumer<Throwable> onError, Callable<CompletableFuture<?>> body) {
+    run(VIRTUAL_THREADS, context, onError, body);
+  }
+
+  private static void run(
+      Executor thread,
+      Context context,
+      Consumer<Throwable> onError,
+      Callable<CompletableFuture<?>> body) {
     Inflow inflow = Inflow.OF_CALL.get(context);
     if (inflow != null && !inflow.enter()) {
       onError.accept(Errors.tooManyAtOnce(inflow.limit()));
@@ -123,7 +138,7 @@ public final class Calls {
             }
           }
         };
-    VIRTUAL_THREADS.execute(
+    thread.execute(
         context.wrap(() -> {
           try {
             if (inflow != null && context.isCancelled()) {

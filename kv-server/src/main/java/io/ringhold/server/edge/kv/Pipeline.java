@@ -12,6 +12,7 @@ import io.ringhold.server.edge.calls.OperationTimes;
 import io.ringhold.server.edge.load.CallMemory;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
+import io.ringhold.server.time.Burst;
 import io.ringhold.server.wire.GrpcErrors;
 import java.util.ArrayDeque;
 import java.util.Objects;
@@ -43,6 +44,9 @@ final class Pipeline {
   private int unanswered;
   private boolean isSending;
 
+  /// Whether answers may be large. The thread of a shard has no time to send those.
+  private boolean hasValues;
+
   Pipeline(
       KvGrpc.AsyncService service, OperationTimes times, StreamObserver<PipelineResponse> client) {
     this.service = service;
@@ -64,6 +68,9 @@ final class Pipeline {
       client.onCompleted();
       return;
     }
+    hasValues =
+        !request.getRequestsList().stream()
+            .allMatch(one -> one.hasPut() || one.hasDelete() || one.hasEdit());
     memory.begins();
     for (int i = 0; i < request.getRequestsCount(); i++) {
       PipelineRequest.One one = request.getRequests(i);
@@ -142,7 +149,13 @@ final class Pipeline {
       }
       isSending = true;
     }
-    // Its turn comes after those that are about to end, too.
+    if (!Burst.afterwards(hasValues ? this::sendAside : this::send)) {
+      sendAside();
+    }
+  }
+
+  /// Its turn comes after those that are about to end, too.
+  private void sendAside() {
     Thread.startVirtualThread(this::send);
   }
 

@@ -76,7 +76,7 @@ public final class LeaderClock {
     }
   }
 
-  private boolean isKnown(Standing.Claim claim) {
+  public boolean isKnown(Standing.Claim claim) {
     Asked last = asked;
     return last.term() == claim.term()
         && last.voters().equals(claim.voters())

@@ -6,16 +6,17 @@ import io.ringhold.server.shard.LogEntry;
 import io.ringhold.server.shard.LogEntryCodec;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.time.Burst;
 import io.ringhold.server.time.Deadline;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Group commit of one shard: gathers the commands that wait while an entry is under way and
 /// proposes them as the next one.
@@ -89,8 +90,9 @@ public final class CommandLane implements AutoCloseable {
     Thread.ofPlatform().daemon().name("lane-" + shard).start(this::run);
   }
 
-  /// Blocks until the command is applied or surely will not be, or the deadline passes.
-  public Outcome submit(Command command, Deadline deadline) throws InterruptedException {
+  /// Done when the command is applied or surely will not be, or the deadline passes. What depends
+  /// on it runs on a thread of the shard, and must neither block nor submit.
+  public CompletableFuture<Outcome> submit(Command command, Deadline deadline) {
     Waiting waiting =
         new Waiting(
             command,
@@ -98,6 +100,14 @@ public final class CommandLane implements AutoCloseable {
             System.nanoTime(),
             deadline,
             new CompletableFuture<>());
+    if (enqueue(waiting) instanceof Outcome refused) {
+      waiting.answer(refused);
+    }
+    return waiting.outcome();
+  }
+
+  /// Returns the refusal, if any.
+  private @Nullable Outcome enqueue(Waiting waiting) {
     lock.lock();
     try {
       if (closed) {
@@ -123,13 +133,9 @@ public final class CommandLane implements AutoCloseable {
       if (!isBusy && (queue.size() == 1 || queue.size() >= expected)) {
         changed.signal();
       }
+      return null;
     } finally {
       lock.unlock();
-    }
-    try {
-      return waiting.outcome().get();
-    } catch (ExecutionException e) {
-      throw new IllegalStateException("a proposer failed instead of answering", e.getCause());
     }
   }
 
@@ -258,9 +264,11 @@ public final class CommandLane implements AutoCloseable {
         outcomes(entry)
             .whenComplete((outcomes, error) -> {
               applied(group.size());
-              for (int i = 0; i < group.size(); i++) {
-                group.get(i).answer(error == null ? outcomes.get(i) : unknown(error));
-              }
+              Burst.of(() -> {
+                for (int i = 0; i < group.size(); i++) {
+                  group.get(i).answer(error == null ? outcomes.get(i) : unknown(error));
+                }
+              });
             });
   }
 

@@ -41,8 +41,10 @@ import io.ringhold.storage.Versioned;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
@@ -128,13 +130,25 @@ public final class Replica implements ShardReplica {
     if (awaitTime(deadline) instanceof Refusal refusal) {
       return new Outcome.Refused(refusal);
     }
-    return pressure() >= 1.0
-        ? new Outcome.Refused(
-            Refusal.of(
-                Refusal.Reason.OVERLOADED,
-                "shard %d flushes more slowly than it is written on node %s; not applied, try again later"
-                    .formatted(shard(), seat.node())))
-        : lane.submit(command, deadline);
+    if (pressure() >= 1.0) {
+      return new Outcome.Refused(
+          Refusal.of(
+              Refusal.Reason.OVERLOADED,
+              "shard %d flushes more slowly than it is written on node %s; not applied, try again later"
+                  .formatted(shard(), seat.node())));
+    }
+    try {
+      return lane.submit(command, deadline).get();
+    } catch (ExecutionException e) {
+      throw new IllegalStateException("a lane failed instead of answering", e.getCause());
+    }
+  }
+
+  @Override
+  public Optional<CompletableFuture<Outcome>> offer(Command command, Deadline deadline) {
+    return seat.standing() instanceof Standing.Claim claim && clock.isKnown(claim) && pressure() < 1
+        ? Optional.of(lane.submit(command, deadline))
+        : Optional.empty();
   }
 
   /// Only a leader knows the time. Returns why this replica does not, or null.

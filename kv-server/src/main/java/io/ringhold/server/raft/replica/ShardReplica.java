@@ -8,12 +8,18 @@ import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.time.Deadline;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /// What a shard's replica does for clients. It refuses what only the leader may do when it does not
 /// lead.
 public interface ShardReplica {
   /// Blocks until the command is applied or surely will not be, or the deadline passes.
   Outcome write(Command command, Deadline deadline) throws InterruptedException;
+
+  /// Begins a write without blocking; empty if only [#write] can tell what becomes of it. What
+  /// depends on the outcome must not block.
+  Optional<CompletableFuture<Outcome>> offer(Command command, Deadline deadline);
 
   /// Blocks until the state is as fresh as the level asks, then answers from it.
   Answer read(Query query, ReadLevel level, Deadline deadline) throws InterruptedException;

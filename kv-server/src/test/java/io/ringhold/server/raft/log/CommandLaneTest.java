@@ -161,7 +161,7 @@ class CommandLaneTest {
   @Test
   void aDeadlineThatPassesInTheQueueMeansNotApplied() throws Exception {
     List<Proposed> underWay = fillTheLane();
-    Outcome late = lane.submit(command(1, 0), Deadline.in(Duration.ZERO));
+    Outcome late = lane.submit(command(1, 0), Deadline.in(Duration.ZERO)).get();
     assertRefused(late, Refusal.Reason.DEADLINE);
     submitAll(2, 1, 0);
     underWay.getFirst().apply();
@@ -172,7 +172,7 @@ class CommandLaneTest {
   void aDeadlineThatPassesAfterSendingMeansThatNobodyKnows() throws Exception {
     Outcome outcome = new Outcome.Marked(new Receipt(0, 0, 0));
     for (int ms = 1; !(outcome instanceof Outcome.Indeterminate); ms *= 2) {
-      outcome = lane.submit(command(ms, 0), Deadline.in(Duration.ofMillis(ms)));
+      outcome = lane.submit(command(ms, 0), Deadline.in(Duration.ofMillis(ms))).get();
       if (outcome instanceof Outcome.Refused) {
         assertRefused(outcome, Refusal.Reason.DEADLINE);
         assertThat(log.proposed).isEmpty();
@@ -205,14 +205,15 @@ class CommandLaneTest {
     Proposed first = fillTheLane().getFirst();
     submitAll(1, 2, 400 * KIB);
     Command write = command(9, 0);
-    assertRefused(lane.submit(write, Deadline.in(Duration.ofMillis(50))), Refusal.Reason.DEADLINE);
+    assertRefused(
+        lane.submit(write, Deadline.in(Duration.ofMillis(50))).get(), Refusal.Reason.DEADLINE);
     first.apply();
     var _ = log.next();
     assertRefused(
-        lane.submit(write, Deadline.in(Duration.ofMillis(50))), Refusal.Reason.OVERLOADED);
+        lane.submit(write, Deadline.in(Duration.ofMillis(50))).get(), Refusal.Reason.OVERLOADED);
     var renewal = new Command.Renew(Bytes.utf8("lease"), 1);
     assertRefused(
-        lane.submit(renewal, Deadline.in(Duration.ofMillis(50))), Refusal.Reason.DEADLINE);
+        lane.submit(renewal, Deadline.in(Duration.ofMillis(50))).get(), Refusal.Reason.DEADLINE);
   }
 
   private List<Proposed> fillTheLane() throws InterruptedException {
@@ -239,7 +240,8 @@ class CommandLaneTest {
   }
 
   private Caller<Outcome> submit(int number, int valueBytes) {
-    return Caller.of(() -> lane.submit(command(number, valueBytes), Deadline.in(Caller.TIMEOUT)));
+    return Caller.of(
+        () -> lane.submit(command(number, valueBytes), Deadline.in(Caller.TIMEOUT)).get());
   }
 
   private static Command command(int number, int valueBytes) {
