@@ -231,16 +231,15 @@ final class TestCluster implements AutoCloseable {
     return hasOwnRecords() ? OWN_RECORDS : GIVEN_RECORDS;
   }
 
-  /// Begins to load and to judge the cluster from inside, until [#requireVerdict]. Returns when
-  /// the load is under way: what was disturbed and mended before would show nothing.
+  /// Begins to load and to judge the cluster from inside, until [#requireVerdict]. Returns when the
+  /// load is under way: what was disturbed and mended before would show nothing.
   void beginChecking(long seed) {
     beginChecking(seed, "");
   }
 
   /// The same as an administrator, over TLS.
   void beginCheckingWithTls(long seed) {
-    beginChecking(
-        seed, "--cacert /tls/ca.crt --cert /tls/tls.crt --cert-key /tls/tls.key");
+    beginChecking(seed, "--cacert /tls/ca.crt --cert /tls/tls.crt --cert-key /tls/tls.key");
   }
 
   private void beginChecking(long seed, String options) {
