@@ -255,7 +255,10 @@ class JoinTest {
                   }
                 });
         copies.add(copy);
-        await().atMost(TestCluster.TIMEOUT).until(() -> copy.getState() == Thread.State.WAITING);
+        // The first one also waits for its checkpoint, and would give way there.
+        await()
+            .atMost(TestCluster.TIMEOUT)
+            .until(() -> !receiving.isEmpty() && copy.getState() == Thread.State.WAITING);
       }
       assertThat(receiving).containsExactly(copies.getFirst());
       goesOn.countDown();
