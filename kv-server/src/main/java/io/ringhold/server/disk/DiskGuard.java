@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /// Refuses writes while the disk is nearly full: long before the Raft log or a flush would meet the
@@ -57,6 +58,14 @@ public final class DiskGuard {
             Refusal.Reason.DISK_FULL,
             "node %s has %d MiB free on the disk of %s and takes no writes below %d MiB; not applied, nothing is lost. Free space or enlarge the disk; writes go on by themselves"
                 .formatted(node, free >> 20, root, min >> 20));
+  }
+
+  /// Whether the last look found room. Another thread takes the next, as a disk may hang.
+  public boolean hadRoom() {
+    if (System.nanoTime() - lookedAtNanos >= LOOK_EVERY_NANOS) {
+      var _ = CompletableFuture.supplyAsync(this::freeBytes, Thread::startVirtualThread);
+    }
+    return freeBytes >= criticalBytes();
   }
 
   public Level level() {

@@ -4,6 +4,7 @@ import io.ringhold.server.access.Identity;
 import io.ringhold.server.failure.Attempt;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.routing.Trip;
+import io.ringhold.server.shard.Refusal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -25,10 +26,15 @@ public record Caller(Identity who, boolean endsHere, Line line) {
     return new Caller(who, false, line);
   }
 
-  /// For work that may block, when this thread must not.
+  /// For work that may block, when this thread must not. It is not begun for a caller that has
+  /// gone.
   <T> CompletableFuture<Result<T>> aside(Attempt<T> work) {
     return CompletableFuture.supplyAsync(
-        () -> Result.of(() -> line.within(work)), Thread::startVirtualThread);
+        () ->
+            line.hasGone()
+                ? new Result.Failed<>(Errors.refused(Refusal.ABANDONED))
+                : Result.of(() -> line.within(work)),
+        Thread::startVirtualThread);
   }
 
   /// Works on all parts at once, and waits for them.

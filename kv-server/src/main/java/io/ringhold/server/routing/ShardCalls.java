@@ -69,7 +69,7 @@ public record ShardCalls(String self, Routes routes, Forwarding others, DiskGuar
     int shard = shardOf(Keyspace.userKey(write.operations().getFirst().key()));
     Optional<CompletableFuture<Outcome>> begun =
         routes.forWrite(shard, trip.endsHere()) instanceof Route.Local(var replica)
-                && noRoom() == null
+                && disk.hadRoom()
             ? replica.offer(write, trip.deadline())
             : Optional.empty();
     return begun.isEmpty()

@@ -7,6 +7,11 @@ import org.jspecify.annotations.Nullable;
 /// @param message for a person: what happened, to which shard and node, what to do
 /// @param leader the node that may lead the shard instead, when known
 public record Refusal(Reason reason, String message, @Nullable String leader) {
+  public static final Refusal ABANDONED =
+      of(
+          Reason.DEADLINE,
+          "the client gave up before the node got to the request; nothing was done");
+
   public enum Reason {
     /// Another replica leads; see `leader`.
     NOT_LEADER,

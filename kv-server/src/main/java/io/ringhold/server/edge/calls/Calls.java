@@ -38,10 +38,6 @@ public final class Calls {
   static final Duration DEADLINE_DEFAULT = Duration.ofSeconds(10);
 
   private static final Context.Key<Deadline> OURS = Context.key("ringhold-deadline");
-  private static final Refusal ABANDONED =
-      Refusal.of(
-          Refusal.Reason.DEADLINE,
-          "the client gave up before the node got to the request; nothing was done");
   static final CompletableFuture<?> ENDED = CompletableFuture.completedFuture(true);
   private static final ExecutorService VIRTUAL_THREADS =
       Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("call-", 0).factory());
@@ -142,7 +138,7 @@ public final class Calls {
         context.wrap(() -> {
           try {
             if (inflow != null && context.isCancelled()) {
-              throw Errors.refused(ABANDONED);
+              throw Errors.refused(Refusal.ABANDONED);
             }
             var _ = body.call().whenComplete(end);
           } catch (Throwable e) { // an Error, too, must not leave the caller without an answer

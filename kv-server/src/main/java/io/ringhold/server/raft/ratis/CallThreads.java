@@ -83,8 +83,9 @@ record CallThreads(NodeEdge edge) implements ServerCallExecutorSupplier, ServerI
 
   /// The requests of one leader to one replica, in their order.
   ///
-  /// Ratis blocks a request that changes the replica's term or role, or finds its log busy. None of
-  /// that is so when the replica has just confirmed all earlier entries of this leader.
+  /// Ratis blocks a request that changes the replica's term or role, or finds its log busy. A
+  /// replica that has just confirmed all earlier entries of this leader has neither to do. At worst
+  /// it votes in a handover at that moment, and the request waits for that one sync.
   static final class Flow {
     /// Far below an election timeout.
     static final Duration JUST_NOW = Duration.ofMillis(50);

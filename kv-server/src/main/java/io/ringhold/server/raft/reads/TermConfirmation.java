@@ -69,7 +69,7 @@ public final class TermConfirmation {
       }
       isUnderWay = true;
     }
-    goOn();
+    goOn(nextRound());
     return asked.answer();
   }
 
@@ -83,13 +83,19 @@ public final class TermConfirmation {
     }
   }
 
-  private void goOn() {
-    for (List<Asked> round = nextRound(); !round.isEmpty(); round = nextRound()) {
-      CompletableFuture<?> over = startOrDeny(round);
-      if (!over.isDone()) {
-        var _ = over.thenRun(this::goOn);
-        return;
-      }
+  private void goOn(List<Asked> round) {
+    if (round.isEmpty()) {
+      return;
+    }
+    CompletableFuture<?> over = startOrDeny(round);
+    if (!over.isDone()) {
+      var _ = over.thenRun(() -> goOn(nextRound()));
+      return;
+    }
+    List<Asked> next = nextRound();
+    if (!next.isEmpty()) {
+      // Rounds that ask nobody could keep this thread from its own read for ever.
+      var _ = CompletableFuture.runAsync(() -> goOn(next));
     }
   }
 
