@@ -70,6 +70,8 @@ func acquire(ctx context.Context, keys Keyspace, key string, ttl, wait time.Dura
 	}
 	l.token = response.Version
 	// The wait uses up time that the holder counts on, and so do the retries of a renewal.
+	ctx, cancel := withDeadline(ctx, keys.client.timeout)
+	defer cancel()
 	for time.Until(l.validUntil) < ttl/2 {
 		if l.validUntil, err = l.renew(ctx); err != nil {
 			if failed, ok := errors.AsType[*Error](err); ok && !isNotOurs(err) {

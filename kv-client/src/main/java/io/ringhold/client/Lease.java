@@ -57,10 +57,7 @@ public final class Lease implements AutoCloseable {
     do {
       try {
         var lease = new Lease(client, calls, request, giveUp);
-        // The wait has used up some of its time, and so may a renewal that had to be retried.
-        for (int i = 0; i < FIRST_RENEWALS_MAX && lease.untilRenewal().isNegative(); i++) {
-          lease.renew(lease.acquiring());
-        }
+        lease.makeUpForTheWait();
         if (lease.isHeld()) {
           var renewer = new Thread(lease::keepAlive, "ringhold-lease");
           renewer.setDaemon(true);
@@ -75,6 +72,28 @@ public final class Lease implements AutoCloseable {
       }
     } while (!giveUp.remaining().isZero());
     return Optional.empty();
+  }
+
+  /// The wait has used up some of its time, and so may a renewal that had to be retried.
+  private void makeUpForTheWait() {
+    try {
+      for (int i = 0; i < FIRST_RENEWALS_MAX && untilRenewal().isNegative(); i++) {
+        renew(acquiring());
+      }
+    } catch (KvException e) {
+      if (isNotOurs(e)) {
+        throw e;
+      }
+      close();
+      String message =
+          "the lease '%s' was acquired, but could not be renewed; it may stay taken for its time to live. Acquire it again";
+      throw new KvException(
+          KvException.Kind.INDETERMINATE,
+          e.reason(),
+          message.formatted(fence.lease()),
+          e.metadata(),
+          e);
+    }
   }
 
   /// A deadline shorter than that of the connection would cut off the wait on the server.

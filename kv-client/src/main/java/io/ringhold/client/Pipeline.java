@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -90,15 +91,24 @@ final class Pipeline {
     var mark = new SendTracker();
     // A blocking call would wake this thread for each event of the call, not only for its end.
     var call = channel.newCall(method, mark.options(timeout).withExecutor(Runnable::run));
+    boolean isInterrupted = false;
     try {
-      return ClientCalls.futureUnaryCall(call, request).get();
+      Future<R> answer = ClientCalls.futureUnaryCall(call, request);
+      while (true) {
+        try {
+          return answer.get();
+        } catch (InterruptedException e) {
+          isInterrupted = true;
+          call.cancel("interrupted", e); // only its end shows whether it was sent
+        }
+      }
     } catch (ExecutionException | StatusRuntimeException e) {
       throw failed(
           Status.fromThrowable(e).asRuntimeException(Status.trailersFromThrowable(e)), mark.sent());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      call.cancel("interrupted", e);
-      throw failed(Status.CANCELLED.withCause(e).asRuntimeException(), true);
+    } finally {
+      if (isInterrupted) {
+        Thread.currentThread().interrupt();
+      }
     }
   }
 

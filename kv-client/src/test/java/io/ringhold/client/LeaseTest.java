@@ -2,6 +2,7 @@ package io.ringhold.client;
 
 import static io.ringhold.client.FakeNode.error;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
@@ -58,6 +59,17 @@ class LeaseTest {
     }
 
     assertThat(client.tryAcquire("", "lock", new byte[0], SHORT, Duration.ZERO)).isEmpty();
+    assertThat(cluster.seen(DeleteRequest.class)).hasSize(1);
+  }
+
+  @Test
+  void aLeaseWhoseFirstRenewalFailsIsReleasedAndInDoubt() {
+    leader.next(busyFor(SHORT)).next(LeaseTest::grant);
+    leader.next(error(Errors.refused(Status.Code.PERMISSION_DENIED, "PERMISSION_DENIED")));
+
+    assertThatExceptionOfType(KvException.class)
+        .isThrownBy(() -> client.tryAcquire("", "lock", new byte[0], SHORT, Duration.ZERO))
+        .returns(KvException.Kind.INDETERMINATE, KvException::kind);
     assertThat(cluster.seen(DeleteRequest.class)).hasSize(1);
   }
 
