@@ -1,8 +1,5 @@
 package io.ringhold.server.routing;
 
-import com.google.common.cache.CacheBuilder;
-import com.google.common.cache.CacheLoader;
-import com.google.common.cache.LoadingCache;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.failure.Errors;
@@ -14,16 +11,10 @@ import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Time;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 
 /// Leases and histories, which only the leader of a shard serves.
 public final class LeaderCalls {
   private static final long WAIT_MS_MAX = 5_000;
-
-  /// Callers wait in line, so that a release causes one write and not one for each of them. The
-  /// line is only for speed: the shard decides.
-  private final LoadingCache<Bytes, ReentrantLock> lines =
-      CacheBuilder.newBuilder().weakValues().build(CacheLoader.from(() -> new ReentrantLock(true)));
 
   private final ShardCalls shards;
   private final Time time;
@@ -33,8 +24,6 @@ public final class LeaderCalls {
     this.time = time;
   }
 
-  /// It also writes when the wait was in vain: this may be a retry, and the holder the caller
-  /// itself.
   public Outcome.Written acquire(Keyspace keyspace, Command.Write write, long waitMs, Trip trip)
       throws InterruptedException {
     Bytes key = write.operations().getFirst().key();
@@ -48,19 +37,7 @@ public final class LeaderCalls {
           if (shards.noRoom() instanceof Refusal noRoom) {
             throw Errors.refused(noRoom);
           }
-          ReentrantLock line = lines.getUnchecked(key);
-          if (!line.tryLock(time.until(wait), TimeUnit.NANOSECONDS)) {
-            return Errors.written(replica.write(write, trip.deadline()));
-          }
-          try {
-            replica.awaitAbsence(key, wait);
-            if (trip.isAbandoned().getAsBoolean()) {
-              throw Errors.clientHasGone();
-            }
-            return Errors.written(replica.write(write, trip.deadline()));
-          } finally {
-            line.unlock();
-          }
+          return Errors.written(replica.acquire(write, wait, trip.deadline(), trip.isAbandoned()));
         },
         (others, node) -> others.acquire(node, keyspace, write, waitMs, trip.deadline()));
   }

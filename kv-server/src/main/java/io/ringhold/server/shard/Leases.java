@@ -74,6 +74,16 @@ public final class Leases {
     return byKey.get(key) instanceof Lease lease && lease.token() == token;
   }
 
+  /// Whether it names the token of the lease that its key is. Any thread may ask this.
+  boolean isReleasedBy(Operation.Delete delete) {
+    return switch (delete.condition()) {
+      case Condition.IfVersion(var token) -> isHeld(delete.key(), token);
+      case Condition.IfHeld(var lease, var token, var _, var also) ->
+          lease.equals(delete.key()) && isHeld(lease, token) && also.holds(token);
+      case Condition.None _, Condition.IfAbsent _, Condition.Acquire _ -> false;
+    };
+  }
+
   boolean contains(Bytes key) {
     return byKey.containsKey(key) || owners.containsKey(key);
   }

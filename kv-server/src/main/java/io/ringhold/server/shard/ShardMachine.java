@@ -69,6 +69,16 @@ public final class ShardMachine {
     return leases.held();
   }
 
+  /// The key of the lease that its holder gives up with this command, or null.
+  public @Nullable Bytes leaseReleasedBy(Command command) {
+    return command instanceof Command.Write(var _, var operations)
+            && operations.size() == 1
+            && operations.getFirst() instanceof Operation.Delete delete
+            && leases.isReleasedBy(delete)
+        ? delete.key()
+        : null;
+  }
+
   public History history() {
     return history;
   }

@@ -1,6 +1,5 @@
 package io.ringhold.server.routing;
 
-import io.ringhold.bytes.Bytes;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.raft.replica.ShardReplica;
 import io.ringhold.server.shard.Command;
@@ -9,6 +8,7 @@ import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.time.Deadline;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /// A replica, or other nodes, that a test asks for no lease and no history.
 public interface KeysOnly {
@@ -22,7 +22,8 @@ public interface KeysOnly {
     }
 
     @Override
-    default void awaitAbsence(Bytes key, Deadline deadline) {
+    default Outcome acquire(
+        Command.Write write, Deadline wait, Deadline deadline, BooleanSupplier hasGone) {
       throw new UnsupportedOperationException();
     }
 

@@ -34,6 +34,7 @@ import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.shard.ShardMachine;
 import io.ringhold.server.time.Deadline;
+import io.ringhold.server.time.Time;
 import io.ringhold.storage.Shard;
 import io.ringhold.storage.Snapshot;
 import io.ringhold.storage.StorageException;
@@ -52,7 +53,7 @@ import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
 /// This node's replica of one shard: writes through the log, reads at the level asked for.
-public final class Replica implements ShardReplica {
+public final class Replica implements ShardReplica, LeaseHandover.Leader {
   private final ShardGroup group;
   private final Seat seat;
   private final LocalReplica.Incarnation incarnation;
@@ -66,6 +67,7 @@ public final class Replica implements ShardReplica {
   private final LeaderClock clock;
   private final TermConfirmation confirmation;
   private final Freshness freshness;
+  private final LeaseHandover handover;
   private final CommandLane lane;
   private final RefusedWrites refusedWrites;
   private final ReentrantLock votersChange = new ReentrantLock();
@@ -108,7 +110,8 @@ public final class Replica implements ShardReplica {
     this.confirmation = common.confirmation();
     this.freshness = new Freshness(seat, applied, confirmation, common.peers());
     this.proposer = new RatisProposer(shard(), seat.node(), refusedWrites);
-    this.lane = new CommandLane(shard(), common.proposers().apply(proposer), clock::stamp);
+    this.handover = new LeaseHandover(machine, common.proposers().apply(proposer), Time.SYSTEM);
+    this.lane = new CommandLane(shard(), handover, clock::stamp);
   }
 
   public int shard() {
@@ -177,13 +180,17 @@ public final class Replica implements ShardReplica {
   }
 
   @Override
-  public void awaitAbsence(Bytes key, Deadline deadline) throws InterruptedException {
-    awaitState(
-        () ->
-            !leads()
-                || !(answer(new Query.Get(key)) instanceof Answer.Value found
-                    && found.value() != null),
-        deadline);
+  public Outcome acquire(
+      Command.Write write, Deadline wait, Deadline deadline, BooleanSupplier hasGone)
+      throws InterruptedException {
+    return handover.acquire(this, write, wait, deadline, hasGone);
+  }
+
+  @Override
+  public boolean isTaken(Bytes key) {
+    return leads()
+        && answer(new Query.Get(key)) instanceof Answer.Value found
+        && found.value() != null;
   }
 
   @Override
@@ -385,7 +392,8 @@ public final class Replica implements ShardReplica {
   }
 
   /// Waits until a condition on the state holds, or the deadline passes.
-  void awaitState(BooleanSupplier condition, Deadline deadline) throws InterruptedException {
+  @Override
+  public void awaitState(BooleanSupplier condition, Deadline deadline) throws InterruptedException {
     for (long seen = applied.get();
         !condition.getAsBoolean() && !deadline.isOver();
         seen = applied.get()) {

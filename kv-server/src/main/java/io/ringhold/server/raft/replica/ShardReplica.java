@@ -1,6 +1,5 @@
 package io.ringhold.server.raft.replica;
 
-import io.ringhold.bytes.Bytes;
 import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.History;
@@ -10,6 +9,7 @@ import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.time.Deadline;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /// What a shard's replica does for clients. It refuses what only the leader may do when it does not
 /// lead.
@@ -24,8 +24,12 @@ public interface ShardReplica {
   /// Blocks until the state is as fresh as the level asks, then answers from it.
   Answer read(Query query, ReadLevel level, Deadline deadline) throws InterruptedException;
 
-  /// Blocks until the key does not exist or the replica does not lead, or the deadline passes.
-  void awaitAbsence(Bytes key, Deadline deadline) throws InterruptedException;
+  /// Like [#write], for the put that acquires a lease. It first waits in line for the key.
+  ///
+  /// @param wait when it stops waiting, and writes whether the key is free or not
+  /// @throws io.ringhold.server.failure.Failure when the caller has gone, and nothing was written
+  Outcome acquire(Command.Write write, Deadline wait, Deadline deadline, BooleanSupplier hasGone)
+      throws InterruptedException;
 
   /// The next page of the shard's history. The shard goes on recording for a while.
   ///

@@ -1,0 +1,149 @@
+package io.ringhold.server.raft.replica;
+
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import io.ringhold.bytes.Bytes;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.raft.log.CommandLane;
+import io.ringhold.server.raft.replica.LeaseLines.Waiter;
+import io.ringhold.server.shard.Command;
+import io.ringhold.server.shard.LogEntry;
+import io.ringhold.server.shard.LogEntryCodec;
+import io.ringhold.server.shard.Outcome;
+import io.ringhold.server.shard.ShardMachine;
+import io.ringhold.server.time.Deadline;
+import io.ringhold.server.time.Time;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+
+/// Passes a lease on in the log entry that releases it: the write of the next waiter goes right
+/// behind the release (ADR 20). This only chooses when a write is proposed. The shard judges it
+/// like any other, so no mistake here can make two holders.
+final class LeaseHandover implements CommandLane.Proposer {
+  /// The lane has filled the entry already. A waiter that does not fit writes by itself.
+  static final int ADDED_BYTES_MAX = 64 * 1024;
+
+  /// What a waiter needs of its replica.
+  interface Leader {
+    Outcome write(Command command, Deadline deadline) throws InterruptedException;
+
+    /// Whether the key exists, and this replica still leads.
+    boolean isTaken(Bytes key);
+
+    void awaitState(BooleanSupplier condition, Deadline deadline) throws InterruptedException;
+  }
+
+  /// @param position of its write in the entry
+  private record Successor(Waiter waiter, int position) {}
+
+  private final ShardMachine machine;
+  private final CommandLane.Proposer log;
+  private final Time time;
+  private final LeaseLines lines;
+
+  LeaseHandover(ShardMachine machine, CommandLane.Proposer log, Time time) {
+    this.machine = machine;
+    this.log = log;
+    this.time = time;
+    this.lines = new LeaseLines(time);
+  }
+
+  /// See [ShardReplica#acquire].
+  Outcome acquire(
+      Leader leader, Command.Write write, Deadline wait, Deadline deadline, BooleanSupplier hasGone)
+      throws InterruptedException {
+    Waiter waiter = lines.join(write, hasGone);
+    Outcome outcome = null;
+    try {
+      awaitTurn(leader, waiter, wait);
+      if (!waiter.claim()) {
+        outcome = handedOver(waiter, deadline);
+      } else if (hasGone.getAsBoolean()) {
+        throw Errors.clientHasGone();
+      } else {
+        // Also when the wait was in vain: this may be a retry, and the holder the caller itself.
+        outcome = leader.write(write, deadline);
+      }
+      return outcome;
+    } finally {
+      lines.leave(waiter, !(outcome instanceof Outcome.Written));
+    }
+  }
+
+  /// Only the first of a line looks at the key, which can also go without a release.
+  private void awaitTurn(Leader leader, Waiter waiter, Deadline wait) throws InterruptedException {
+    BooleanSupplier isOver = () -> waiter.claimed().get() || time.until(wait) == 0;
+    Bytes lease = waiter.name().lease();
+    while (!isOver.getAsBoolean()) {
+      if (!lines.isFirst(waiter)) {
+        var _ = waiter.news().tryAcquire(time.until(wait), NANOSECONDS);
+      } else if (leader.isTaken(lease)) {
+        leader.awaitState(
+            () -> isOver.getAsBoolean() || !lines.isFirst(waiter) || !leader.isTaken(lease), wait);
+      } else {
+        return;
+      }
+    }
+  }
+
+  private Outcome handedOver(Waiter waiter, Deadline deadline) throws InterruptedException {
+    try {
+      return waiter.outcome().get(time.until(deadline), NANOSECONDS);
+    } catch (ExecutionException | TimeoutException _) {
+      return new Outcome.Indeterminate(
+          "shard %d did not confirm the write that passes the lease on; it may still be applied"
+              .formatted(machine.shard()));
+    }
+  }
+
+  @Override
+  public CompletableFuture<List<Outcome>> propose(LogEntry entry) {
+    List<Successor> successors = machine.leases() == 0 ? List.of() : claimSuccessors(entry);
+    if (successors.isEmpty()) {
+      return log.propose(entry);
+    }
+    List<Command> commands = new ArrayList<>(entry.commands());
+    successors.forEach(next -> commands.add(next.position(), next.waiter().write()));
+    var longer = new LogEntry(entry.timestampMs(), commands, entry.limitsAnswers(), entry.clocks());
+    return CompletableFuture.completedFuture(longer)
+        .thenCompose(log::propose) // so that the waiters also hear of what it throws
+        .thenApply(outcomes -> answer(successors, outcomes))
+        .whenComplete((_, error) -> {
+          if (error != null) {
+            successors.forEach(next -> next.waiter().outcome().completeExceptionally(error));
+          }
+        });
+  }
+
+  private List<Successor> claimSuccessors(LogEntry entry) {
+    SequencedMap<Bytes, Successor> successors = new LinkedHashMap<>();
+    int room = ADDED_BYTES_MAX;
+    for (int i = 0; i < entry.commands().size(); i++) {
+      if (machine.leaseReleasedBy(entry.commands().get(i)) instanceof Bytes lease
+          && !successors.containsKey(lease) // a release and its retry can share an entry
+          && lines.next(lease) instanceof Waiter next
+          && LogEntryCodec.encodedBytesMax(next.write()) <= room
+          && next.claim()) {
+        room -= LogEntryCodec.encodedBytesMax(next.write());
+        successors.put(lease, new Successor(next, i + 1 + successors.size()));
+        next.news().release();
+      }
+    }
+    return List.copyOf(successors.values());
+  }
+
+  /// Returns the outcomes of the other commands.
+  private static List<Outcome> answer(List<Successor> successors, List<Outcome> outcomes) {
+    List<Outcome> others = new ArrayList<>(outcomes);
+    for (Successor next : successors.reversed()) {
+      next.waiter().outcome().complete(others.remove(next.position()));
+    }
+    return others;
+  }
+}
