@@ -56,6 +56,7 @@ final class KeeperProcess {
 
   private void serve(DataInputStream in, DataOutputStream out)
       throws IOException, InterruptedException {
+    posix.rehearse();
     Launch launch = Launch.readFrom(in);
     obey(in.readLong());
     Thread.ofPlatform().daemon().start(() -> listen(in));

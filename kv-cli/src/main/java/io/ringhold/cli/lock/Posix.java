@@ -91,18 +91,7 @@ final class Posix {
   /// Starts a program from the `PATH`, in the process group of this process, and returns its id.
   int spawn(List<byte[]> command, List<byte[]> environment) throws IOException {
     MemorySegment pid = arena.allocate(JAVA_INT);
-    int error;
-    try (var words = Arena.ofConfined()) {
-      error =
-          call(
-              spawn,
-              pid,
-              text(command.getFirst(), words),
-              NULL,
-              attributes,
-              texts(command, words),
-              texts(environment, words));
-    }
+    int error = spawn(pid, command, environment);
     if (error == ENOEXEC) { // a script without #!, which a shell runs
       var shell =
           Stream.of("/bin/sh", "-c", "exec \"$0\" \"$@\"").map(word -> word.getBytes(UTF_8));
@@ -112,6 +101,27 @@ final class Posix {
       throw new IOException(reason(error));
     }
     return pid.get(JAVA_INT, 0);
+  }
+
+  private int spawn(MemorySegment pid, List<byte[]> command, List<byte[]> environment) {
+    try (var words = Arena.ofConfined()) {
+      return call(
+          spawn,
+          pid,
+          text(command.getFirst(), words),
+          NULL,
+          attributes,
+          texts(command, words),
+          texts(environment, words));
+    }
+  }
+
+  /// The JVM generates code at the first call of each signature. These calls have no effect, and
+  /// let it do that before the lock is held.
+  void rehearse() {
+    var _ = spawn(arena.allocate(JAVA_INT), List.of(new byte[0]), List.of()); // no such program
+    call(link("getpid", FunctionDescriptor.of(JAVA_INT))); // the signature of setsid
+    var _ = collect();
   }
 
   /// After it, no signal to the process group or from the terminal reaches this process.
