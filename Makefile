@@ -26,7 +26,7 @@ menu:
 	@echo "make native  the server as a native binary; needs Mandrel or GraalVM 25. make native-sources only prepares their input"
 	@echo "make sbom    the libraries that Ringhold contains, as CycloneDX, in target/bom.json"
 	@echo "make alerts  check the alert rules and run their tests; needs promtool"
-	@echo "make bench   ops/s, latency, CPU and failover of a 3-node cluster, beside etcd when it is installed"
+	@echo "make bench   ops/s, latency, CPU and failover of a 3-node cluster, beside etcd when Go or etcd is installed"
 	@echo "make bench-storage  ns and garbage of our storage engine, beside RocksDB"
 	@echo "./kv --help  the command line"
 

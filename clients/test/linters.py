@@ -21,3 +21,5 @@ LINTERS = {
     for name, command in {"gofmt": "gofmt -d .", "go vet": "go vet ./..."}.items()
     for directory in ("clients/go", "examples/go")
 }
+# go vet would compile all of etcd, so kv-bench/etcd/build runs it.
+LINTERS["gofmt kv-bench/etcd"] = (ROOT / "kv-bench/etcd", ["gofmt", "-d", "."])

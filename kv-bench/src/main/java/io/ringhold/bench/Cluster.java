@@ -10,6 +10,9 @@ sealed interface Cluster permits RingholdCluster, EtcdCluster {
 
   Subject subject();
 
+  /// Connects a new client. Clients are numbered from 0.
+  Locker locker(int client);
+
   /// Empty unless all nodes are healthy and one of them leads.
   OptionalInt leaderIfWhole();
 

@@ -3,7 +3,6 @@ package io.ringhold.bench;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
@@ -39,22 +38,10 @@ final class CpuTime {
   /// other processes do does not count, nor what cannot be known.
   static long ofCompilers(List<Long> pids) {
     return Stream.concat(pids.stream(), Stream.of(ProcessHandle.current().pid()))
-        .flatMap(pid -> threads(pid).stream())
+        .flatMap(pid -> ThreadFiles.read(pid, "stat").values().stream())
         .filter(stat -> COMPILER.matcher(stat).find())
         .mapToLong(CpuTime::parse)
         .sum();
-  }
-
-  private static List<String> threads(long pid) {
-    var stats = new ArrayList<String>();
-    try (var tasks = Files.newDirectoryStream(Path.of("/proc", Long.toString(pid), "task"))) {
-      for (Path task : tasks) {
-        stats.add(Files.readString(task.resolve("stat")));
-      }
-    } catch (IOException _) {
-      // A thread has ended meanwhile, or there is no /proc.
-    }
-    return stats;
   }
 
   static long parse(String stat) {

@@ -1,22 +1,17 @@
 package io.ringhold.bench;
 
 import io.ringhold.tooling.launch.Ports;
-import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
-/// A cluster of the installed etcd, with its defaults: every write is synced to disk by a majority,
-/// every read is linearizable.
+/// A cluster of etcd, with its defaults: every write is synced to disk by a majority, every read is
+/// linearizable.
 final class EtcdCluster implements Cluster {
   // etcd refuses writes at 2 GiB of history; a long run may write more.
   private static final long QUOTA_BYTES = 8L << 30;
@@ -48,15 +43,6 @@ final class EtcdCluster implements Cluster {
     }
   }
 
-  /// The `etcd` on the PATH.
-  static Optional<Path> installed() {
-    return Stream.of(
-            System.getenv().getOrDefault("PATH", "").split(Pattern.quote(File.pathSeparator), -1))
-        .map(folder -> Path.of(folder, "etcd"))
-        .filter(Files::isExecutable)
-        .findFirst();
-  }
-
   /// Starts it.
   EtcdCluster(Path program, Servers servers) throws IOException, InterruptedException {
     this.program = program;
@@ -72,6 +58,11 @@ final class EtcdCluster implements Cluster {
   @Override
   public Subject subject() {
     return subject;
+  }
+
+  @Override
+  public Locker locker(int client) {
+    return new EtcdLocker(members.get(client % members.size()).client());
   }
 
   @Override

@@ -6,10 +6,12 @@ import java.util.OptionalDouble;
 ///
 /// @param cpuMicros processor time of all its servers for one operation; empty where it is not
 ///   known
+/// @param switches context switches of all its servers for one operation; likewise
 /// @param errors requests that failed; they count in nothing else
 record Figures(
     double operationsPerSecond,
     double p50Micros,
     double p99Micros,
     OptionalDouble cpuMicros,
+    OptionalDouble switches,
     long errors) {}

@@ -1,7 +1,7 @@
 package io.ringhold.bench;
 
 /// What a store did under one kind of stress.
-sealed interface Finding permits Failover, Roll, Overload {
+sealed interface Finding permits Failover, Roll, Overload, Locks, WarmUp {
   /// For people.
   String line();
 

@@ -46,6 +46,7 @@ final class Load {
         tallies.add(threads.submit(this::loop));
       }
       Thread.sleep(warmUp);
+      var switchesBefore = Switches.of(subject.pids());
       OptionalLong cpuBefore = CpuTime.of(subject.pids());
       long begun = System.nanoTime();
       phase = Phase.MEASURING;
@@ -53,7 +54,11 @@ final class Load {
       phase = Phase.OVER;
       long took = System.nanoTime() - begun;
       OptionalLong cpuAfter = CpuTime.of(subject.pids());
-      return figures(tallies, took, cpuBefore, cpuAfter);
+      OptionalLong cpu =
+          cpuBefore.isEmpty() || cpuAfter.isEmpty()
+              ? OptionalLong.empty()
+              : OptionalLong.of(cpuAfter.getAsLong() - cpuBefore.getAsLong());
+      return figures(tallies, took, cpu, Switches.of(subject.pids()).since(switchesBefore));
     } finally {
       phase = Phase.OVER;
     }
@@ -87,7 +92,7 @@ final class Load {
   }
 
   private static Figures figures(
-      List<Future<Tally>> tallies, long tookNanos, OptionalLong cpuBefore, OptionalLong cpuAfter)
+      List<Future<Tally>> tallies, long tookNanos, OptionalLong cpuMicros, OptionalLong switches)
       throws InterruptedException, ExecutionException {
     var all = new Tally();
     for (Future<Tally> tally : tallies) {
@@ -99,9 +104,14 @@ final class Load {
         count * 1e9 / tookNanos,
         all.nanos.getValueAtPercentile(50) / 1e3,
         all.nanos.getValueAtPercentile(99) / 1e3,
-        cpuBefore.isEmpty() || cpuAfter.isEmpty() || count == 0
-            ? OptionalDouble.empty()
-            : OptionalDouble.of((double) (cpuAfter.getAsLong() - cpuBefore.getAsLong()) / count),
+        each(cpuMicros, count),
+        each(switches, count),
         all.errors);
+  }
+
+  private static OptionalDouble each(OptionalLong total, long operations) {
+    return total.isEmpty() || operations == 0
+        ? OptionalDouble.empty()
+        : OptionalDouble.of((double) total.getAsLong() / operations);
   }
 }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -20,9 +21,10 @@ import picocli.CommandLine.Option;
     sortOptions = false,
     description = {
       "Puts, gets, scans of 100 and a mix of puts and gets, at several numbers of outstanding requests,",
-      "against a new 3-node cluster of this checkout and, where etcd is installed, a new 3-node etcd.",
-      "Then how long writes pause when the leader is killed, and in a rolling restart.",
-      "Servers and load share this machine; CPU is that of the server processes alone."
+      "against a new 3-node cluster of this checkout and, where Go or etcd is installed, a new 3-node etcd.",
+      "Then how soon a new cluster is warm, how fast a lock goes from client to client,",
+      "and how long writes pause when the leader is killed, and in a rolling restart.",
+      "Servers and load share this machine; CPU and context switches (csw) are those of the servers alone."
     })
 final class Main implements Callable<Integer> {
   private static final int KEYS_MIN = 200;
@@ -32,6 +34,8 @@ final class Main implements Callable<Integer> {
 
   private enum Part {
     THROUGHPUT,
+    WARMUP,
+    LOCKS,
     FAILOVER,
     ROLL,
     OVERLOAD
@@ -42,7 +46,7 @@ final class Main implements Callable<Integer> {
       split = ",",
       paramLabel = "PART",
       description =
-          "Of ${COMPLETION-CANDIDATES}. Default: the first three; beside anything but etcd, the first.")
+          "Of ${COMPLETION-CANDIDATES}. Default: all but the last; with --against, the first three; in other comparisons, the first.")
   private @Nullable List<Part> only;
 
   @Option(
@@ -52,14 +56,14 @@ final class Main implements Callable<Integer> {
       description = "Measure the Ringhold cluster there instead; without etcd and CPU figures.")
   private @Nullable List<String> endpoints;
 
-  @Option(names = "--no-etcd", description = "Measure Ringhold alone.")
+  @Option(names = "--no-etcd", description = "Leave etcd out.")
   private boolean withoutEtcd;
 
   @Option(
       names = "--against",
       paramLabel = "DIR",
       description =
-          "A second checkout of Ringhold, measured beside this one, cell by cell, in place of etcd.")
+          "A second checkout of Ringhold, measured beside this one and etcd, cell by cell.")
   private @Nullable Path other;
 
   @Option(
@@ -110,7 +114,7 @@ final class Main implements Callable<Integer> {
   @Option(
       names = "--prime",
       description =
-          "Warm-up before the first measurement: at most so many seconds of load on each store. It ends earlier when the JVMs have compiled nearly everything. Default: 180, or 24 without THROUGHPUT.")
+          "Warm-up before the first measurement: at most so many seconds of load on each store. It ends earlier when the JVMs have compiled nearly everything. Default: 180, or 24 without THROUGHPUT and WARMUP.")
   private @Nullable Double prime;
 
   @Option(
@@ -158,29 +162,49 @@ final class Main implements Callable<Integer> {
       start(subjects, servers, parts);
       var records = new Records(Math.max(keys, KEYS_MIN));
       var cells = new Rounds(subjects, records, rounds, nanos(warmUp), nanos(seconds));
-      cells.fill();
-      if (parts.contains(Part.THROUGHPUT)) {
-        cells.prime(workloads, nanos(prime == null ? PRIME_SECONDS : prime));
-        measure(cells);
-      } else {
-        cells.prime(List.of(Workload.PUT), nanos(prime == null ? SHORT_PRIME_SECONDS : prime));
-      }
-      for (Cluster cluster : clusters) {
-        stress(cluster, records, parts);
-      }
+      run(cells, parts);
     } finally {
       subjects.forEach(Subject::close);
     }
     return CommandLine.ExitCode.OK;
   }
 
+  private void run(Rounds cells, List<Part> parts)
+      throws IOException, InterruptedException, ExecutionException {
+    List<WarmUp.Early> earlyRates = new ArrayList<>();
+    for (Subject subject : cells.subjects()) {
+      Duration filling = cells.fill(subject);
+      if (parts.contains(Part.WARMUP)) {
+        earlyRates.add(WarmUp.begin(subject, cells.records(), filling));
+      }
+    }
+    if (parts.contains(Part.THROUGHPUT) || parts.contains(Part.WARMUP)) {
+      cells.prime(workloads, nanos(prime == null ? PRIME_SECONDS : prime));
+    } else {
+      cells.prime(List.of(Workload.PUT), nanos(prime == null ? SHORT_PRIME_SECONDS : prime));
+    }
+    if (parts.contains(Part.THROUGHPUT)) {
+      measure(cells);
+    }
+    for (WarmUp.Early early : earlyRates) {
+      print(early.besideNow());
+    }
+    if (parts.contains(Part.LOCKS)) {
+      for (Cluster cluster : clusters) {
+        print(Locks.of(cluster));
+      }
+    }
+    for (Cluster cluster : clusters) {
+      stress(cluster, cells.records(), parts);
+    }
+  }
+
   private List<Part> parts() {
     boolean throughputAlone =
         endpoints != null || withAvailable || withTls || withHttp || withRheaKv;
     if (only == null) {
-      return throughputAlone || other != null
-          ? List.of(Part.THROUGHPUT)
-          : List.of(Part.THROUGHPUT, Part.FAILOVER, Part.ROLL);
+      Part last = throughputAlone ? Part.THROUGHPUT : other != null ? Part.LOCKS : Part.ROLL;
+      return List.copyOf(EnumSet.range(Part.THROUGHPUT, last));
     }
     if (throughputAlone && !only.equals(List.of(Part.THROUGHPUT))) {
       throw new IllegalArgumentException(
@@ -203,6 +227,7 @@ final class Main implements Callable<Integer> {
     subjects.add(keep(new RingholdCluster("ringhold", home, servers)));
     if (other != null) {
       subjects.add(keep(new RingholdCluster("other", other.toAbsolutePath(), servers)));
+      startEtcd(subjects, servers, parts);
       return;
     }
     if (withAvailable) {
@@ -225,12 +250,21 @@ final class Main implements Callable<Integer> {
       subjects.add(RheaKvCluster.start(home, servers));
       return;
     }
-    var etcd = EtcdCluster.installed();
-    if (etcd.isEmpty()) {
-      System.err.println("bench: etcd is not installed, so Ringhold is measured alone");
-    } else if (!withoutEtcd && !parts.equals(List.of(Part.OVERLOAD))) {
-      subjects.add(keep(new EtcdCluster(etcd.get(), servers)));
+    startEtcd(subjects, servers, parts);
+  }
+
+  private void startEtcd(List<Subject> subjects, Servers servers, List<Part> parts)
+      throws IOException, InterruptedException {
+    if (withoutEtcd || parts.equals(List.of(Part.OVERLOAD))) {
+      return;
     }
+    var etcd = EtcdProgram.find(home);
+    if (etcd.isEmpty()) {
+      System.err.println("bench: neither Go nor etcd is installed, so etcd is left out");
+      return;
+    }
+    System.out.println(json ? etcd.get().json() : etcd.get().line());
+    subjects.add(keep(new EtcdCluster(etcd.get().path(), servers)));
   }
 
   /// Overload comes first, because the other parts leave cold JVMs behind.

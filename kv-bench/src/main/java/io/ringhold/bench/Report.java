@@ -20,12 +20,16 @@ final class Report {
     var over = new StringBuilder(" ".repeat(15));
     var under = new StringBuilder("%-8s%7s".formatted("", "at once"));
     for (String store : stores) {
-      over.append("  | %-44s".formatted(store));
+      over.append("  | %-52s".formatted(store));
       under.append(
-          "  |%9s%10s%10s%10s%6s".formatted("ops/s", "p50 ms", "p99 ms", "CPU µs/op", "err"));
+          "  |%9s%10s%10s%10s%8s%6s"
+              .formatted("ops/s", "p50 ms", "p99 ms", "CPU µs/op", "csw/op", "err"));
     }
-    if (stores.size() == 2) {
-      under.append("  |  ratio  goal");
+    for (String store : stores.subList(1, stores.size())) {
+      under.append("  |%11s".formatted("x " + store));
+    }
+    if (stores.contains(EtcdCluster.NAME)) {
+      under.append("  goal");
     }
     return over.toString().stripTrailing() + "\n" + under;
   }
@@ -37,30 +41,29 @@ final class Report {
       line.append(
           String.format(
               Locale.ROOT,
-              "  |%,9.0f%10.2f%10.2f%10s%6d",
+              "  |%,9.0f%10.2f%10.2f%10s%8s%6d",
               figures.operationsPerSecond(),
               figures.p50Micros() / 1e3,
               figures.p99Micros() / 1e3,
-              cpu(figures.cpuMicros()),
+              number("%,.0f", figures.cpuMicros(), "-"),
+              number("%.2f", figures.switches(), "-"),
               figures.errors()));
     }
-    if (row.figures().size() == 2) {
-      line.append("  |").append(ratio(row));
-    }
-    return line.toString();
+    return line + ratios(row);
   }
 
-  /// How many times the throughput of the second store the first one has, and should have.
-  private static String ratio(Row row) {
-    var figures = List.copyOf(row.figures().values());
-    double ratio =
-        figures.getFirst().operationsPerSecond() / figures.getLast().operationsPerSecond();
-    OptionalDouble goal =
-        row.figures().containsKey(EtcdCluster.NAME)
-            ? row.cell().workload().timesEtcd(row.cell().outstanding())
-            : OptionalDouble.empty();
-    return String.format(Locale.ROOT, "%7.2f", ratio)
-        + (goal.isEmpty() ? "" : String.format(Locale.ROOT, "%6.1f", goal.getAsDouble()));
+  /// How many times the throughput of each other store the first one has, and should have of
+  /// etcd's.
+  private static String ratios(Row row) {
+    var rates = row.figures().values().stream().map(Figures::operationsPerSecond).toList();
+    var ratios = new StringBuilder();
+    for (double rate : rates.subList(1, rates.size())) {
+      ratios.append(String.format(Locale.ROOT, "  |%11.2f", rates.getFirst() / rate));
+    }
+    if (row.figures().containsKey(EtcdCluster.NAME)) {
+      ratios.append(number("%6.1f", row.cell().workload().timesEtcd(row.cell().outstanding()), ""));
+    }
+    return ratios.toString();
   }
 
   /// @param processors of each store's servers together
@@ -81,8 +84,8 @@ final class Report {
         .collect(Collectors.joining("\n"));
   }
 
-  private static String cpu(OptionalDouble micros) {
-    return micros.isEmpty() ? "-" : String.format(Locale.ROOT, "%,.0f", micros.getAsDouble());
+  private static String number(String format, OptionalDouble value, String unknown) {
+    return value.isEmpty() ? unknown : String.format(Locale.ROOT, format, value.getAsDouble());
   }
 
   /// One object for each store of the row, one a line.
@@ -93,18 +96,19 @@ final class Report {
   }
 
   private static String json(Cell cell, String store, Figures figures) {
-    var cpu = figures.cpuMicros();
     return String.format(
         Locale.ROOT,
         "{\"store\":\"%s\",\"workload\":\"%s\",\"outstanding\":%d,\"operations_per_second\":%.1f,"
-            + "\"p50_micros\":%.1f,\"p99_micros\":%.1f,\"server_cpu_micros_per_operation\":%s,\"errors\":%d}",
+            + "\"p50_micros\":%.1f,\"p99_micros\":%.1f,\"server_cpu_micros_per_operation\":%s,"
+            + "\"server_context_switches_per_operation\":%s,\"errors\":%d}",
         store,
         cell.workload(),
         cell.outstanding(),
         figures.operationsPerSecond(),
         figures.p50Micros(),
         figures.p99Micros(),
-        cpu.isEmpty() ? "null" : String.format(Locale.ROOT, "%.1f", cpu.getAsDouble()),
+        number("%.1f", figures.cpuMicros(), "null"),
+        number("%.2f", figures.switches(), "null"),
         figures.errors());
   }
 }

@@ -1,5 +1,6 @@
 package io.ringhold.bench;
 
+import io.ringhold.client.KvClient;
 import io.ringhold.client.KvClientOptions;
 import io.ringhold.tooling.launch.Ports;
 import java.io.IOException;
@@ -78,6 +79,11 @@ final class RingholdCluster implements Cluster {
   @Override
   public Subject subject() {
     return subject;
+  }
+
+  @Override
+  public Locker locker(int client) {
+    return new RingholdLocker(KvClient.connect(options()));
   }
 
   @Override

@@ -29,25 +29,25 @@ record Rounds(
   /// Less than this part of a processor goes into compiling: then everything is warm.
   private static final double COMPILING_MAX = 0.1;
 
-  /// Writes every record once.
-  void fill() throws InterruptedException, ExecutionException {
-    for (Subject subject : subjects) {
-      var threads = Thread.ofVirtual().factory();
-      try (var writers = Executors.newFixedThreadPool(FILLING_AT_ONCE, threads)) {
-        var writes = new ArrayList<Future<?>>();
-        for (int i = 0; i < records.count(); i++) {
-          int number = i;
-          writes.add(
-              writers.submit(() ->
-                  subject
-                      .store()
-                      .put(records.key(number), records.value(ThreadLocalRandom.current()))));
-        }
-        for (var write : writes) {
-          write.get();
-        }
+  /// Writes every record once, and returns how long that took.
+  Duration fill(Subject subject) throws InterruptedException, ExecutionException {
+    long began = System.nanoTime();
+    var threads = Thread.ofVirtual().factory();
+    try (var writers = Executors.newFixedThreadPool(FILLING_AT_ONCE, threads)) {
+      var writes = new ArrayList<Future<?>>();
+      for (int i = 0; i < records.count(); i++) {
+        int number = i;
+        writes.add(
+            writers.submit(() ->
+                subject
+                    .store()
+                    .put(records.key(number), records.value(ThreadLocalRandom.current()))));
+      }
+      for (var write : writes) {
+        write.get();
       }
     }
+    return Duration.ofNanos(System.nanoTime() - began);
   }
 
   /// Lets servers and clients run until their compilers have little left to do.

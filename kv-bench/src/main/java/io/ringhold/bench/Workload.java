@@ -35,10 +35,10 @@ enum Workload {
   OptionalDouble timesEtcd(int outstanding) {
     double goal =
         switch (this) {
-          case PUT -> outstanding >= 64 ? 1.8 : outstanding >= 16 ? 1.3 : 1;
-          case GET -> outstanding >= 64 ? 2 : 1;
-          case SCAN -> outstanding >= 64 ? 3 : 0;
-          case MIX -> 1.8;
+          case PUT -> outstanding >= 64 ? 3.5 : outstanding >= 16 ? 2.2 : 1;
+          case GET -> outstanding >= 64 ? 3 : outstanding >= 16 ? 2.2 : 1.3;
+          case SCAN -> outstanding >= 64 ? 3 : 2.5;
+          case MIX -> outstanding >= 64 ? 3 : outstanding >= 16 ? 2 : 1.1;
           case INCREMENT -> 0;
         };
     return goal == 0 ? OptionalDouble.empty() : OptionalDouble.of(goal);

@@ -99,6 +99,7 @@ class LoadTest {
   }
 
   private static Figures at(double operationsPerSecond) {
-    return new Figures(operationsPerSecond, 1, 1, OptionalDouble.empty(), 0);
+    return new Figures(
+        operationsPerSecond, 1, 1, OptionalDouble.empty(), OptionalDouble.empty(), 0);
   }
 }

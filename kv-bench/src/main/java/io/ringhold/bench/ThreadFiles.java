@@ -1,0 +1,29 @@
+package io.ringhold.bench;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+
+/// What `/proc/PID/task` says about the threads of a process.
+final class ThreadFiles {
+  private ThreadFiles() {}
+
+  /// The text of the file with this name, by the directory of its thread.
+  static Map<Path, String> read(long pid, String name) {
+    Map<Path, String> texts = new HashMap<>();
+    try (var threads = Files.newDirectoryStream(Path.of("/proc", Long.toString(pid), "task"))) {
+      for (Path thread : threads) {
+        try {
+          texts.put(thread, Files.readString(thread.resolve(name)));
+        } catch (IOException _) {
+          // The thread has ended meanwhile.
+        }
+      }
+    } catch (IOException _) {
+      // The process has ended, or there is no /proc.
+    }
+    return texts;
+  }
+}
