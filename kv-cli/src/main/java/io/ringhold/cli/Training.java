@@ -1,0 +1,86 @@
+package io.ringhold.cli;
+
+import io.ringhold.client.ClusterMap;
+import io.ringhold.client.Condition;
+import io.ringhold.client.KvClient;
+import io.ringhold.client.KvClientOptions;
+import io.ringhold.client.ReadLevel;
+import io.ringhold.tooling.console.Utf8;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.IntStream;
+
+/// The requests with which `kv-server/train` shows one node what applications do. No command of
+/// `kv` makes many small requests, and an image has no compiler for a program in source form.
+final class Training {
+  private static final List<byte[]> KEYS =
+      IntStream.range(0, 3000).mapToObj(i -> Utf8.bytes("k" + i)).toList();
+  private static final int VALUE_BYTES_MAX = 512;
+
+  private final KvClient client;
+
+  private Training(KvClient client) {
+    this.client = client;
+  }
+
+  /// @param arguments the address of the node, and the number of rounds
+  public static void main(String[] arguments) throws InterruptedException, ExecutionException {
+    var options = KvClientOptions.to(arguments[0]).withDeadline(Duration.ofSeconds(60));
+    try (var client = KvClient.connect(options)) {
+      var training = new Training(client);
+      for (int round = Integer.parseInt(arguments[1]); round > 0; round--) {
+        training.round(ledBy(arguments[0], client.clusterMap()));
+      }
+    }
+  }
+
+  /// All keys while the node leads no shard.
+  private static List<byte[]> ledBy(String address, ClusterMap map) {
+    var led =
+        KEYS.stream()
+            .filter(key ->
+                map.leaderOf(map.shardOf(key))
+                    .filter(node -> node.address().equals(address))
+                    .isPresent())
+            .toList();
+    return led.isEmpty() ? KEYS : led;
+  }
+
+  /// Rounds are short, because the JVM stops profiling a method once it is hot: by then it must
+  /// have seen each kind of request. Callers that run at once share calls and log entries.
+  private void round(List<byte[]> led) throws InterruptedException, ExecutionException {
+    repeat(1, 20, () -> put(led));
+    repeat(1, 20, () -> put(KEYS));
+    repeat(1, 50, () -> get(led));
+    repeat(32, 10, () -> put(KEYS));
+    repeat(32, 15, () -> put(led));
+    repeat(32, 30, () -> get(led));
+  }
+
+  private static void repeat(int callers, int times, Runnable request)
+      throws InterruptedException, ExecutionException {
+    Runnable caller = () -> IntStream.range(0, times).forEach(_ -> request.run());
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (var done : threads.invokeAll(Collections.nCopies(callers, Executors.callable(caller)))) {
+        done.get();
+      }
+    }
+  }
+
+  private void put(List<byte[]> keys) {
+    var value = new byte[ThreadLocalRandom.current().nextInt(VALUE_BYTES_MAX)];
+    client.put("", anyOf(keys), value, Condition.NONE);
+  }
+
+  private void get(List<byte[]> keys) {
+    client.get("", anyOf(keys), ReadLevel.LINEARIZABLE);
+  }
+
+  private static byte[] anyOf(List<byte[]> keys) {
+    return keys.get(ThreadLocalRandom.current().nextInt(keys.size()));
+  }
+}
