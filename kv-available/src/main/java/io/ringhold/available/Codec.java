@@ -3,7 +3,6 @@ package io.ringhold.available;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ringhold.bytes.Bytes;
-import java.io.ByteArrayOutputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -20,10 +19,10 @@ import java.util.zip.CRC32C;
 /// bytes     length u32, so many bytes
 /// ```
 public final class Codec {
-  private static final int FORMAT = 1;
-  private static final int VALUE = 0;
-  private static final int DELETE = 1;
-  private static final int REMOVE = 2;
+  private static final byte FORMAT = 1;
+  private static final byte VALUE = 0;
+  private static final byte DELETE = 1;
+  private static final byte REMOVE = 2;
 
   /// Joining vectors takes quadratic time.
   private static final int ACTORS_MAX = 1024;
@@ -31,13 +30,17 @@ public final class Codec {
   private Codec() {}
 
   public static byte[] encode(Bytes key, Siblings siblings) {
-    var out = new ByteArrayOutputStream();
-    out.write(FORMAT);
+    int length = 1 + length(siblings.vector()) + 2 * Integer.BYTES;
+    for (var sibling : siblings.all()) {
+      length += length(sibling);
+    }
+    var out = ByteBuffer.allocate(length).put(FORMAT);
     write(out, siblings.vector());
-    write(out, siblings.all().size(), Integer.BYTES);
-    siblings.all().forEach(sibling -> write(out, sibling));
-    write(out, checksum(key, out.toByteArray(), out.size()), Integer.BYTES);
-    return out.toByteArray();
+    out.putInt(siblings.all().size());
+    for (var sibling : siblings.all()) {
+      write(out, sibling);
+    }
+    return out.putInt(checksum(key, out.array(), out.position())).array();
   }
 
   /// As siblings without any, of the empty key.
@@ -70,16 +73,16 @@ public final class Codec {
     }
   }
 
-  private static void write(ByteArrayOutputStream out, Sibling sibling) {
+  private static void write(ByteBuffer out, Sibling sibling) {
     write(out, sibling.dot());
-    write(out, sibling.timeMs(), Long.BYTES);
+    out.putLong(sibling.timeMs());
     switch (sibling) {
       case Sibling.Value value -> {
-        out.write(VALUE);
+        out.put(VALUE);
         write(out, value.bytes().array());
       }
       case Sibling.Tombstone(_, _, var element, var observed) -> {
-        out.write(element == null ? DELETE : REMOVE);
+        out.put(element == null ? DELETE : REMOVE);
         if (element != null) {
           write(out, element.array());
         }
@@ -88,25 +91,49 @@ public final class Codec {
     }
   }
 
-  private static void write(ByteArrayOutputStream out, VersionVector vector) {
-    write(out, vector.epoch(), Long.BYTES);
-    write(out, vector.newest().size(), Integer.BYTES);
-    vector.newest().forEach(dot -> write(out, dot));
+  private static void write(ByteBuffer out, VersionVector vector) {
+    out.putLong(vector.epoch());
+    out.putInt(vector.newest().size());
+    for (var dot : vector.newest()) {
+      write(out, dot);
+    }
   }
 
-  private static void write(ByteArrayOutputStream out, Dot dot) {
+  private static void write(ByteBuffer out, Dot dot) {
     write(out, dot.actor().store().getBytes(UTF_8));
-    write(out, dot.actor().incarnation(), Long.BYTES);
-    write(out, dot.counter(), Long.BYTES);
+    out.putLong(dot.actor().incarnation());
+    out.putLong(dot.counter());
   }
 
-  private static void write(ByteArrayOutputStream out, byte[] bytes) {
-    write(out, bytes.length, Integer.BYTES);
-    out.writeBytes(bytes);
+  private static void write(ByteBuffer out, byte[] bytes) {
+    out.putInt(bytes.length);
+    out.put(bytes);
   }
 
-  private static void write(ByteArrayOutputStream out, long number, int width) {
-    out.write(ByteBuffer.allocate(Long.BYTES).putLong(number).array(), Long.BYTES - width, width);
+  private static int length(Sibling sibling) {
+    int payload =
+        switch (sibling) {
+          case Sibling.Value value -> length(value.bytes().array());
+          case Sibling.Tombstone(_, _, var element, var observed) ->
+              (element == null ? 0 : length(element.array())) + length(observed);
+        };
+    return length(sibling.dot()) + Long.BYTES + 1 + payload;
+  }
+
+  private static int length(VersionVector vector) {
+    int length = Long.BYTES + Integer.BYTES;
+    for (var dot : vector.newest()) {
+      length += length(dot);
+    }
+    return length;
+  }
+
+  private static int length(Dot dot) {
+    return length(dot.actor().store().getBytes(UTF_8)) + 2 * Long.BYTES;
+  }
+
+  private static int length(byte[] bytes) {
+    return Integer.BYTES + bytes.length;
   }
 
   private static Sibling sibling(ByteBuffer in) {
