@@ -4,6 +4,7 @@ import io.ringhold.bytes.Bytes;
 import io.ringhold.ring.Murmur3;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 
 /// Hashes over the keys of a replica. Node 0 is the root; the children of node n begin at 16n + 1.
@@ -44,15 +45,20 @@ final class MerkleTree {
     return hashes[0];
   }
 
+  long hash(int node) {
+    return hashes[node];
+  }
+
   List<Long> children(int node) {
     int first = FAN_OUT * node + 1;
     return Arrays.stream(hashes, first, first + FAN_OUT).boxed().toList();
   }
 
-  /// The children of a node whose hashes are not those of another tree.
-  IntStream differing(int node, List<Long> theirs) {
+  /// Shows each child of a node that has another hash in their tree, with that hash.
+  void forEachDiffering(int node, List<Long> theirs, BiConsumer<Integer, Long> visitor) {
     int first = FAN_OUT * node + 1;
-    return IntStream.range(first, first + FAN_OUT)
-        .filter(child -> hashes[child] != theirs.get(child - first));
+    IntStream.range(first, first + FAN_OUT)
+        .filter(child -> hashes[child] != theirs.get(child - first))
+        .forEach(child -> visitor.accept(child, theirs.get(child - first)));
   }
 }

@@ -15,8 +15,9 @@ final class Pull {
   /// Limits the bytes under way, because the requests of clients share the connection.
   private static final long BYTES_AT_ONCE = 256 << 10;
 
+  /// @param theirs the hash that the peer has given for the node in this round
   /// @param from in a leaf, the first key that is still to compare
-  private record Difference(int node, Bytes from) {}
+  private record Difference(int node, long theirs, Bytes from) {}
 
   private final Group group;
   private final Actor peer;
@@ -58,7 +59,7 @@ final class Pull {
     if (awaited == 0 && differences.isEmpty()) {
       ask(new Request.GetStatus(), this::begin);
     } else {
-      askForDifferences();
+      goOn();
     }
   }
 
@@ -84,9 +85,7 @@ final class Pull {
     if (reply instanceof Reply.Status status) {
       begun = status;
       pageBytes = BYTES_AT_ONCE;
-      if (status.root() != contents.tree().root()) {
-        descend(0);
-      }
+      descend(0, status.root());
       goOn();
     }
   }
@@ -94,6 +93,10 @@ final class Pull {
   private void askForDifferences() {
     long atOnce = Math.clamp(BYTES_AT_ONCE / pageBytes, 1, REQUESTS_AT_ONCE);
     while (!hasFailed && awaited < atOnce && differences.poll() instanceof Difference next) {
+      // Under load trees differ by the writes that are on their way, which may have come by now.
+      if (contents.tree().hash(next.node()) == next.theirs()) {
+        continue;
+      }
       int leaf = contents.tree().leafAt(next.node());
       Request request =
           leaf < 0 ? new Request.GetHashes(next.node()) : contents.askForPage(leaf, next.from());
@@ -110,11 +113,11 @@ final class Pull {
 
   private void receive(Difference asked, Reply reply) {
     if (reply instanceof Reply.Hashes(var theirs)) {
-      contents.tree().differing(asked.node(), theirs).forEach(this::descend);
+      contents.tree().forEachDiffering(asked.node(), theirs, this::descend);
     } else if (reply instanceof Reply.Page(var keys, var next)) {
       keys.forEach(contents::merge);
       if (next != null) {
-        differences.push(new Difference(asked.node(), next));
+        differences.push(new Difference(asked.node(), asked.theirs(), next));
       }
     } else {
       differences.push(asked);
@@ -124,15 +127,14 @@ final class Pull {
   }
 
   private void goOn() {
+    askForDifferences();
     if (awaited == 0 && differences.isEmpty()) {
       completed = begun;
       hasNewRound = true;
-    } else {
-      askForDifferences();
     }
   }
 
-  private void descend(int node) {
-    differences.push(new Difference(node, Bytes.EMPTY));
+  private void descend(int node, long theirs) {
+    differences.push(new Difference(node, theirs, Bytes.EMPTY));
   }
 }

@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.ringhold.bytes.Bytes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -90,6 +91,27 @@ class ReplicaTest {
     trio.deliverAll();
     assertThat(trio.delivered).last().isInstanceOf(Request.GetPage.class);
     assertThat(trio.disks.get(A)).extracting(Disk::contents).isEqualTo(Map.of());
+  }
+
+  @Test
+  void aRoundSkipsTheLeavesWhoseWritesHaveComeMeanwhile() {
+    var late = new ArrayList<Request>();
+    for (int i = 0; i < 100; i++) {
+      var key = utf8("key" + i);
+      late.add(new Request.Merge(key, ((Reply.State) trio.issue(A, key, put("v"), 0)).siblings()));
+    }
+    var _ = trio.replica(B).takeRound();
+    trio.replica(B).heal();
+    while (!(trio.calls.getFirst().request() instanceof Request.GetPage)) {
+      var call = trio.calls.remove();
+      call.then().accept(trio.answer(call));
+    }
+
+    late.forEach(merge -> trio.replica(B).answer(1, merge));
+    trio.deliverAll();
+
+    assertThat(trio.delivered).filteredOn(Request.GetPage.class::isInstance).hasSize(1);
+    assertThat(trio.replica(B).takeRound()).isTrue();
   }
 
   @Test
