@@ -107,7 +107,11 @@ final class Contents {
     if (!after.equals(before)) {
       skipTo(after.vector().listed(self));
       int leaf = tree.leafOf(key);
-      store.put(leaf, key, after);
+      if (before.all().isEmpty()) {
+        store.put(leaf, key, after);
+      } else {
+        store.overwrite(key, after);
+      }
       index(leaf, key, before, after);
     }
   }

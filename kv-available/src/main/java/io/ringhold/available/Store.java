@@ -13,6 +13,9 @@ public interface Store {
   /// @param leaf of the Merkle tree; always the same for a key
   void put(int leaf, Bytes key, Siblings siblings);
 
+  /// For a key that is stored, so that its leaf lists it already.
+  void overwrite(Bytes key, Siblings siblings);
+
   void remove(int leaf, Bytes key);
 
   /// A copy, in ascending order.

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +59,11 @@ final class Disk implements Store {
   @Override
   public void put(int leaf, Bytes key, Siblings siblings) {
     remember(key, rows.put(key, new Row(leaf, siblings)));
+  }
+
+  @Override
+  public void overwrite(Bytes key, Siblings siblings) {
+    put(Objects.requireNonNull(rows.get(key), "no leaf lists the key").leaf(), key, siblings);
   }
 
   @Override

@@ -67,10 +67,15 @@ record Rows(Disk disk, Bytes prefix, LongConsumer sizes) implements Store {
 
   @Override
   public void put(int leaf, Bytes key, Siblings siblings) {
+    overwrite(key, siblings);
+    disk.put(indexKey(leaf, key), PRESENT);
+  }
+
+  @Override
+  public void overwrite(Bytes key, Siblings siblings) {
     byte[] row = Codec.encode(key, siblings);
     sizes.accept(row.length);
     disk.put(key(SIBLINGS, key), Bytes.wrap(row));
-    disk.put(indexKey(leaf, key), PRESENT);
   }
 
   @Override
