@@ -33,6 +33,9 @@ public record Siblings(VersionVector vector, List<Sibling> all) {
 
   /// The concurrent values, or the elements of a set. A put that a client has repeated shows once.
   public List<Bytes> values() {
+    if (all.size() == 1 && all.getFirst() instanceof Sibling.Value only) {
+      return List.of(only.bytes()); // looking for duplicates would hash all its bytes
+    }
     return live().map(Sibling.Value::bytes).distinct().toList();
   }
 
