@@ -85,12 +85,11 @@ public final class Lease implements AutoCloseable {
         throw e;
       }
       close();
-      String message =
-          "the lease '%s' was acquired, but could not be renewed; it may stay taken for its time to live. Acquire it again";
       throw new KvException(
           KvException.Kind.INDETERMINATE,
           e.reason(),
-          message.formatted(fence.lease()),
+          "the lease '%s' was acquired, but could not be renewed; it may stay taken for its time to live. Acquire it again"
+              .formatted(fence.lease()),
           e.metadata(),
           e);
     }

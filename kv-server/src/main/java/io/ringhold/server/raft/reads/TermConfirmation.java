@@ -114,8 +114,10 @@ public final class TermConfirmation {
         .thenCompose(this::start)
         .exceptionally(e -> {
           for (Asked asked : round) {
-            String why = "the leadership of shard %d could not be confirmed: %s";
-            asked.answer().complete(denied(why.formatted(asked.leader().shard(), e.getCause())));
+            String why =
+                "the leadership of shard %d could not be confirmed: %s"
+                    .formatted(asked.leader().shard(), e.getCause());
+            asked.answer().complete(denied(why));
           }
           return null;
         });
