@@ -1,5 +1,6 @@
 package io.ringhold.client;
 
+import io.grpc.stub.ServerCallStreamObserver;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.grpc.Attributes;
@@ -387,6 +388,8 @@ final class FakeNode extends KvGrpc.KvImplBase {
       fault.strike(() -> {}, observer);
       return;
     }
+    // With a handler, answering a client that has gone throws nothing into a later test.
+    ((ServerCallStreamObserver<?>) observer).setOnCancelHandler(() -> {});
     CompletableFuture.delayedExecutor(scanTakes.toMillis(), TimeUnit.MILLISECONDS)
         .execute(() -> {
           pages.forEach(observer::onNext);

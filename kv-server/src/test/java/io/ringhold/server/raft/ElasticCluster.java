@@ -103,6 +103,9 @@ final class ElasticCluster implements AutoCloseable {
   /// How many keys the test has written here.
   int written;
 
+  /// A node that answers no question for its terms, and still follows its leaders.
+  volatile String hidesTerms = "";
+
   /// A shard that is larger is split.
   volatile long shardBytesMax = Sizes.MAX;
 

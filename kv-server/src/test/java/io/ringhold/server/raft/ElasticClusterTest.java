@@ -492,7 +492,9 @@ class ElasticClusterTest {
       cluster.stop(other);
       cluster.join(other, "impostor");
       copy(cluster, other);
-      cluster.stop(third);
+      await().atMost(TIMEOUT).until(replica::leads);
+      // Not stopped: the leader would step down, and deny the read for that reason.
+      cluster.hidesTerms = third;
       return replica.confirmation().join() instanceof Confirmation.Confirmed;
     }
   }

@@ -167,7 +167,7 @@ final class InProcess {
     @Override
     public CompletableFuture<long[]> terms(String peerId, int[] shards) {
       ElasticCluster.Node node = node(peerId);
-      return node == null
+      return node == null || node.self().name().equals(cluster.hidesTerms)
           ? CompletableFuture.failedFuture(new IOException("down"))
           : CompletableFuture.completedFuture(
               Arrays.stream(shards)
