@@ -33,6 +33,7 @@ public final class DiskGuard {
   private final long freeBytesMin;
   private final Ballast ballast;
   private volatile long freeBytes;
+  private volatile CompletableFuture<Long> look = CompletableFuture.completedFuture(0L);
   private volatile long lookedAtNanos = System.nanoTime();
 
   /// @param freeBytesMin below this much free space no write is taken; deletes free nothing at once
@@ -62,8 +63,8 @@ public final class DiskGuard {
 
   /// Whether the last look found room. Another thread takes the next, as a disk may hang.
   public boolean hadRoom() {
-    if (System.nanoTime() - lookedAtNanos >= LOOK_EVERY_NANOS) {
-      var _ = CompletableFuture.supplyAsync(this::freeBytes, Thread::startVirtualThread);
+    if (System.nanoTime() - lookedAtNanos >= LOOK_EVERY_NANOS && look.isDone()) {
+      look = CompletableFuture.supplyAsync(this::freeBytes, Thread.ofPlatform().daemon()::start);
     }
     return freeBytes >= criticalBytes();
   }

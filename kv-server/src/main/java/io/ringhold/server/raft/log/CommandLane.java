@@ -60,8 +60,7 @@ public final class CommandLane implements AutoCloseable {
   }
 
   private final int shard;
-  private final Proposer proposer;
-  private final Function<List<Command>, LogEntry> stamp;
+  private final Function<List<Command>, CompletableFuture<List<Outcome>>> log;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
   private final ArrayDeque<Waiting> queue = new ArrayDeque<>();
@@ -81,11 +80,10 @@ public final class CommandLane implements AutoCloseable {
   private long lookedAtNanos = System.nanoTime();
   private boolean closed;
 
-  /// @param stamp makes an entry, right before it is proposed
-  public CommandLane(int shard, Proposer proposer, Function<List<Command>, LogEntry> stamp) {
+  /// @param log makes one entry of the commands, and gives it to a [Proposer]
+  public CommandLane(int shard, Function<List<Command>, CompletableFuture<List<Outcome>>> log) {
     this.shard = shard;
-    this.proposer = proposer;
-    this.stamp = stamp;
+    this.log = log;
     // A virtual thread would wait behind all the writes that wait for it.
     Thread.ofPlatform().daemon().name("lane-" + shard).start(this::run);
   }
@@ -259,9 +257,8 @@ public final class CommandLane implements AutoCloseable {
 
   private void propose(List<Waiting> group) {
     RaftMeters.ENTRY_COMMANDS.record(group.size());
-    LogEntry entry = stamp.apply(group.stream().map(Waiting::command).toList());
     var _ =
-        outcomes(entry)
+        outcomes(group.stream().map(Waiting::command).toList())
             .whenComplete((outcomes, error) -> {
               applied(group.size());
               Burst.of(() -> {
@@ -273,9 +270,9 @@ public final class CommandLane implements AutoCloseable {
   }
 
   /// An error that nobody foresaw must not end the lane: all later writes would wait for ever.
-  private CompletableFuture<List<Outcome>> outcomes(LogEntry entry) {
+  private CompletableFuture<List<Outcome>> outcomes(List<Command> commands) {
     try {
-      return proposer.propose(entry);
+      return log.apply(commands);
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }

@@ -2,6 +2,7 @@ package io.ringhold.server.raft.replica;
 
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
+import java.util.function.Function;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.raft.log.CommandLane;
@@ -24,8 +25,8 @@ import java.util.function.BooleanSupplier;
 
 /// Passes a lease on in the log entry that releases it: the write of the next waiter goes right
 /// behind the release (ADR 20). This only chooses when a write is proposed. The shard judges it
-/// like any other, so no mistake here can make two holders.
-final class LeaseHandover implements CommandLane.Proposer {
+/// like any other.
+final class LeaseHandover {
   /// The lane has filled the entry already. A waiter that does not fit writes by itself.
   static final int ADDED_BYTES_MAX = 64 * 1024;
 
@@ -102,16 +103,17 @@ final class LeaseHandover implements CommandLane.Proposer {
     }
   }
 
-  @Override
-  public CompletableFuture<List<Outcome>> propose(LogEntry entry) {
-    List<Successor> successors = machine.leases() == 0 ? List.of() : claimSuccessors(entry);
+  /// @param stamp reads the time only after the waiters are chosen. A lease that began before its
+  ///   client asked would end while that still counts on it
+  CompletableFuture<List<Outcome>> propose(List<Command> gathered, Function<List<Command>, LogEntry> stamp) {
+    List<Successor> successors = machine.leases() == 0 ? List.of() : claimSuccessors(gathered);
     if (successors.isEmpty()) {
-      return log.propose(entry);
+      return log.propose(stamp.apply(gathered));
     }
-    List<Command> commands = new ArrayList<>(entry.commands());
+    List<Command> commands = new ArrayList<>(gathered);
     successors.forEach(next -> commands.add(next.position(), next.waiter().write()));
-    var longer = new LogEntry(entry.timestampMs(), commands, entry.limitsAnswers(), entry.clocks());
-    return CompletableFuture.completedFuture(longer)
+    return CompletableFuture.completedFuture(commands)
+        .thenApply(stamp)
         .thenCompose(log::propose) // so that the waiters also hear of what it throws
         .thenApply(outcomes -> answer(successors, outcomes))
         .whenComplete((_, error) -> {
@@ -121,11 +123,11 @@ final class LeaseHandover implements CommandLane.Proposer {
         });
   }
 
-  private List<Successor> claimSuccessors(LogEntry entry) {
+  private List<Successor> claimSuccessors(List<Command> commands) {
     SequencedMap<Bytes, Successor> successors = new LinkedHashMap<>();
     int room = ADDED_BYTES_MAX;
-    for (int i = 0; i < entry.commands().size(); i++) {
-      if (machine.leaseReleasedBy(entry.commands().get(i)) instanceof Bytes lease
+    for (int i = 0; i < commands.size(); i++) {
+      if (machine.leaseReleasedBy(commands.get(i)) instanceof Bytes lease
           && !successors.containsKey(lease) // a release and its retry can share an entry
           && lines.next(lease) instanceof Waiter next
           && LogEntryCodec.encodedBytesMax(next.write()) <= room

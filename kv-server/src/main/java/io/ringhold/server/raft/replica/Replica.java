@@ -111,7 +111,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader {
     this.freshness = new Freshness(seat, applied, confirmation, common.peers());
     this.proposer = new RatisProposer(shard(), seat.node(), refusedWrites);
     this.handover = new LeaseHandover(machine, common.proposers().apply(proposer), Time.SYSTEM);
-    this.lane = new CommandLane(shard(), handover, clock::stamp);
+    this.lane = new CommandLane(shard(), commands -> handover.propose(commands, clock::stamp));
   }
 
   public int shard() {

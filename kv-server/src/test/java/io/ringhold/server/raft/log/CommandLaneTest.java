@@ -34,7 +34,7 @@ class CommandLaneTest {
 
   private final HeldLog log = new HeldLog();
   private final CommandLane lane =
-      new CommandLane(7, log, commands -> new LogEntry(NOW.toEpochMilli(), commands, true));
+      new CommandLane(7, commands -> log.propose(new LogEntry(NOW.toEpochMilli(), commands, true)));
 
   /// A log that answers an entry when it is told to.
   private static final class HeldLog implements CommandLane.Proposer {

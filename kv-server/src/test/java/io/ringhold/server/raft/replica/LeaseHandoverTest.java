@@ -74,10 +74,24 @@ class LeaseHandoverTest implements Time, LeaseHandover.Leader {
   void controlAReleaseThatGoesStraightToTheLogTakesTwoEntries() throws Exception {
     var waiter = waiting("a");
     long before = entries.get();
-    apply(entry(release(JOBS, held)));
+    apply(entry(List.of(release(JOBS, held))));
 
     assertThat(token(waiter.get())).isGreaterThan(held);
     assertThat(entries).hasValue(before + 2);
+  }
+
+  @Test
+  void aLeaseNeverBeginsBeforeItsClientAsked() throws Exception {
+    var late = new CompletableFuture<Caller<Outcome>>();
+    var released = handover.propose(List.of(release(JOBS, held)), commands -> {
+      LogEntry stamped = entry(commands);
+      pass(TTL.dividedBy(2));
+      late.complete(waiting("a"));
+      return stamped;
+    });
+
+    assertThat(token(late.get().get())).isGreaterThan(token(released.get().getFirst()));
+    assertThat(machine.nextLeaseEndMs()).isGreaterThanOrEqualTo(nowMs() + TTL.toMillis());
   }
 
   @Test
@@ -252,7 +266,7 @@ class LeaseHandoverTest implements Time, LeaseHandover.Leader {
 
   private CompletableFuture<List<Outcome>> beginRelease() {
     commit = new CompletableFuture<>();
-    return handover.propose(entry(release(JOBS, held)));
+    return handover.propose(List.of(release(JOBS, held)), this::entry);
   }
 
   private Caller<Outcome> waiting(String client) {
@@ -310,12 +324,12 @@ class LeaseHandoverTest implements Time, LeaseHandover.Leader {
     return Duration.ofNanos(nanos()).toMillis();
   }
 
-  private LogEntry entry(Command... commands) {
-    return new LogEntry(nowMs(), List.of(commands), true);
+  private LogEntry entry(List<Command> commands) {
+    return new LogEntry(nowMs(), commands, true);
   }
 
   private List<Outcome> log(Command... commands) {
-    return handover.propose(entry(commands)).join();
+    return handover.propose(List.of(commands), this::entry).join();
   }
 
   private synchronized List<Outcome> apply(LogEntry entry) {
