@@ -191,10 +191,9 @@ public class CatchUpTest {
       String leader = cluster.awaitLeader();
       String follower = TestCluster.othersThan(leader).getFirst();
       Replica replica = cluster.replica(follower);
-      fill(cluster, leader, "flushed", values);
-      awaitCaughtUp(cluster, follower);
+      fillAll(cluster, leader, "flushed", values);
       cluster.raft(follower).flush();
-      fill(cluster, leader, "in the log", values);
+      fillAll(cluster, leader, "in the log", values);
       cluster.raft(leader).flush();
       forget.accept(appender(cluster.replica(leader).seat().division(), replica.seat().peerId()));
       fill(cluster, leader, "after", values);
@@ -252,11 +251,33 @@ public class CatchUpTest {
   public static void fill(TestCluster cluster, String leader, String key, int count)
       throws InterruptedException {
     for (int i = 0; i < count; i++) {
-      assertThat(
-              cluster.put(
-                  leader, key + "-" + i, (key + i).repeat(VALUE_BYTES / 8), TestCluster.TIMEOUT))
-          .isInstanceOf(Outcome.Written.class);
+      put(cluster, leader, key, i);
     }
+  }
+
+  private static void put(TestCluster cluster, String leader, String key, int i)
+      throws InterruptedException {
+    String value = (key + i).repeat(VALUE_BYTES / 8);
+    assertThat(cluster.put(leader, key + "-" + i, value, TestCluster.TIMEOUT))
+        .isInstanceOf(Outcome.Written.class);
+  }
+
+  /// A write needs only one follower. The other would have to fetch a checkpoint if a flush cut a
+  /// short log ahead of it.
+  static void fillAll(TestCluster cluster, String leader, String key, int count)
+      throws InterruptedException {
+    for (int i = 0; i < count; i++) {
+      put(cluster, leader, key, i);
+      long index = cluster.highestAppliedIndex();
+      for (String node : NODES) {
+        await()
+            .pollInterval(Duration.ofMillis(2))
+            .atMost(TestCluster.TIMEOUT)
+            .until(() ->
+                cluster.replica(node).seat().division().getRaftLog().getFlushIndex() >= index);
+      }
+    }
+    NODES.forEach(node -> awaitCaughtUp(cluster, node));
   }
 
   /// The node that was away may be the leader by now.

@@ -1,6 +1,7 @@
 package io.ringhold.server.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.raft.log.CommandLane;
@@ -71,7 +72,14 @@ class ExactlyOnceTest {
     List<List<Outcome>> tries = new ArrayList<>();
     String first = cluster.awaitLeader();
     tries.add(writeAll(cluster, first));
-    cluster.raft(first).handOverLeaderships();
+    // A leader keeps its shard when the follower is slow to take it.
+    await()
+        .atMost(TestCluster.TIMEOUT)
+        .until(() -> {
+          cluster.raft(first).handOverLeaderships();
+          return TestCluster.othersThan(first).stream()
+              .anyMatch(node -> cluster.replica(node).leads());
+        });
     String second = cluster.awaitLeader(TestCluster.othersThan(first));
     tries.add(writeAll(cluster, second));
     for (String node : List.of("node-0", "node-1", "node-2")) {

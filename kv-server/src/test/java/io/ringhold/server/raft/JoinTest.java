@@ -43,7 +43,7 @@ class JoinTest {
     try (TestCluster cluster =
         new TestCluster(root, TestCluster.Weakness.shortLogs(Checkpoints.Maker.HONEST))) {
       String leader = cluster.awaitLeader();
-      CatchUpTest.fill(cluster, leader, "before", 40);
+      CatchUpTest.fillAll(cluster, leader, "before", 40);
       RaftNode joining = cluster.startEmpty(NEW);
       assertThat(joining.holds(cluster.group())).isFalse();
       AtomicReference<ReplicaState> last = new AtomicReference<>();
@@ -199,7 +199,7 @@ class JoinTest {
     try (TestCluster cluster =
         new TestCluster(root, TestCluster.Weakness.shortLogs(Checkpoints.Maker.HONEST))) {
       String leader = cluster.awaitLeader();
-      CatchUpTest.fill(cluster, leader, "before", 72);
+      CatchUpTest.fillAll(cluster, leader, "before", 72);
       RaftNode joining = cluster.startEmpty(NEW);
       AtomicLong pieces = new AtomicLong();
       Thread copying = Thread.currentThread();
@@ -271,17 +271,26 @@ class JoinTest {
   }
 
   static void assertEqual(TestCluster cluster, List<String> nodes) throws Exception {
+    // A replica that still fetches a checkpoint is opened anew, and may never apply the mark.
+    long applied = cluster.highestAppliedIndex();
+    nodes.forEach(node -> awaitApplied(cluster, node, applied));
     long index = cluster.markDigest(nodes);
     List<Digests.Digest> digests = new ArrayList<>();
     for (String node : nodes) {
-      await()
-          .atMost(TestCluster.TIMEOUT)
-          .until(() -> cluster.replica(node).appliedIndex() >= index);
+      awaitApplied(cluster, node, index);
       digests.add(
           Objects.requireNonNull(
               cluster.replica(node).digest(index, Deadline.in(TestCluster.TIMEOUT)), node));
     }
     assertThat(digests).containsOnly(digests.getFirst());
+  }
+
+  private static void awaitApplied(TestCluster cluster, String node, long index) {
+    await()
+        .atMost(TestCluster.TIMEOUT)
+        .until(() ->
+            cluster.raft(node).replica(TestCluster.SHARD) instanceof Replica replica
+                && replica.appliedIndex() >= index);
   }
 
   private static List<String> filesBelow(Path directory) throws IOException {

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.server.RaftServer;
+import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -158,13 +159,20 @@ class ElectionsTest {
     try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
       String leader = settled(cluster);
       long term = cluster.replica(leader).term();
-      cluster.firewall().breakConnections();
-      for (String follower : TestCluster.othersThan(leader)) {
-        await()
-            .pollDelay(Duration.ZERO)
-            .atMost(TestCluster.TIMEOUT)
-            .until(() -> cluster.raft(follower).candidate(TestCluster.SHARD).hasLostLeader());
-      }
+      // A follower tells of a break for one election timeout only, which a late look misses.
+      await()
+          .atMost(TestCluster.TIMEOUT)
+          .ignoreExceptionsInstanceOf(ConditionTimeoutException.class)
+          .until(() -> {
+            cluster.firewall().breakConnections();
+            for (String follower : TestCluster.othersThan(leader)) {
+              await()
+                  .pollDelay(Duration.ZERO)
+                  .atMost(Duration.ofSeconds(5))
+                  .until(() -> cluster.raft(follower).candidate(TestCluster.SHARD).hasLostLeader());
+            }
+            return true;
+          });
       assertThat(cluster.put(leader, "key", "value", TestCluster.TIMEOUT))
           .isInstanceOf(Outcome.Written.class);
       assertThat(cluster.replica(leader).term()).isEqualTo(term);
@@ -206,6 +214,13 @@ class ElectionsTest {
     String leader = cluster.awaitLeader();
     cluster.awaitFirstEntries();
     TestCluster.NAMES.forEach(node -> CatchUpTest.awaitCaughtUp(cluster, node));
+    // A replica that has lagged is unfit until its watchdog looks again.
+    for (String node : TestCluster.NAMES) {
+      await()
+          .pollDelay(Duration.ZERO)
+          .atMost(TestCluster.TIMEOUT)
+          .until(() -> cluster.raft(node).candidate(TestCluster.SHARD).isFit());
+    }
     return leader;
   }
 }
