@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.ringhold.server.raft.group.Standing;
 import io.ringhold.server.raft.log.CommandLane;
 import io.ringhold.server.shard.Answer;
+import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.LogEntry;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.ReadLevel;
@@ -50,10 +51,10 @@ class PartitionTest {
       assertThat(cluster.put(old, "key", "old", TestCluster.TIMEOUT))
           .isInstanceOf(Outcome.Written.class);
       cluster.awaitFirstEntries();
-      cluster.firewall().isolate(old);
       // Ratis lets a leader without followers step down only while it is idle; a busy one goes on
       // believing.
       try (var _ = keepBusy(cluster, old)) {
+        cluster.firewall().isolate(old);
         String next = cluster.awaitLeader(TestCluster.othersThan(old));
         assertThat(cluster.put(next, "key", "new", TestCluster.TIMEOUT))
             .isInstanceOf(Outcome.Written.class);
@@ -70,7 +71,7 @@ class PartitionTest {
   /// Proposes without end, but slowly enough to stay below Ratis' bound of pending writes during a
   /// test.
   static ScheduledExecutorService keepBusy(TestCluster cluster, String node) {
-    LogEntry nothing = new LogEntry(0, List.of(), false);
+    LogEntry nothing = new LogEntry(0, List.of(Command.Write.NOTHING), false);
     ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     var _ =
         timer.scheduleAtFixedRate(
@@ -107,7 +108,8 @@ class PartitionTest {
       assertThat(cluster.put(old, "other", "first", TestCluster.TIMEOUT))
           .isInstanceOf(Outcome.Written.class);
       cluster.firewall().isolate(old);
-      Outcome outcome = cluster.put(old, "key", "only here", SHORT);
+      // A write whose deadline passes before the lane's thread gets to it is only refused.
+      Outcome outcome = cluster.put(old, "key", "only here", Duration.ofSeconds(2));
       // A weakened leader acknowledges this write too early as well, so we look for it.
       await()
           .atMost(TestCluster.TIMEOUT)

@@ -100,10 +100,14 @@ class RestartTest {
     try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
       String leader = cluster.awaitLeader();
       putAll(cluster, leader, "acknowledged");
-      Map<String, TermIndex> ends = new HashMap<>();
       for (String node : NODES) {
         // A follower may still be getting the last entry.
         CatchUpTest.awaitCaughtUp(cluster, node);
+      }
+      // Else the two that are stopped last can elect a leader, which adds an entry to their logs.
+      NODES.forEach(cluster.firewall()::isolate);
+      Map<String, TermIndex> ends = new HashMap<>();
+      for (String node : NODES) {
         ends.put(
             node, cluster.replica(node).seat().division().getRaftLog().getLastEntryTermIndex());
       }
@@ -113,6 +117,7 @@ class RestartTest {
       for (String node : NODES) {
         appendTornBatch(cluster.openSegment(node), Objects.requireNonNull(ends.get(node)));
       }
+      cluster.firewall().heal();
       for (String node : NODES) {
         cluster.start(node);
         assertThat(cluster.raft(node).quarantined()).isEmpty();
@@ -135,7 +140,9 @@ class RestartTest {
       String leader = cluster.awaitLeader();
       putAll(cluster, leader, "acknowledged");
       String node = TestCluster.othersThan(leader).getFirst();
-      Path note = cluster.openSegment(node).resolveSibling("synced");
+      // Not searched for: files come and go there while the node runs.
+      Path note =
+          cluster.home(node).resolve("raft/%s/current/synced".formatted(cluster.group().id()));
       long last = cluster.replica(leader).appliedIndex();
       await()
           .atMost(TestCluster.TIMEOUT)

@@ -36,9 +36,9 @@ class SelfDefenceTest {
       String leader = cluster.awaitLeader();
       CatchUpTest.fill(cluster, leader, "before", 3);
       String victim = TestCluster.othersThan(leader).getFirst();
-      // By itself, without a word to anybody.
-      cluster.replica(victim).seat().division().close();
       Replica closed = cluster.replica(victim);
+      // By itself, without a word to anybody.
+      closed.seat().division().close();
       awaitOpenedAgain(cluster, victim, closed);
       CatchUpTest.fill(cluster, leader, "after", 3);
       CatchUpTest.awaitCaughtUp(cluster, victim);
@@ -59,6 +59,8 @@ class SelfDefenceTest {
       String leader = cluster.awaitLeader();
       CatchUpTest.fill(cluster, leader, "before", 3);
       String victim = TestCluster.othersThan(leader).getFirst();
+      // A log without a segment has nothing to be copied.
+      CatchUpTest.awaitCaughtUp(cluster, victim);
       RaftNode raft = cluster.raft(victim);
       Replica closed = cluster.replica(victim);
       // In the place of the copy that the log is written into.
@@ -222,10 +224,13 @@ class SelfDefenceTest {
       CatchUpTest.awaitCaughtUp(cluster, TestCluster.othersThan(leader).getLast());
       cluster.firewall().loseAnswers();
       long end = cluster.replica(leader).seat().division().getRaftLog().getNextIndex();
+      // The leader steps down after an election timeout without answers: no time to wait for a pool.
       Future<Outcome> written =
-          CompletableFuture.supplyAsync(() -> put(cluster, leader, "lost and found"));
+          CompletableFuture.supplyAsync(
+              () -> put(cluster, leader, "lost and found"), Thread.ofPlatform()::start);
       for (String follower : TestCluster.othersThan(leader)) {
         await()
+            .pollInterval(Duration.ofMillis(5))
             .atMost(TestCluster.TIMEOUT)
             .until(() ->
                 cluster.replica(follower).seat().division().getRaftLog().getNextIndex() > end);
@@ -282,6 +287,7 @@ class SelfDefenceTest {
       String leader = cluster.awaitLeader();
       CatchUpTest.fill(cluster, leader, "before", 3);
       String victim = TestCluster.othersThan(leader).getFirst();
+      CatchUpTest.awaitCaughtUp(cluster, victim);
       cluster.stop(victim);
       Files.writeString(cluster.openSegment(victim).resolveSibling("raft-meta"), "");
       cluster.start(victim);

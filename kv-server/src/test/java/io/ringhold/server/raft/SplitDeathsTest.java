@@ -45,11 +45,11 @@ class SplitDeathsTest {
         split(
             cluster, moment.toString(), shard -> dying.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
       }
+      int before = cluster.state().shards();
       split(
           cluster,
           "the new shard is in the document",
           shard -> {
-            int before = cluster.newestView().shards();
             await()
                 .pollInterval(Duration.ofMillis(1))
                 .atMost(TIMEOUT)

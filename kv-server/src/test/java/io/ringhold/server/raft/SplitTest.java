@@ -259,6 +259,28 @@ class SplitTest {
         .until(() ->
             cluster.names().stream()
                 .allMatch(name -> cluster.up(name).raft().state(at) instanceof ReplicaState.Open));
+    // A late replica may be opened again on a checkpoint, and has no digest of a mark before that.
+    long reached = mark(cluster, at);
+    for (String name : cluster.names()) {
+      await()
+          .pollDelay(Duration.ZERO)
+          .atMost(TIMEOUT)
+          .until(() ->
+              cluster.up(name).raft().replica(at) instanceof Replica now
+                  && now.problem() == null
+                  && now.appliedIndex() >= reached);
+    }
+    long index = mark(cluster, at);
+    List<String> digests = new ArrayList<>();
+    for (String name : cluster.names()) {
+      Replica replica = Objects.requireNonNull(cluster.up(name).raft().replica(at));
+      digests.add(
+          Objects.requireNonNull(replica.digest(index, Deadline.in(TIMEOUT))).sha256().toString());
+    }
+    assertThat(digests).as("shard %d", at).hasSize(3).containsOnly(digests.getFirst());
+  }
+
+  private static long mark(ElasticCluster cluster, int at) {
     Outcome marked =
         await()
             .atMost(TIMEOUT)
@@ -267,13 +289,6 @@ class SplitTest {
                     Objects.requireNonNull(leader(cluster, at).raft().replica(at))
                         .write(new Command.DigestMark(), Deadline.in(Duration.ofSeconds(5))),
                 Outcome.Marked.class::isInstance);
-    long index = ((Outcome.Marked) marked).receipt().index();
-    List<String> digests = new ArrayList<>();
-    for (String name : cluster.names()) {
-      Replica replica = Objects.requireNonNull(cluster.up(name).raft().replica(at));
-      digests.add(
-          Objects.requireNonNull(replica.digest(index, Deadline.in(TIMEOUT))).sha256().toString());
-    }
-    assertThat(digests).as("shard %d", at).hasSize(3).containsOnly(digests.getFirst());
+    return ((Outcome.Marked) marked).receipt().index();
   }
 }

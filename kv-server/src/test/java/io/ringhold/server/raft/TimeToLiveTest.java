@@ -29,7 +29,6 @@ class TimeToLiveTest {
   @Test
   void itIsGoneAtItsTimeAndStaysGoneUnderALeaderWhoseClockIsBehind() throws Exception {
     try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
-      String leader = cluster.awaitLeader();
       cluster.awaitFirstEntries();
       Operation brief =
           new Operation.Put(Bytes.utf8("k"), Bytes.utf8("v"), new Condition.None(), TTL.toMillis());
@@ -37,32 +36,30 @@ class TimeToLiveTest {
           .atMost(TIMEOUT)
           .until(() ->
               cluster
-                      .replica(leader)
+                      .replica(cluster.awaitLeader())
                       .write(
                           new Command.Write(null, List.of(brief)),
                           Deadline.in(Duration.ofSeconds(2)))
                   instanceof Outcome.Written);
-      assertThat(read(cluster, leader, new ReadLevel.Linearizable())).isEqualTo("v");
+      assertThat(read(cluster, new ReadLevel.Linearizable())).isEqualTo("v");
 
       cluster.clockAhead = TTL.plusSeconds(1);
       // The shard's own time stands still, which is all that a stale read looks at.
-      assertThat(read(cluster, leader, new ReadLevel.Stale())).isEqualTo("v");
-      assertThat(read(cluster, leader, new ReadLevel.Linearizable())).isNull();
+      assertThat(read(cluster, new ReadLevel.Stale())).isEqualTo("v");
+      assertThat(read(cluster, new ReadLevel.Linearizable())).isNull();
 
       cluster.clockAhead = Duration.ZERO;
-      cluster.stop(leader);
-      String next = cluster.awaitLeader(TestCluster.othersThan(leader));
-      assertThat(read(cluster, next, new ReadLevel.Linearizable())).isNull();
+      cluster.stop(cluster.awaitLeader());
+      assertThat(read(cluster, new ReadLevel.Linearizable())).isNull();
     }
   }
 
-  private static @Nullable String read(TestCluster cluster, String node, ReadLevel level)
-      throws Exception {
+  private static @Nullable String read(TestCluster cluster, ReadLevel level) throws Exception {
     var answer =
         await()
             .atMost(TIMEOUT)
             .until(
-                () -> cluster.get(node, "k", level, Duration.ofSeconds(5)),
+                () -> cluster.get(cluster.awaitLeader(), "k", level, Duration.ofSeconds(5)),
                 Answer.Value.class::isInstance);
     return TestCluster.text(answer);
   }

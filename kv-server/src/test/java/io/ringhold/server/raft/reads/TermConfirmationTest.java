@@ -91,7 +91,9 @@ class TermConfirmationTest {
 
     @Override
     public synchronized CompletableFuture<long[]> terms(String node, int[] shards) {
-      return underWay.computeIfAbsent(node, _ -> super.terms(node, shards));
+      // The test sees each call, but only the answer to the first is heard.
+      CompletableFuture<long[]> own = super.terms(node, shards);
+      return underWay.computeIfAbsent(node, _ -> own);
     }
   }
 
@@ -339,12 +341,10 @@ class TermConfirmationTest {
     held.next("c");
     Caller<Confirmation> second =
         Caller.of(() -> asked.confirm(leader, Deadline.in(Duration.ofSeconds(10))));
-    HeldPeers.Call fresh = held.callsTo("b").poll(300, TimeUnit.MILLISECONDS);
+    HeldPeers.Call fresh = held.next("b");
     slow.terms(TERM);
-    if (fresh != null) {
-      fresh.terms(TERM + 1);
-      held.next("c").terms(TERM + 1);
-    }
+    fresh.terms(TERM + 1);
+    held.next("c").terms(TERM + 1);
     return second.get();
   }
 
