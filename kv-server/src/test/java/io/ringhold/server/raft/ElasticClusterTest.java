@@ -308,7 +308,7 @@ class ElasticClusterTest {
       // Without them nobody can go on with the move. The mover is held and stops last: else the
       // other two could elect another one in between.
       List<String> majority =
-          List.of(mover.equals(from) ? leader(cluster).self().name() : from, mover);
+          List.of(mover.equals("a") ? "b" : "a", mover);
       for (String node : majority) {
         cluster.stop(node);
       }
