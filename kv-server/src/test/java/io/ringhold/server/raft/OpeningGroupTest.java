@@ -139,8 +139,8 @@ class OpeningGroupTest {
       assertThat(cluster.put(old, "key", "old", TestCluster.TIMEOUT))
           .isInstanceOf(Outcome.Written.class);
       cluster.awaitFirstEntries();
-      cluster.firewall().isolate(old);
       try (var _ = PartitionTest.keepBusy(cluster, old)) {
+        cluster.firewall().isolate(old);
         List<String> others = TestCluster.othersThan(old);
         String next = cluster.awaitLeader(others);
         assertThat(cluster.put(next, "key", "new", TestCluster.TIMEOUT))
