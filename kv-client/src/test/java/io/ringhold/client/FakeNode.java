@@ -1,6 +1,5 @@
 package io.ringhold.client;
 
-import io.grpc.stub.ServerCallStreamObserver;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.grpc.Attributes;
@@ -17,6 +16,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.protobuf.StatusProto;
+import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.ringhold.api.v1.AcquireLeaseRequest;
 import io.ringhold.api.v1.BatchOperation;

@@ -307,8 +307,7 @@ class ElasticClusterTest {
       String mover = reached.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       // Without them nobody can go on with the move. The mover is held and stops last: else the
       // other two could elect another one in between.
-      List<String> majority =
-          List.of(mover.equals("a") ? "b" : "a", mover);
+      List<String> majority = List.of(mover.equals("a") ? "b" : "a", mover);
       for (String node : majority) {
         cluster.stop(node);
       }

@@ -224,7 +224,8 @@ class SelfDefenceTest {
       CatchUpTest.awaitCaughtUp(cluster, TestCluster.othersThan(leader).getLast());
       cluster.firewall().loseAnswers();
       long end = cluster.replica(leader).seat().division().getRaftLog().getNextIndex();
-      // The leader steps down after an election timeout without answers: no time to wait for a pool.
+      // The leader steps down after an election timeout without answers: no time to wait for a
+      // pool.
       Future<Outcome> written =
           CompletableFuture.supplyAsync(
               () -> put(cluster, leader, "lost and found"), Thread.ofPlatform()::start);

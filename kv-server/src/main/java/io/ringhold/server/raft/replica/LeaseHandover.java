@@ -2,7 +2,6 @@ package io.ringhold.server.raft.replica;
 
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
-import java.util.function.Function;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.raft.log.CommandLane;
@@ -22,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 
 /// Passes a lease on in the log entry that releases it: the write of the next waiter goes right
 /// behind the release (ADR 20). This only chooses when a write is proposed. The shard judges it
@@ -105,7 +105,8 @@ final class LeaseHandover {
 
   /// @param stamp reads the time only after the waiters are chosen. A lease that began before its
   ///   client asked would end while that still counts on it
-  CompletableFuture<List<Outcome>> propose(List<Command> gathered, Function<List<Command>, LogEntry> stamp) {
+  CompletableFuture<List<Outcome>> propose(
+      List<Command> gathered, Function<List<Command>, LogEntry> stamp) {
     List<Successor> successors = machine.leases() == 0 ? List.of() : claimSuccessors(gathered);
     if (successors.isEmpty()) {
       return log.propose(stamp.apply(gathered));

@@ -83,12 +83,15 @@ class LeaseHandoverTest implements Time, LeaseHandover.Leader {
   @Test
   void aLeaseNeverBeginsBeforeItsClientAsked() throws Exception {
     var late = new CompletableFuture<Caller<Outcome>>();
-    var released = handover.propose(List.of(release(JOBS, held)), commands -> {
-      LogEntry stamped = entry(commands);
-      pass(TTL.dividedBy(2));
-      late.complete(waiting("a"));
-      return stamped;
-    });
+    var released =
+        handover.propose(
+            List.of(release(JOBS, held)),
+            commands -> {
+              LogEntry stamped = entry(commands);
+              pass(TTL.dividedBy(2));
+              late.complete(waiting("a"));
+              return stamped;
+            });
 
     assertThat(token(late.get().get())).isGreaterThan(token(released.get().getFirst()));
     assertThat(machine.nextLeaseEndMs()).isGreaterThanOrEqualTo(nowMs() + TTL.toMillis());
