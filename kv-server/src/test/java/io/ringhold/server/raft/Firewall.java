@@ -6,6 +6,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -14,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// A network between nodes in one JVM: every directed pair has a TCP forwarder of its own, which
 /// can be cut.
@@ -26,6 +28,7 @@ public final class Firewall implements AutoCloseable {
   private final Map<Link, Forwarder> forwarders = new ConcurrentHashMap<>();
   private final Set<Link> cut = ConcurrentHashMap.newKeySet();
   private volatile boolean silent;
+  private volatile @Nullable String unanswered;
   private final Map<String, Pattern> censored = new ConcurrentHashMap<>();
 
   /// Where `from` reaches the port that `to` listens on.
@@ -71,9 +74,16 @@ public final class Firewall implements AutoCloseable {
     forwarders.values().forEach(Forwarder::freeze);
   }
 
-  /// Nothing that comes back through the connections which are open now arrives any more.
-  void loseAnswers() {
-    forwarders.values().forEach(Forwarder::loseAnswers);
+  /// Nothing comes back any more through a connection that has passed on this text. Heartbeats have
+  /// connections of their own, so the leader stays.
+  void loseAnswersTo(String text) {
+    unanswered = text;
+  }
+
+  /// The connections that lose answers break. New ones are fine.
+  void breakUnanswered() {
+    unanswered = null;
+    forwarders.values().forEach(forwarder -> forwarder.drop(forwarder.lossy));
   }
 
   /// A connection to the node breaks instead of passing on such bytes.
@@ -109,6 +119,7 @@ public final class Firewall implements AutoCloseable {
     private final List<Socket> open = new CopyOnWriteArrayList<>();
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Set<Socket> frozen = ConcurrentHashMap.newKeySet();
+    private final Set<Socket> lossy = ConcurrentHashMap.newKeySet();
 
     Forwarder(Link link, int target) {
       this.link = link;
@@ -174,6 +185,11 @@ public final class Firewall implements AutoCloseable {
               && bytes.matcher(new String(piece, 0, n, StandardCharsets.ISO_8859_1)).find()) {
             return;
           }
+          if (unanswered instanceof String text
+              && new String(piece, 0, n, StandardCharsets.ISO_8859_1).contains(text)) {
+            frozen.add(to);
+            lossy.addAll(List.of(from, to));
+          }
           to.getOutputStream().write(piece, 0, n);
         }
         if (frozen.contains(from)) {
@@ -193,12 +209,12 @@ public final class Firewall implements AutoCloseable {
       frozen.addAll(open);
     }
 
-    void loseAnswers() {
-      open.stream().filter(socket -> socket.getPort() == target).forEach(frozen::add);
+    void drop() {
+      drop(open);
     }
 
-    void drop() {
-      for (Socket socket : open) {
+    void drop(Collection<Socket> sockets) {
+      for (Socket socket : sockets) {
         try {
           socket.close();
         } catch (IOException _) {

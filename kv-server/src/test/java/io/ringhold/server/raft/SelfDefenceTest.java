@@ -222,21 +222,19 @@ class SelfDefenceTest {
       cluster.awaitFirstEntries();
       CatchUpTest.awaitCaughtUp(cluster, TestCluster.othersThan(leader).getFirst());
       CatchUpTest.awaitCaughtUp(cluster, TestCluster.othersThan(leader).getLast());
-      cluster.firewall().loseAnswers();
+      cluster.firewall().loseAnswersTo("lost and found");
       long end = cluster.replica(leader).seat().division().getRaftLog().getNextIndex();
-      // The leader steps down after an election timeout without answers: no time to wait for a
-      // pool.
       Future<Outcome> written =
           CompletableFuture.supplyAsync(
               () -> put(cluster, leader, "lost and found"), Thread.ofPlatform()::start);
       for (String follower : TestCluster.othersThan(leader)) {
         await()
-            .pollInterval(Duration.ofMillis(5))
             .atMost(TestCluster.TIMEOUT)
             .until(() ->
                 cluster.replica(follower).seat().division().getRaftLog().getNextIndex() > end);
       }
-      cluster.firewall().breakConnections();
+      assertThat(written).isNotDone();
+      cluster.firewall().breakUnanswered();
       assertThat(written.get()).isInstanceOf(Outcome.Written.class);
     }
   }
@@ -269,10 +267,10 @@ class SelfDefenceTest {
       cluster.start(victim);
       assertThat(cluster.raft(victim).quarantined()).isEmpty();
       CatchUpTest.awaitCaughtUp(cluster, victim);
-      assertThat(Files.size(cluster.openSegment(victim))).isNotEqualTo(log.length + 700);
-
       cluster.stop(victim);
       segment = cluster.openSegment(victim);
+      assertThat(Files.size(segment)).isNotEqualTo(log.length + 700);
+
       log = Files.readAllBytes(segment);
       log[log.length / 2] ^= 1;
       Files.write(segment, log);

@@ -71,9 +71,8 @@ public final class TestCluster implements AutoCloseable {
   public static final int SHARD = 0;
   public static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  /// Half of production: an election timeout must still outlast the pauses of a busy machine.
-  public static final Timing TIMING =
-      Boolean.getBoolean("ringhold.soak") ? Timing.PRODUCTION : new Timing(0.5);
+  /// With shorter timeouts, the pauses of a busy machine cause elections that no test expects.
+  public static final Timing TIMING = Timing.PRODUCTION;
 
   public static final List<String> NAMES = List.of("node-0", "node-1", "node-2");
 
