@@ -101,20 +101,18 @@ public final class Transport implements RpcType {
 
       @Override
       public GrpcServices newRaftServerRpc(RaftServer server) {
-        RaftServer inTurn = withAppends(server);
+        Duration electionMin =
+            Duration.ofMillis(
+                RaftServerConfigKeys.Rpc.timeoutMin(server.getProperties())
+                    .toLong(TimeUnit.MILLISECONDS));
+        var ordered = new OrderedElections(electionMin);
+        RaftServer inTurn = proxy(RaftServer.class, new InTurn(server, electionMin, ordered));
         Yielding yielding = parameters.getNonNull(YIELDING, Yielding.class);
         return proxy(
-            GrpcServices.class, new Outgoing(super.newRaftServerRpc(inTurn), inTurn, yielding));
+            GrpcServices.class,
+            new Outgoing(super.newRaftServerRpc(inTurn), inTurn, yielding, ordered));
       }
     };
-  }
-
-  private static RaftServer withAppends(RaftServer server) {
-    Duration patience =
-        Duration.ofMillis(
-            RaftServerConfigKeys.Rpc.timeoutMin(server.getProperties())
-                .toLong(TimeUnit.MILLISECONDS));
-    return proxy(RaftServer.class, new InTurn(server, patience));
   }
 
   private static <T> T proxy(Class<T> type, InvocationHandler handler) {
@@ -133,32 +131,35 @@ public final class Transport implements RpcType {
 
   /// A candidate whose pre-vote fails follows again, and tries after its next timeout. Ratis' own
   /// way to pause elections would leave it a candidate that never asks, also after the pause.
-  private record Outgoing(GrpcServices rpc, RaftServer server, Yielding yielding)
+  private record Outgoing(
+      GrpcServices rpc, RaftServer server, Yielding yielding, OrderedElections ordered)
       implements InvocationHandler {
     @Override
     public Object invoke(Object proxy, Method method, Object @Nullable [] arguments)
         throws Throwable {
-      if (arguments != null
-          && arguments[0] instanceof RequestVoteRequestProto vote
-          && vote.getPreVote()
-          && yielding.yields(vote.getServerRequest().getRaftGroupId().getId())) {
+      if (arguments == null || !(arguments[0] instanceof RequestVoteRequestProto vote)) {
+        return passOn(rpc, method, arguments);
+      }
+      if (vote.getPreVote() && yielding.yields(vote.getServerRequest().getRaftGroupId().getId())) {
         throw new IOException("another replica is fitter to lead");
       }
-      return passOn(rpc, method, arguments);
+      return ordered.ask(vote, () -> rpc.requestVote(vote));
     }
   }
 
   private static final class InTurn implements InvocationHandler {
     private final RaftServer server;
     private final Duration patience;
+    private final OrderedElections ordered;
 
     /// By division: one that was closed may never end what it was writing.
     private final Map<RaftServer.Division, Appends> appends =
         Collections.synchronizedMap(new WeakHashMap<>());
 
-    InTurn(RaftServer server, Duration patience) {
+    InTurn(RaftServer server, Duration patience, OrderedElections ordered) {
       this.server = server;
       this.patience = patience;
+      this.ordered = ordered;
     }
 
     @Override
@@ -173,8 +174,11 @@ public final class Transport implements RpcType {
               ? PreVote.answer(divisionOf(vote.getServerRequest()), vote, patience)
               : appendsOf(vote.getServerRequest()).between(() -> server.requestVote(vote));
         }
-        case StartLeaderElectionRequestProto order ->
-            appendsOf(order.getServerRequest()).between(() -> server.startLeaderElection(order));
+        case StartLeaderElectionRequestProto order -> {
+          ordered.begins(order.getServerRequest().getRaftGroupId());
+          yield appendsOf(order.getServerRequest())
+              .between(() -> server.startLeaderElection(order));
+        }
         case null, default -> passOn(server, method, arguments);
       };
     }

@@ -9,15 +9,18 @@ import io.ringhold.server.raft.CatchUpTest;
 import io.ringhold.server.raft.SideBySide;
 import io.ringhold.server.raft.TestCluster;
 import io.ringhold.server.raft.group.Seat;
+import io.ringhold.server.raft.ratis.Transport;
 import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.time.Timing;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -176,6 +179,25 @@ class ElectionsTest {
       assertThat(cluster.put(leader, "key", "value", TestCluster.TIMEOUT))
           .isInstanceOf(Outcome.Written.class);
       assertThat(cluster.replica(leader).term()).isEqualTo(term);
+    }
+  }
+
+  @Test
+  void anOrderedElectionThatNobodyAnswersDoesNotRaiseTheTermForEver() throws Exception {
+    try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
+      String leader = settled(cluster);
+      Replica follower = cluster.replica(TestCluster.othersThan(leader).getFirst());
+      RaftServer.Division division = follower.seat().division();
+      TermIndex last = requireNonNull(Seat.lastEntry(division));
+      String leaderId = cluster.replica(leader).seat().peerId();
+      cluster.firewall().silence();
+      assertThat(Transport.orderElection(division, division.getId(), leaderId, last)).isTrue();
+
+      var term = new AtomicLong();
+      await()
+          .during(TestCluster.TIMING.electionMax().multipliedBy(2))
+          .atMost(TestCluster.TIMEOUT)
+          .until(() -> term.getAndSet(follower.term()) == follower.term());
     }
   }
 
