@@ -34,6 +34,13 @@ public final class Appender extends GrpcLogAppender {
   /// Ratis wakes no appender when another follower has answered.
   private static final long HELD_BACK_POLL_MS = 5;
 
+  /// So long entries gather for a follower that the majority does not need: one request and one
+  /// sync then serve them all. A write waits that much longer when a faster follower stalls.
+  private static final long GATHERING_MS = 4;
+
+  /// So long after a read at a follower, nothing gathers for it.
+  private static final long READING_NANOS = Duration.ofSeconds(1).toNanos();
+
   /// Implemented by the state machine, the only thing of ours that Ratis keeps with a group.
   public interface Registry {
     /// Who sends the log to a follower, since this replica leads.
@@ -49,6 +56,9 @@ public final class Appender extends GrpcLogAppender {
   private long waitingSince = System.nanoTime();
   private boolean hasOfferedSnapshot;
   private @Nullable Long heldBackSince;
+  private boolean hasJustSent;
+  private volatile boolean isGathering;
+  private volatile long readAtNanos = System.nanoTime() - READING_NANOS;
 
   Appender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
     super(server, leader, follower);
@@ -64,25 +74,46 @@ public final class Appender extends GrpcLogAppender {
     return bell;
   }
 
-  /// Ratis calls this five times for each entry, and only once there is something to send.
+  /// Ratis calls this five times for each entry. Only one of the calls has something to send.
   @Override
   public void notifyLogAppender() {
-    if (getHeartbeatWaitTimeMs() <= 0 || isJoining() || lacksEntries()) {
+    if (getHeartbeatWaitTimeMs() <= 0 || isJoining() || needsEntriesNow()) {
       bell.signal();
     }
   }
 
-  private boolean lacksEntries() {
+  private boolean needsEntriesNow() {
     try {
-      return hasAppendEntries();
+      return hasAppendEntries() && !(isGathering && canWait());
     } catch (IllegalStateException _) {
       return true; // the log is closed, which ends the loop
     }
   }
 
+  private boolean canWait() {
+    RaftConfiguration conf = getServer().getRaftConf();
+    long unsent = getRaftLog().getNextIndex() - getFollower().getNextIndex();
+    if (unsent >= RaftSettings.ENTRIES_PER_SYNC_MAX
+        || System.nanoTime() - readAtNanos < READING_NANOS
+        || VotersOf.isJoint(conf)) {
+      return false;
+    }
+    List<Progress> others =
+        all()
+            .filter(other -> other != this && conf.getPeer(other.getFollowerId()) != null)
+            .map(Appender::progress)
+            .toList();
+    return progress().isSpare(others, conf.getCurrentPeers().size());
+  }
+
+  private Progress progress() {
+    return new Progress(getFollower().getMatchIndex(), getFollower().getLastRpcResponseTime());
+  }
+
   /// Tells the follower how much is committed, if it does not know yet: reads wait for that there.
   /// Ratis would say it with the next entry or heartbeat, up to half a second later.
   public void tell(long committed) {
+    readAtNanos = System.nanoTime();
     if (getFollower().getCommitIndex() < committed) {
       triggerHeartbeat();
     }
@@ -135,6 +166,7 @@ public final class Appender extends GrpcLogAppender {
       return null;
     }
     heldBackSince = null;
+    hasJustSent = true;
     return last - next >= request.getEntriesCount() - 1
         ? request
         : request.toBuilder()
@@ -163,6 +195,11 @@ public final class Appender extends GrpcLogAppender {
   public long getWaitTimeMs() {
     if (getFollower().getNextIndex() >= getRaftLog().getNextIndex()) {
       heldBackSince = null; // it may have got the entries with a snapshot
+    }
+    isGathering = hasJustSent && canWait();
+    hasJustSent = false;
+    if (isGathering) {
+      return GATHERING_MS;
     }
     return heldBackSince == null ? super.getWaitTimeMs() : HELD_BACK_POLL_MS;
   }
