@@ -18,10 +18,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Passes a lease on in the log entry that releases it: the write of the next waiter goes right
 /// behind the release (ADR 20). This only chooses when a write is proposed. The shard judges it
@@ -62,14 +61,16 @@ final class LeaseHandover {
     Waiter waiter = lines.join(write, hasGone);
     Outcome outcome = null;
     try {
-      awaitTurn(leader, waiter, wait);
-      if (!waiter.claim()) {
-        outcome = handedOver(waiter, deadline);
-      } else if (hasGone.getAsBoolean()) {
-        throw Errors.clientHasGone();
-      } else {
-        // Also when the wait was in vain: this may be a retry, and the holder the caller itself.
-        outcome = leader.write(write, deadline);
+      while (outcome == null) {
+        awaitTurn(leader, waiter, wait);
+        if (!waiter.claim()) {
+          outcome = handedOver(waiter, deadline);
+        } else if (hasGone.getAsBoolean()) {
+          throw Errors.clientHasGone();
+        } else {
+          // Also when the wait was in vain: this may be a retry, and the holder the caller itself.
+          outcome = leader.write(write, deadline);
+        }
       }
       return outcome;
     } finally {
@@ -93,14 +94,21 @@ final class LeaseHandover {
     }
   }
 
-  private Outcome handedOver(Waiter waiter, Deadline deadline) throws InterruptedException {
-    try {
-      return waiter.outcome().get(time.until(deadline), NANOSECONDS);
-    } catch (ExecutionException | TimeoutException _) {
-      return new Outcome.Indeterminate(
-          "shard %d did not confirm the write that passes the lease on; it may still be applied"
-              .formatted(machine.shard()));
+  /// Null if the write was refused, and the waiter waits again.
+  private @Nullable Outcome handedOver(Waiter waiter, Deadline deadline)
+      throws InterruptedException {
+    while (waiter.claimed().get() && waiter.outcome().get() == null) {
+      if (!waiter.news().tryAcquire(time.until(deadline), NANOSECONDS)) {
+        return inDoubt();
+      }
     }
+    return waiter.outcome().get();
+  }
+
+  private Outcome inDoubt() {
+    return new Outcome.Indeterminate(
+        "shard %d did not confirm the write that passes the lease on; it may still be applied"
+            .formatted(machine.shard()));
   }
 
   /// @param stamp reads the time only after the waiters are chosen. A lease that began before its
@@ -119,7 +127,7 @@ final class LeaseHandover {
         .thenApply(outcomes -> answer(successors, outcomes))
         .whenComplete((_, error) -> {
           if (error != null) {
-            successors.forEach(next -> next.waiter().outcome().completeExceptionally(error));
+            successors.forEach(next -> next.waiter().tell(inDoubt()));
           }
         });
   }
@@ -145,7 +153,7 @@ final class LeaseHandover {
   private static List<Outcome> answer(List<Successor> successors, List<Outcome> outcomes) {
     List<Outcome> others = new ArrayList<>(outcomes);
     for (Successor next : successors.reversed()) {
-      next.waiter().outcome().complete(others.remove(next.position()));
+      next.waiter().tell(others.remove(next.position()));
     }
     return others;
   }

@@ -17,9 +17,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +35,7 @@ final class LeaseLines {
   record Name(Bytes lease, @Nullable Bytes client, int holderHash) {}
 
   /// @param claimed set by whoever sends the write to the log, so that only one does
-  /// @param news released when the waiter may have become the first, or a release has claimed it
+  /// @param news released when the waiter may have become the first, was claimed, or was told
   /// @param outcome of its write, if a release has claimed it
   record Waiter(
       Name name,
@@ -44,9 +44,19 @@ final class LeaseLines {
       BooleanSupplier hasGone,
       AtomicBoolean claimed,
       Semaphore news,
-      CompletableFuture<Outcome> outcome) {
+      AtomicReference<@Nullable Outcome> outcome) {
     boolean claim() {
       return claimed.compareAndSet(false, true);
+    }
+
+    /// A refused write has left no trace, so the retry of the release may claim it again.
+    void tell(Outcome ofItsWrite) {
+      if (ofItsWrite instanceof Outcome.Refused) {
+        claimed.set(false);
+      } else {
+        outcome.set(ofItsWrite);
+      }
+      news.release();
     }
   }
 
@@ -73,7 +83,7 @@ final class LeaseLines {
             hasGone,
             new AtomicBoolean(),
             new Semaphore(0),
-            new CompletableFuture<>());
+            new AtomicReference<>());
     lines
         .computeIfAbsent(put.key(), _ -> new TreeSet<>(Comparator.comparingLong(Waiter::place)))
         .add(waiter);

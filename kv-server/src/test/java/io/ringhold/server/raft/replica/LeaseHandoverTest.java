@@ -13,6 +13,7 @@ import io.ringhold.server.shard.LogEntry;
 import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
+import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.shard.RequestIdentity;
 import io.ringhold.server.shard.ShardMachine;
 import io.ringhold.server.shard.StorageKeys;
@@ -24,10 +25,12 @@ import io.ringhold.storage.EngineOptions;
 import io.ringhold.storage.io.DiskFileSystem;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -56,7 +59,11 @@ class LeaseHandoverTest implements Time, LeaseHandover.Leader {
     engine =
         Engine.open(new DiskFileSystem(), directory, EngineOptions.defaults(), EngineListener.NONE);
     machine = new ShardMachine(0, engine.openShard("s", kept -> ShardMachine.kept(0, kept)));
-    handover = new LeaseHandover(machine, entry -> commit.thenApply(_ -> apply(entry)), this);
+    handover =
+        new LeaseHandover(
+            machine,
+            entry -> commit.thenApply(takes -> takes ? apply(entry) : refuse(entry)),
+            this);
     held = token(askOnce(acquire("holder")));
   }
 
@@ -245,6 +252,30 @@ class LeaseHandoverTest implements Time, LeaseHandover.Leader {
   }
 
   @Test
+  void theRetryOfARefusedReleaseGoesToTheSameWaiter() throws Exception {
+    var waiters = List.of(waiting("a"), waiting("b"));
+    var released = beginRelease();
+    refuseOnlyThatEntry();
+
+    assertThat(released.get()).singleElement().isInstanceOf(Outcome.Refused.class);
+    assertServedInOrder(waiters);
+  }
+
+  @Test
+  void aWaitThatEndsDuringARefusedHandoverWritesByItself() throws Exception {
+    var waiter = waiting("a");
+    var _ = beginRelease();
+    pass(WAIT);
+    await()
+        .atMost(Caller.TIMEOUT)
+        .pollInterval(Duration.ofMillis(1))
+        .until(() -> LockSupport.getBlocker(waiter.thread()) != null);
+    refuseOnlyThatEntry();
+
+    assertThat(token(waiter.get())).isGreaterThan(held); // the old lease has run out meanwhile
+  }
+
+  @Test
   void aLargeValueTakesAnEntryOfItsOwnAndKeepsItsTurn() throws Exception {
     var large = waiting(acquire(JOBS, "a", LeaseHandover.ADDED_BYTES_MAX), () -> false);
     var small = waiting("b");
@@ -270,6 +301,17 @@ class LeaseHandoverTest implements Time, LeaseHandover.Leader {
   private CompletableFuture<List<Outcome>> beginRelease() {
     commit = new CompletableFuture<>();
     return handover.propose(List.of(release(JOBS, held)), this::entry);
+  }
+
+  private void refuseOnlyThatEntry() {
+    var underWay = commit;
+    commit = CompletableFuture.completedFuture(true);
+    underWay.complete(false);
+  }
+
+  private static List<Outcome> refuse(LogEntry entry) {
+    var refusal = Refusal.of(Refusal.Reason.NOT_READY, "planted");
+    return Collections.nCopies(entry.commands().size(), new Outcome.Refused(refusal));
   }
 
   private Caller<Outcome> waiting(String client) {
