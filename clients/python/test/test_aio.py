@@ -73,12 +73,12 @@ def task_clock(monkeypatch: pytest.MonkeyPatch) -> Clock:
     return clock
 
 
-async def give_up(call: Awaitable[object], method: str, cluster: FakeCluster, clock: Clock) -> None:
-    """Cancels the call after the node has been silent on `method` for 2 s."""
+async def give_up(call: Awaitable[object], method: str, cluster: FakeCluster, clock: Clock, seconds: float = 2) -> None:
+    """Cancels the call after the node has been silent on `method` for that long."""
     task, thaw = asyncio.ensure_future(call), threading.Event()
 
     def freeze() -> None:
-        clock.pass_time(2)
+        clock.pass_time(seconds)
         task.get_loop().call_soon_threadsafe(task.cancel)
         thaw.wait(10)
 
@@ -115,3 +115,19 @@ def test_impatient_callers_leave_only_a_frozen_node(
 
     asyncio.run(ask())
     assert len(cluster.requests["ClusterMap"]) == (2 if frozen else 1)
+
+
+@pytest.mark.parametrize(("cancelled", "links"), [(2, 1), (3, 1), (4, 2)])
+def test_an_idle_client_leaves_a_node_only_after_several_cancelled_calls(
+    cluster: FakeCluster, task_clock: Clock, cancelled: int, links: int
+) -> None:
+    async def ask() -> None:
+        async with aio.connect(cluster.start()) as client:
+            store = client.keyspace("default").strings()
+            for _ in range(cancelled):
+                await give_up(store.get("k"), "Get", cluster, task_clock, seconds=0.01)
+                task_clock.pass_time(60)
+            await store.get("k")
+
+    asyncio.run(ask())
+    assert len(cluster.requests["ClusterMap"]) == links

@@ -1,6 +1,7 @@
 """The connection to one node at a time, and single attempts over it."""
 
 import asyncio
+import math
 import os
 import random
 import threading
@@ -19,6 +20,7 @@ from .v1 import kv_pb2 as wire
 
 R = TypeVar("R")
 ATTEMPT_SECONDS = 3.0
+PAUSE_SECONDS_MAX = 1.0
 REQUEST_BYTES_MAX = 8 << 20  # what a node takes
 SERVICE = "/ringhold.v1.Kv/"
 # Another node would say the same, and a new connection would add to the load.
@@ -31,7 +33,17 @@ class Link:
     channel: Channel
     users: int = 0
     has_answered: bool = False
-    silent_since: float | None = None
+    silence: float = 0
+    counted_until: float = -math.inf
+
+    def heard(self, now: float) -> None:
+        self.silence, self.counted_until = 0, now
+
+    def waited_in_vain(self, since: float, now: float) -> None:
+        """A pause between attempts says little. It counts a bit, or a rare caller would stay with a frozen node."""
+        pause = PAUSE_SECONDS_MAX if self.silence else 0
+        self.silence += now - max(since - pause, self.counted_until)
+        self.counted_until = now
 
 
 class Nodes:
@@ -79,18 +91,18 @@ class Nodes:
 
     async def answer(self, link: Link, pending: Awaitable[R]) -> R:
         """Callers may cancel each attempt before it times out, so a node's silence counts across attempts."""
-        if link.silent_since is None:
-            link.silent_since = self.runtime.now()
+        since = self.runtime.now()
         try:
             answer = await pending
         except asyncio.CancelledError:
-            if link.silent_since is not None and self.runtime.now() - link.silent_since >= ATTEMPT_SECONDS:
+            link.waited_in_vain(since, self.runtime.now())
+            if link.silence >= ATTEMPT_SECONDS:
                 self.failed(link, timed_out(link.address))
             raise
         except grpc.RpcError:
-            link.silent_since = None
+            link.heard(self.runtime.now())
             raise
-        link.silent_since = None
+        link.heard(self.runtime.now())
         return answer
 
     def failed(self, link: Link, failure: Failure) -> Failure:
