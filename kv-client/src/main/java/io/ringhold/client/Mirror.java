@@ -2,6 +2,7 @@ package io.ringhold.client;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// that time can appear until its delete arrives.
 public final class Mirror<V> implements AutoCloseable {
   private static final Duration BETWEEN_SWEEPS = Duration.ofSeconds(10);
+  private static final String ENDED = "the mirror is closed and out of date; make a new one";
 
   private final KvClient client;
   private final String keyspace;
@@ -60,8 +62,12 @@ public final class Mirror<V> implements AutoCloseable {
 
   /// Why the mirror misses changes now. It keeps trying. A cluster or a shard that does not answer
   /// shows here after the deadline of the store. A used-up quota does not show, nor does the outage
-  /// of one shard while the others send changes without a pause.
+  /// of one shard while the others send changes without a pause. `CLOSED` is final.
   public Optional<KvException> failure() {
+    if (closed) {
+      return Optional.of(
+          KvException.of(KvException.Kind.UNAVAILABLE, "CLOSED", ENDED, Map.of(), null));
+    }
     return Optional.ofNullable(failure);
   }
 
@@ -71,7 +77,7 @@ public final class Mirror<V> implements AutoCloseable {
 
   private MirroredEntries entries() {
     if (closed) {
-      throw new IllegalStateException("the mirror is closed and out of date; make a new one");
+      throw new IllegalStateException(ENDED);
     }
     return copy.entries();
   }

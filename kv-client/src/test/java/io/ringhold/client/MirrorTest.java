@@ -132,6 +132,15 @@ class MirrorTest {
   }
 
   @Test
+  void doesNotLookHealthyOnceItHasEnded() {
+    var mirror = store.mirror();
+    assertThat(mirror.failure()).isEmpty();
+    mirror.close();
+
+    assertThat(mirror.failure()).map(KvException::reason).contains("CLOSED");
+  }
+
+  @Test
   void endsWithItsConnection() {
     try (var mirror = store.mirror()) {
       ringhold.close();
