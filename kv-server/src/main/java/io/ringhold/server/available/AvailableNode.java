@@ -63,11 +63,11 @@ public final class AvailableNode implements AutoCloseable {
   public Outcome write(Call call, Bytes key, Change change, long nowMs)
       throws InterruptedException {
     return sized(
-        call,
+        call, key,
         coordinate(
             call,
             call.quorums().w(),
-            change.bytes(),
+            change.bytes() + room.sizesIn(call.id()).of(key),
             (coordinator, then) -> coordinator.write(key, change, call.quorums(), nowMs, then),
             AvailableNode::unavailable,
             new Outcome.Indeterminate("the replicas have not confirmed it in time")));
@@ -75,11 +75,11 @@ public final class AvailableNode implements AutoCloseable {
 
   public Outcome read(Call call, Bytes key) throws InterruptedException {
     return sized(
-        call,
+        call, key,
         coordinate(
             call,
             call.quorums().r(),
-            0,
+room.sizesIn(call.id()).of(key),
             (coordinator, then) -> coordinator.read(key, call.quorums(), then),
             AvailableNode::unavailable,
             unavailable("the replicas have not answered in time")));
@@ -90,15 +90,15 @@ public final class AvailableNode implements AutoCloseable {
     return this.<Optional<Reply.Page>>coordinate(
         call,
         call.quorums().r(),
-        Room.PAGE_BYTES,
+        Room.PAGE_BYTES + room.sizesIn(call.id()).largest(),
         (coordinator, then) -> coordinator.scan(page, call.quorums(), then),
         _ -> Optional.empty(),
         Optional.empty());
   }
 
-  private Outcome sized(Call call, Outcome outcome) {
+  private Outcome sized(Call call, Bytes key, Outcome outcome) {
     if (outcome instanceof Outcome.Done(var siblings)) {
-      room.saw(call.id().keyspaceId(), siblings.bytes());
+      room.sizesIn(call.id()).saw(key, siblings.bytes());
     }
     return outcome;
   }
@@ -124,7 +124,7 @@ public final class AvailableNode implements AutoCloseable {
       return refused.apply("gossip says that fewer than %d replicas are up".formatted(needed));
     }
     Runnable giveBack =
-        room.take(call.id().keyspaceId(), bytes, call.deadline())
+        room.take(bytes, call.deadline())
             .orElseThrow(() ->
                 Errors.overloaded(
                     "node %s has too many operations on AVAILABLE keyspaces under way; nothing was done. Send fewer at once, or use more nodes"

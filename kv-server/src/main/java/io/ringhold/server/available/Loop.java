@@ -296,8 +296,9 @@ final class Loop implements Executor, AutoCloseable {
         switch (request) {
           case Request.GetPage _ -> askForPage(link, ask, then);
           case Request.GetRange _ -> link.ask(ask, Room.PAGE_BYTES, then);
-          case Request.Get _, Request.GetDigest _, Request.Reserve _ ->
-              link.ask(ask, room.largest(shard.keyspaceId()), then);
+          case Request.Get(var key) -> link.ask(ask, room.sizesIn(shard).of(key), then);
+          case Request.GetDigest(var key) -> link.ask(ask, room.sizesIn(shard).of(key), then);
+          case Request.Reserve _ -> link.ask(ask, room.sizesIn(shard).largest(), then);
           default -> link.ask(ask, 0, then);
         }
         return;

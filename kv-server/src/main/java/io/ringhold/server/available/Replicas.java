@@ -124,7 +124,7 @@ final class Replicas {
     if (!disk.isOpen()) {
       disk.open();
     }
-    var rows = new Rows(disk, prefix, bytes -> room.saw(id.keyspaceId(), bytes));
+    var rows = new Rows(disk, prefix, room.sizesIn(id));
     long firstTicket = ThreadLocalRandom.current().nextLong();
     var replica =
         new Replica(actor, available.policy(), set, peers.apply(id), rows, TREE_DEPTH, firstTicket);

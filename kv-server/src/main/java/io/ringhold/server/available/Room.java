@@ -8,8 +8,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /// Bounds the memory of the operations that this node coordinates. How large an answer is shows
-/// only when it is there, so each operation counts as large as the largest key seen in its
-/// keyspace.
+/// only when it is there, so each operation counts as large as its key can be by [KeySizes].
 final class Room {
   /// What a page of a scan can take on its way.
   static final long PAGE_BYTES = 768 << 10;
@@ -18,23 +17,16 @@ final class Room {
   private static final int OPERATION_BYTES = 4 << 10;
 
   private final Semaphore free = new Semaphore(BYTES, true);
-  private final Map<Integer, Long> largest = new ConcurrentHashMap<>();
+  private final Map<Integer, KeySizes> sizes = new ConcurrentHashMap<>();
 
-  /// Of a key with its siblings.
-  long largest(int keyspaceId) {
-    return largest.getOrDefault(keyspaceId, 0L);
-  }
-
-  void saw(int keyspaceId, long bytes) {
-    if (bytes > largest(keyspaceId)) {
-      largest.merge(keyspaceId, bytes, Math::max);
-    }
+  KeySizes sizesIn(ShardId shard) {
+    return sizes.computeIfAbsent(shard.keyspaceId(), _ -> new KeySizes());
   }
 
   /// Returns what gives the room back; empty if there was none in time.
-  Optional<Runnable> take(int keyspaceId, long requestBytes, Deadline deadline)
+  Optional<Runnable> take(long dataBytes, Deadline deadline)
       throws InterruptedException {
-    int bytes = (int) Math.min(BYTES, OPERATION_BYTES + requestBytes + largest(keyspaceId));
+    int bytes = (int) Math.min(BYTES, OPERATION_BYTES + dataBytes);
     return free.tryAcquire(bytes, deadline.remainingNanos() / 2, TimeUnit.NANOSECONDS)
         ? Optional.of(() -> free.release(bytes))
         : Optional.empty();

@@ -15,14 +15,13 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiPredicate;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// One replica's part of the [Disk]. docs/formats.md shows its keys.
 ///
 /// @param prefix begins all its keys
 /// @param sizes is told how large each row is that is written or scanned
-record Rows(Disk disk, Bytes prefix, LongConsumer sizes) implements Store {
+record Rows(Disk disk, Bytes prefix, KeySizes sizes) implements Store {
   static final int PREFIX_BYTES = 2 * Integer.BYTES + Long.BYTES;
 
   private static final byte COUNTER = 0;
@@ -74,7 +73,7 @@ record Rows(Disk disk, Bytes prefix, LongConsumer sizes) implements Store {
   @Override
   public void overwrite(Bytes key, Siblings siblings) {
     byte[] row = Codec.encode(key, siblings);
-    sizes.accept(row.length);
+    sizes.saw(key, row.length);
     disk.put(key(SIBLINGS, key), Bytes.wrap(row));
   }
 
@@ -101,7 +100,7 @@ record Rows(Disk disk, Bytes prefix, LongConsumer sizes) implements Store {
         range.reverse() ? Direction.REVERSE : Direction.FORWARD,
         (stored, row) -> {
           Bytes key = tail(stored, PREFIX_BYTES + 1);
-          sizes.accept(row.length());
+          sizes.saw(key, row.length());
           return visitor.test(key, Codec.decode(key, row.array()));
         });
   }
