@@ -1,5 +1,7 @@
 package io.ringhold.cli;
 
+import io.ringhold.client.TlsFiles;
+import java.nio.file.Path;
 import io.ringhold.client.ClusterMap;
 import io.ringhold.client.Condition;
 import io.ringhold.client.KvClient;
@@ -27,15 +29,23 @@ final class Training {
     this.client = client;
   }
 
-  /// @param arguments the address of the node, and the number of rounds
+  /// @param arguments the address of the node, the number of rounds, and optionally the directory
+  ///   of its certificates, with which every third round uses TLS
   public static void main(String[] arguments) throws InterruptedException, ExecutionException {
     var options = KvClientOptions.to(arguments[0]).withDeadline(Duration.ofSeconds(60));
-    try (var client = KvClient.connect(options)) {
-      var training = new Training(client);
+    var secured = arguments.length > 2 ? options.withTls(filesIn(Path.of(arguments[2]))) : options;
+    try (var plain = KvClient.connect(options);
+        var tls = KvClient.connect(secured)) {
       for (int round = Integer.parseInt(arguments[1]); round > 0; round--) {
-        training.round(ledBy(arguments[0], client.clusterMap()));
+        KvClient client = round % 3 == 0 ? tls : plain;
+        new Training(client).round(ledBy(arguments[0], client.clusterMap()));
       }
     }
+  }
+
+  private static TlsFiles filesIn(Path directory) {
+    return TlsFiles.trusting(directory.resolve("ca.crt"))
+        .withCertificate(directory.resolve("tls.crt"), directory.resolve("tls.key"));
   }
 
   /// All keys while the node leads no shard.
