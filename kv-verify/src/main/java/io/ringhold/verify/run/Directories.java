@@ -10,6 +10,17 @@ import java.util.stream.Stream;
 final class Directories {
   private Directories() {}
 
+  /// The logs explain the pauses of a run that was OK, too.
+  static void keepOnlyLogs(Path servers) throws IOException {
+    if (Files.exists(servers)) {
+      try (Stream<Path> files = Files.list(servers)) {
+        for (Path data : files.filter(file -> !file.toString().endsWith(".log")).toList()) {
+          delete(data);
+        }
+      }
+    }
+  }
+
   /// Deletes a directory with all that is in it, if it is there.
   static void delete(Path directory) throws IOException {
     if (Files.exists(directory)) {

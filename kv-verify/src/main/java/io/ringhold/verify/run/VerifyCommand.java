@@ -220,7 +220,7 @@ final class VerifyCommand implements Callable<Integer> {
     Files.writeString(plan.out().resolve("summary.json"), json + "\n");
     Files.writeString(plan.out().resolve("report.html"), HtmlReport.of(summary));
     if (summary.verdict() == Verdict.OK) {
-      Directories.delete(plan.out().resolve("servers"));
+      Directories.keepOnlyLogs(plan.out().resolve("servers"));
     }
     if (output.json()) {
       console.line(json);
