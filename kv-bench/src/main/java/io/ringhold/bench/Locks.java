@@ -62,7 +62,7 @@ record Locks(String store, double handovers, double acquisitions) implements Fin
   public String line() {
     return String.format(
         Locale.ROOT,
-        "locks     %-9s %,.1f handovers a second between %d clients, in %,.1f acquisitions",
+        "locks     %-9s %,.1f handovers a second between %d clients; the lock was taken %,.1f times a second",
         store,
         handovers,
         CLIENTS,

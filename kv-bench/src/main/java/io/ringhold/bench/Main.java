@@ -46,7 +46,7 @@ final class Main implements Callable<Integer> {
       split = ",",
       paramLabel = "PART",
       description =
-          "Of ${COMPLETION-CANDIDATES}. Default: all but the last; with --against, the first three; in other comparisons, the first.")
+          "The parts to run: ${COMPLETION-CANDIDATES}. Default: all but OVERLOAD. With --against: THROUGHPUT, WARMUP and LOCKS. In other comparisons: THROUGHPUT.")
   private @Nullable List<Part> only;
 
   @Option(
