@@ -28,6 +28,7 @@ class ArchitectureTest {
               "de.siegmar.fastcsv..",
               "io.ringhold.cli..",
               "io.ringhold.client",
+              "io.ringhold.api.text",
               "io.ringhold.backup",
               "io.ringhold.bytes",
               "io.ringhold.tooling..",

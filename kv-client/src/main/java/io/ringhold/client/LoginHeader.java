@@ -43,7 +43,7 @@ final class LoginHeader implements ClientInterceptor {
   }
 
   static String token(Path file) throws IOException {
-    // UTF-32 without a byte order mark leaves zeros.
+    // A header cannot carry zeros.
     String token = SecretFile.read(file, "token").replace("\0", "").strip();
     if (!token.matches("[ -~]*")) {
       throw new IOException(file + " is not one line of ASCII; give a file with only the token");

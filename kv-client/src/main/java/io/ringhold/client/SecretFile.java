@@ -1,5 +1,6 @@
 package io.ringhold.client;
 
+import io.ringhold.api.text.Encoding;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.AccessDeniedException;

@@ -1,10 +1,10 @@
 package io.ringhold.cli.data;
 
+import io.ringhold.api.text.Encoding;
 import io.ringhold.cli.options.Connection;
 import io.ringhold.cli.options.KeyspaceOption;
 import io.ringhold.cli.records.InputFile;
 import io.ringhold.client.AvailableKeyspace;
-import io.ringhold.client.Encoding;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.Siblings;
 import io.ringhold.client.Written;

@@ -1,6 +1,6 @@
 package io.ringhold.cli.records;
 
-import io.ringhold.client.Encoding;
+import io.ringhold.api.text.Encoding;
 import java.io.Reader;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;

@@ -1,6 +1,6 @@
 package io.ringhold.cli.shell;
 
-import io.ringhold.client.Encoding;
+import io.ringhold.api.text.Encoding;
 import io.ringhold.tooling.console.Console;
 import io.ringhold.tooling.console.ExitCode;
 import io.ringhold.tooling.console.Failure;

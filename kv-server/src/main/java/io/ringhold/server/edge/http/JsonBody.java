@@ -1,22 +1,17 @@
 package io.ringhold.server.edge.http;
 
-import static java.nio.charset.StandardCharsets.UTF_16BE;
-import static java.nio.charset.StandardCharsets.UTF_16LE;
-import static java.nio.charset.StandardCharsets.UTF_32BE;
-import static java.nio.charset.StandardCharsets.UTF_32LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ringhold.api.text.Encoding;
 import io.ringhold.bytes.Bytes;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
-import java.util.List;
 
 /// JSON as editors and shells save it: perhaps with a byte order mark, or in UTF-16.
 final class JsonBody {
   private static final Bytes MARK = Bytes.utf8("\ufeff");
   private static final Bytes GZIP = Bytes.wrap(new byte[] {0x1f, (byte) 0x8b});
-  private static final int HEAD_BYTES = 8;
 
   private JsonBody() {}
 
@@ -28,20 +23,9 @@ final class JsonBody {
     if (body.startsWith(GZIP)) {
       throw Problems.invalidJson("the body is compressed with gzip. Send the JSON unpacked");
     }
-    Charset charset = charset(body);
+    Charset charset = Encoding.of(body.array()).charset();
     Bytes text = charset.equals(UTF_8) && body.text() != null ? body : converted(body, charset);
     return text.startsWith(MARK) ? text.slice(MARK.length(), text.length()) : text;
-  }
-
-  /// JSON begins with ASCII, so choose the encoding whose first character is ASCII.
-  private static Charset charset(Bytes body) {
-    for (Charset wide : List.of(UTF_32LE, UTF_32BE, UTF_16LE, UTF_16BE)) {
-      String head = new String(body.array(), 0, Math.min(body.length(), HEAD_BYTES), wide);
-      if (head.isEmpty() || head.charAt(0) == 0xfeff || head.charAt(0) < 0x80) {
-        return wide;
-      }
-    }
-    return UTF_8;
   }
 
   private static Bytes converted(Bytes body, Charset charset) {

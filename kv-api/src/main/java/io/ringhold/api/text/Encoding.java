@@ -1,4 +1,4 @@
-package io.ringhold.client;
+package io.ringhold.api.text;
 
 import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
@@ -27,6 +27,9 @@ public record Encoding(Charset charset, int markBytes) {
         return new Encoding(charset, mark.length);
       }
     }
+    if (head.length >= 4 && head[1] == 0 && head[2] == 0 && (head[0] == 0) != (head[3] == 0)) {
+      return new Encoding(head[0] == 0 ? UTF_32BE : UTF_32LE, 0);
+    }
     // In UTF-16, half of an ASCII character is a zero, which no text in UTF-8 begins with.
     if (head.length >= 2 && (head[0] == 0) != (head[1] == 0)) {
       return new Encoding(head[0] == 0 ? UTF_16BE : UTF_16LE, 0);
@@ -35,7 +38,7 @@ public record Encoding(Charset charset, int markBytes) {
   }
 
   /// The text of a whole file, without its mark.
-  static String text(byte[] file) throws CharacterCodingException {
+  public static String text(byte[] file) throws CharacterCodingException {
     Encoding encoding = of(file);
     ByteBuffer content = ByteBuffer.wrap(file).position(encoding.markBytes);
     return encoding.charset.newDecoder().decode(content).toString();
