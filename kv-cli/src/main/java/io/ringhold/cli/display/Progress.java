@@ -1,6 +1,7 @@
 package io.ringhold.cli.display;
 
 import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.Ticker;
 import io.ringhold.tooling.console.Units;
 import java.time.Duration;
 import java.util.function.DoubleSupplier;
@@ -12,13 +13,11 @@ public final class Progress implements AutoCloseable {
   private static final Duration LINE = Duration.ofSeconds(2);
   private static final Duration SILENCE = Duration.ofSeconds(2);
   private static final int BAR_WIDTH = 24;
-  private static final String CLEAR_LINE = "\r\033[K";
 
-  private final Console console;
   private final String verb;
   private final Meter meter;
   private final DoubleSupplier fraction;
-  private final Thread ticker;
+  private final Ticker ticker;
 
   /// Begins to tell, until it is closed.
   ///
@@ -30,29 +29,13 @@ public final class Progress implements AutoCloseable {
   }
 
   Progress(Console console, String verb, Meter meter, DoubleSupplier fraction) {
-    this.console = console;
     this.verb = verb;
     this.meter = meter;
     this.fraction = fraction;
-    ticker = Thread.ofVirtual().name("progress").unstarted(this::tick);
-  }
-
-  private void tick() {
-    try {
-      while (true) {
-        Thread.sleep(console.errIsTerminal() ? REDRAW : LINE);
-        if (console.errIsTerminal()) {
-          console.err().print(CLEAR_LINE + bar());
-          console.err().flush();
-        } else {
-          console.say(line());
-        }
-      }
-    } catch (InterruptedException e) {
-      if (console.errIsTerminal()) {
-        console.err().print(CLEAR_LINE);
-      }
-    }
+    ticker =
+        console.errIsTerminal()
+            ? new Ticker(console, REDRAW, this::bar)
+            : new Ticker(console, LINE, this::line);
   }
 
   /// `load [########----------------] 33 % 21,010 records 6,120/s ETA 0:07`
@@ -109,11 +92,6 @@ public final class Progress implements AutoCloseable {
 
   @Override
   public void close() {
-    ticker.interrupt();
-    try {
-      ticker.join();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    ticker.close();
   }
 }

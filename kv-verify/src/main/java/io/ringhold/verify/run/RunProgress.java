@@ -1,6 +1,7 @@
 package io.ringhold.verify.run;
 
 import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.Ticker;
 import io.ringhold.tooling.console.Units;
 import io.ringhold.verify.history.Operation;
 import java.time.Duration;
@@ -13,17 +14,17 @@ import java.util.concurrent.atomic.LongAdder;
 final class RunProgress implements Run.Watcher, AutoCloseable {
   private static final Duration REDRAW = Duration.ofMillis(500);
   private static final Duration LINE = Duration.ofSeconds(10);
-  private static final String CLEAR_LINE = "\r\033[K";
 
   private final Console console;
   private final Duration length;
   private final long startedAt = System.nanoTime();
   private final Map<String, LongAdder> ended = new ConcurrentHashMap<>();
-  private final Thread ticker = Thread.ofVirtual().name("progress").unstarted(this::tick);
+  private final Ticker ticker;
 
   private RunProgress(Console console, Duration length) {
     this.console = console;
     this.length = length;
+    ticker = new Ticker(console, console.errIsTerminal() ? REDRAW : LINE, this::line);
   }
 
   static RunProgress start(Console console, Duration length) {
@@ -34,7 +35,7 @@ final class RunProgress implements Run.Watcher, AutoCloseable {
 
   @Override
   public void phase(String what) {
-    console.say((console.errIsTerminal() ? CLEAR_LINE : "") + "verify: " + what);
+    console.say((console.errIsTerminal() ? Ticker.CLEAR_LINE : "") + "verify: " + what);
   }
 
   @Override
@@ -45,24 +46,6 @@ final class RunProgress implements Run.Watcher, AutoCloseable {
   /// @param outcome ok, fail or unknown
   void ended(String outcome) {
     ended.computeIfAbsent(outcome, _ -> new LongAdder()).increment();
-  }
-
-  private void tick() {
-    try {
-      while (true) {
-        Thread.sleep(console.errIsTerminal() ? REDRAW : LINE);
-        if (console.errIsTerminal()) {
-          console.err().print(CLEAR_LINE + line());
-          console.err().flush();
-        } else {
-          console.say(line());
-        }
-      }
-    } catch (InterruptedException _) {
-      if (console.errIsTerminal()) {
-        console.err().print(CLEAR_LINE);
-      }
-    }
   }
 
   private String line() {
@@ -82,11 +65,6 @@ final class RunProgress implements Run.Watcher, AutoCloseable {
 
   @Override
   public void close() {
-    ticker.interrupt();
-    try {
-      ticker.join();
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
+    ticker.close();
   }
 }
