@@ -12,8 +12,12 @@ public enum Plaintext {
   ACCEPT,
   REFUSE;
 
-  /// The first byte that a TLS client sends. HTTP/2 without TLS begins with a letter.
-  public static final byte TLS_HANDSHAKE = 22;
+  private static final byte TLS_HANDSHAKE = 22;
+
+  /// By the first byte that a client sends. HTTP/2 without TLS begins with a letter.
+  public static boolean isTls(byte first) {
+    return first == TLS_HANDSHAKE;
+  }
 
   public static Plaintext of(String setting) throws StartRefused {
     try {

@@ -31,7 +31,7 @@ final class OptionalTls extends ByteToMessageDecoder {
 
   @Override
   protected void decode(ChannelHandlerContext context, ByteBuf bytes, List<Object> out) {
-    boolean isTls = bytes.getByte(bytes.readerIndex()) == Plaintext.TLS_HANDSHAKE;
+    boolean isTls = Plaintext.isTls(bytes.getByte(bytes.readerIndex()));
     ProtocolNegotiator chosen = isTls ? tls : InternalProtocolNegotiators.serverPlaintext();
     context.pipeline().addAfter(context.name(), null, chosen.newHandler(grpc));
     events.forEach(context::fireUserEventTriggered);
