@@ -39,7 +39,7 @@ public final class Gate {
     enter(who, use);
     charge(who, 1, () -> bytes);
     T answer = logged(who, List.of(use), work).orThrow();
-    chargeBytes(who, () -> answerBytes.applyAsLong(answer));
+    charge(who, 0, () -> answerBytes.applyAsLong(answer));
     return answer;
   }
 
@@ -49,7 +49,7 @@ public final class Gate {
       Identity who, List<Use> uses, Attempt<List<T>> work, ToLongFunction<T> answerBytes) {
     permit(who, uses);
     admit(who);
-    usage.charge(who, 1, () -> 0);
+    charge(who, 1, () -> 0);
     Result<List<T>> result = Result.of(work);
     List<Use> ended =
         result instanceof Result.Done<List<T>>(var answers)
@@ -57,17 +57,13 @@ public final class Gate {
             : uses;
     log(who, ended, result);
     List<T> answers = result.orThrow();
-    usage.charge(
+    charge(
         who,
         Math.max(0, answers.size() - 1),
         () ->
             ended.stream().mapToLong(use -> Keyspace.userKey(use.key()).length()).sum()
                 + answers.stream().mapToLong(answerBytes).sum());
     return answers;
-  }
-
-  void chargeBytes(Identity who, LongSupplier bytes) {
-    usage.charge(who, 0, bytes);
   }
 
   void enter(Identity who, Use use) {
@@ -77,35 +73,35 @@ public final class Gate {
 
   /// @throws Failure unless the caller may do all of it
   void permit(Identity who, List<Use> uses) {
-    if (who.isTrusted()) {
-      return;
-    }
-    for (Use use : uses) {
-      if (use.writes()) {
-        require(who, Permission.WRITE, use);
-      }
-      if (use.lease() instanceof Bytes lease) {
-        require(who, Permission.READ, Use.read(lease));
-      }
-      if (use.reads()) {
-        require(who, Permission.READ, use);
-      }
-    }
-  }
-
-  private void require(Identity who, Permission wanted, Use use) {
-    if (!permits(who, wanted, use)) {
-      String why =
-          "user '%s' may not %s %s %s in keyspace %s. An administrator can allow it with: kv role grant"
-              .formatted(
-                  who.name(),
-                  wanted == Permission.READ ? "read" : "write",
-                  use.range() == null ? "the key" : "all keys from",
-                  use.words(),
-                  keyspace(use));
+    if (denial(who, uses) instanceof String why) {
       audit.refused(who, "keys", why);
       throw Errors.denied(why);
     }
+  }
+
+  /// Why the caller may not do all of it, or null. It logs nothing, so it does not block.
+  @Nullable String denial(Identity who, List<Use> uses) {
+    if (who.isTrusted()) {
+      return null;
+    }
+    for (Use use : uses) {
+      if (use.writes() && !permits(who, Permission.WRITE, use)) {
+        return mayNot(who, "write", use);
+      }
+      if (use.lease() instanceof Bytes lease && !permits(who, Permission.READ, Use.read(lease))) {
+        return mayNot(who, "read", Use.read(lease));
+      }
+      if (use.reads() && !permits(who, Permission.READ, use)) {
+        return mayNot(who, "read", use);
+      }
+    }
+    return null;
+  }
+
+  private String mayNot(Identity who, String verb, Use use) {
+    String keys = use.range() == null ? "the key" : "all keys from";
+    return "user '%s' may not %s %s %s in keyspace %s. An administrator can allow it with: kv role grant"
+        .formatted(who.name(), verb, keys, use.words(), keyspace(use));
   }
 
   boolean permits(Identity who, Permission wanted, Use use) {
@@ -127,7 +123,8 @@ public final class Gate {
     return usage.quotaOf(who);
   }
 
-  /// For what was permitted and admitted, before it is done.
+  /// For what was permitted and admitted. Bytes that are known only afterwards count as 0
+  /// operations.
   void charge(Identity who, int operations, LongSupplier bytes) {
     usage.charge(who, operations, bytes);
   }

@@ -22,7 +22,10 @@ public record Keyspaces(String node, Supplier<ClusterState> state, Refresh refre
 
   /// Fails if the mode of the keyspace refuses the verb.
   public Keyspace named(Caller caller, String name, Verb verb) throws InterruptedException {
-    Keyspace keyspace = named(caller, name);
+    return offering(named(caller, name), verb);
+  }
+
+  static Keyspace offering(Keyspace keyspace, Verb verb) {
     if (keyspace.refusal(verb).orElse(null) instanceof String refusal) {
       throw Errors.wrongMode(refusal);
     }

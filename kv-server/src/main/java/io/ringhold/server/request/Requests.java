@@ -9,6 +9,7 @@ import io.ringhold.server.access.Permission;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.failure.Attempt;
 import io.ringhold.server.failure.Errors;
+import io.ringhold.server.failure.Failure;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.Operation;
@@ -75,32 +76,34 @@ public record Requests(
   /// Does not block. Its result may come on any thread, also before this returns, and what depends
   /// on it must not block either.
   public CompletableFuture<Result<Write.Done>> write(Caller caller, Write write) {
-    boolean mayBlock =
-        write.scope() != Write.Scope.SINGLE
-            || keyspaces.find(write.keyspace()).isEmpty()
-            || gate.audits(caller.who());
-    if (mayBlock) {
-      return caller.aside(() -> {
-        Admitted it = admitted(caller, write);
-        return it.mayBeDivided()
-            ? writeByShard(caller, it.keyspace(), it.command())
-            : write(caller, it.keyspace(), it.command()).orThrow();
-      });
+    Keyspace keyspace = keyspaces.find(write.keyspace()).orElse(null);
+    if (keyspace == null || write.scope() != Write.Scope.SINGLE || gate.audits(caller.who())) {
+      return writeAside(caller, write);
     }
-    return switch (Result.of(() -> admitted(caller, write))) {
-      case Result.Done<Admitted>(var it) -> begin(caller, it.keyspace(), it.command());
-      case Result.Failed<Admitted>(var why) -> completedFuture(new Result.Failed<>(why));
-    };
+    try {
+      Command.Write command = Limits.command(Keyspaces.offering(keyspace, write.verb()), write);
+      if (gate.denial(caller.who(), Use.of(command)) != null) {
+        return writeAside(caller, write);
+      }
+      requirePossible(keyspace, command);
+      gate.admit(caller.who());
+      return begin(caller, keyspace, command);
+    } catch (Failure why) {
+      return completedFuture(new Result.Failed<>(why));
+    }
   }
 
-  private record Admitted(Keyspace keyspace, Command.Write command, boolean mayBeDivided) {}
-
-  private Admitted admitted(Caller caller, Write write) throws InterruptedException {
-    Keyspace keyspace = keyspaces.named(caller, write.keyspace(), write.verb());
-    Command.Write command = Limits.command(keyspace, write);
-    boolean mayBeDivided = Batches.mayBeDivided(strong.shards(), command, write.scope(), caller);
-    enter(caller, keyspace, List.of(command));
-    return new Admitted(keyspace, command, mayBeDivided);
+  /// For a write that may wait for the meta group, for several shards or for the audit log.
+  private CompletableFuture<Result<Write.Done>> writeAside(Caller caller, Write write) {
+    return caller.aside(() -> {
+      Keyspace keyspace = keyspaces.named(caller, write.keyspace(), write.verb());
+      Command.Write command = Limits.command(keyspace, write);
+      boolean mayBeDivided = Batches.mayBeDivided(strong.shards(), command, write.scope(), caller);
+      enter(caller, keyspace, List.of(command));
+      return mayBeDivided
+          ? writeByShard(caller, keyspace, command)
+          : write(caller, keyspace, command).orThrow();
+    });
   }
 
   /// Takes a thread only to wait for an election or for another node.
@@ -144,12 +147,14 @@ public record Requests(
   }
 
   void enter(Caller caller, Keyspace keyspace, List<Command.Write> commands) {
-    commands.forEach(command -> permit(caller, keyspace, command));
+    for (Command.Write command : commands) {
+      gate.permit(caller.who(), Use.of(command));
+      requirePossible(keyspace, command);
+    }
     gate.admit(caller.who());
   }
 
-  private void permit(Caller caller, Keyspace keyspace, Command.Write command) {
-    gate.permit(caller.who(), Use.of(command));
+  private void requirePossible(Keyspace keyspace, Command.Write command) {
     for (Operation operation : command.operations()) {
       if (operation.condition() instanceof Condition.IfHeld
           || operation.condition() instanceof Condition.Acquire) {
@@ -187,7 +192,7 @@ public record Requests(
     // Only the shard knows how long the value is that it has written again.
     if (command.operations().getFirst() instanceof Operation.Edit(var _, Rewrite.Ttl _, var _)
         && result instanceof Result.Done<Write.Done>(var done)) {
-      gate.chargeBytes(caller.who(), done::number);
+      gate.charge(caller.who(), 0, done::number);
     }
     return result;
   }
