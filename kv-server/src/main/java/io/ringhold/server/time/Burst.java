@@ -1,20 +1,30 @@
 package io.ringhold.server.time;
 
-import java.util.concurrent.CompletableFuture;
+import java.lang.System.Logger;
+import java.util.ArrayList;
+import java.util.List;
 
 /// Many answers that one thread gives in a row, such as those of a log entry. Whoever passes them
 /// on can wait for the last one, and send them together.
 public final class Burst {
-  private static final ScopedValue<CompletableFuture<Void>> END = ScopedValue.newInstance();
+  private static final Logger LOG = System.getLogger(Burst.class.getName());
+  private static final ScopedValue<List<Runnable>> TASKS = ScopedValue.newInstance();
 
   private Burst() {}
 
   public static void of(Runnable answers) {
-    var end = new CompletableFuture<Void>();
+    var tasks = new ArrayList<Runnable>();
     try {
-      ScopedValue.where(END, end).run(answers);
+      ScopedValue.where(TASKS, tasks).run(answers);
     } finally {
-      end.complete(null);
+      for (Runnable task : tasks) {
+        try {
+          task.run();
+        } catch (RuntimeException | Error e) {
+          // The other tasks answer other callers.
+          LOG.log(Logger.Level.ERROR, "answers could not be sent", e);
+        }
+      }
     }
   }
 
@@ -22,9 +32,9 @@ public final class Burst {
   ///
   /// @return false if it is in none; the task is not run then
   public static boolean afterwards(Runnable task) {
-    if (END.isBound()) {
-      var _ = END.get().thenRun(task);
+    if (TASKS.isBound()) {
+      TASKS.get().add(task);
     }
-    return END.isBound();
+    return TASKS.isBound();
   }
 }

@@ -11,7 +11,7 @@ import java.util.logging.Logger;
 import org.jboss.logmanager.formatters.PatternFormatter;
 
 /// What the node logs from now on, with its stack traces.
-final class NodeLog extends Handler {
+public final class NodeLog extends Handler {
   private static final String AUDIT = "[audit] ";
   private static final Formatter FORMAT = new PatternFormatter("[%c] %s%e");
 
@@ -20,13 +20,13 @@ final class NodeLog extends Handler {
   /// @param text the request, or why it was refused
   record Audited(String user, String method, String outcome, String text) {}
 
-  static NodeLog open() {
+  public static NodeLog open() {
     var log = new NodeLog();
     Logger.getLogger("").addHandler(log);
     return log;
   }
 
-  List<String> lines() {
+  public List<String> lines() {
     return List.copyOf(lines);
   }
 
