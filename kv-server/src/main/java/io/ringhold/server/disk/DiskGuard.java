@@ -6,7 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.CompletableFuture;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /// Refuses writes while the disk is nearly full: long before the Raft log or a flush would meet the
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// [Ballast] file is given up at the critical mark, so that compaction has room to shrink what is
 /// there; until it is back the mark lies higher by its size, or writes would take that room.
 public final class DiskGuard {
-  private static final long LOOK_EVERY_NANOS = 250_000_000;
+  static final Duration LOOK_EVERY = Duration.ofMillis(250);
 
   /// The low mark, as a multiple of the critical one.
   private static final int LOW = 4;
@@ -33,7 +33,6 @@ public final class DiskGuard {
   private final long freeBytesMin;
   private final Ballast ballast;
   private volatile long freeBytes;
-  private volatile CompletableFuture<Long> look = CompletableFuture.completedFuture(0L);
   private volatile long lookedAtNanos = System.nanoTime();
 
   /// @param freeBytesMin below this much free space no write is taken; deletes free nothing at once
@@ -61,11 +60,8 @@ public final class DiskGuard {
                 .formatted(node, free >> 20, root, min >> 20));
   }
 
-  /// Whether the last look found room. Another thread takes the next, as a disk may hang.
+  /// Whether the last look found room. [DiskWatch] takes the next, as a disk may hang.
   public boolean hadRoom() {
-    if (System.nanoTime() - lookedAtNanos >= LOOK_EVERY_NANOS && look.isDone()) {
-      look = CompletableFuture.supplyAsync(this::freeBytes, Thread.ofPlatform().daemon()::start);
-    }
     return freeBytes >= criticalBytes();
   }
 
@@ -92,17 +88,20 @@ public final class DiskGuard {
   }
 
   public long freeBytes() {
-    long now = System.nanoTime();
-    if (now - lookedAtNanos >= LOOK_EVERY_NANOS) {
-      lookedAtNanos = now;
-      ballast.look();
-      try {
-        freeBytes = disk.getUsableSpace();
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
+    if (System.nanoTime() - lookedAtNanos >= LOOK_EVERY.toNanos()) {
+      look();
     }
     return freeBytes;
+  }
+
+  void look() {
+    lookedAtNanos = System.nanoTime();
+    ballast.look();
+    try {
+      freeBytes = disk.getUsableSpace();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   public long totalBytes() {

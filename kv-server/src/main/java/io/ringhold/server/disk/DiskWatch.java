@@ -2,6 +2,7 @@ package io.ringhold.server.disk;
 
 import io.ringhold.server.time.Periodic;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.time.Duration;
 
@@ -17,8 +18,13 @@ public final class DiskWatch implements AutoCloseable {
   private final DiskGuard guard;
   private final Runnable relief;
   private final Periodic timer = new Periodic(Thread.ofVirtual().name("disk-watch"));
+
+  /// Apart from the timer, which may spend seconds on the relief or the ballast.
+  private final Periodic gauge = new Periodic(Thread.ofPlatform().daemon().name("disk-gauge"));
+
   private DiskGuard.Level level = DiskGuard.Level.ENOUGH;
   private int criticalLooks;
+  private boolean isMeasured = true;
 
   /// @param relief gives leaderships away; called again while the disk stays full
   public DiskWatch(DiskGuard guard, Runnable relief) {
@@ -28,6 +34,19 @@ public final class DiskWatch implements AutoCloseable {
 
   public void start() {
     timer.every(Duration.ZERO, PERIOD, this::look);
+    gauge.every(DiskGuard.LOOK_EVERY, this::measure);
+  }
+
+  private void measure() {
+    try {
+      guard.look();
+      isMeasured = true;
+    } catch (UncheckedIOException e) {
+      if (isMeasured) {
+        LOG.log(Logger.Level.WARNING, "the free space of the disk is unknown: {0}", e.getMessage());
+      }
+      isMeasured = false;
+    }
   }
 
   void look() {
@@ -68,5 +87,6 @@ public final class DiskWatch implements AutoCloseable {
   @Override
   public void close() {
     timer.close();
+    gauge.close();
   }
 }

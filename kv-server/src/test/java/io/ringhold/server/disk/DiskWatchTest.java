@@ -1,12 +1,14 @@
 package io.ringhold.server.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileAttributeView;
 import java.nio.file.attribute.FileStoreAttributeView;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -59,8 +61,24 @@ class DiskWatchTest {
     assertThat(new DiskGuard(root, new Disk(99), 100).level()).isEqualTo(DiskGuard.Level.CRITICAL);
   }
 
+  @Test
+  void writesLearnOfRoomFromTheWatchEvenWhileItsReliefHangs() throws IOException {
+    var disk = new Disk(0);
+    var guard = new DiskGuard(root, disk, Ballast.BYTES);
+    var relief = new Semaphore(0);
+    try (var watch = new DiskWatch(guard, relief::acquireUninterruptibly)) {
+      watch.start();
+      await().until(relief::hasQueuedThreads);
+      assertThat(guard.hadRoom()).isFalse();
+      disk.free = 2 * Ballast.BYTES;
+      await().until(guard::hadRoom);
+    } finally {
+      relief.release();
+    }
+  }
+
   private static final class Disk extends FileStore {
-    private final long free;
+    private volatile long free;
 
     Disk(long free) {
       this.free = free;
