@@ -35,7 +35,7 @@ final class Halt {
     } catch (TimeoutException _) {
       return true;
     } catch (ExecutionException e) {
-      throw new AssertionError("nothing makes it fail", e);
+      throw new AssertionError("a halt never completes with an exception", e);
     }
   }
 
@@ -51,12 +51,12 @@ final class Halt {
     }
     return Optional.ofNullable(until)
         .map(file ->
-            "the load ended after %d s, before %s existed; give it more --minutes"
+            "the run reached its time limit of %d s, and the --until file %s does not exist; raise --minutes"
                 .formatted(planned.toSeconds(), file));
   }
 
   /// Why a run that was halted is not OK.
   static String reason(Duration planned) {
-    return "a signal ended the run before its %d s were over".formatted(planned.toSeconds());
+    return "a signal ended the run early; it was planned for %d s".formatted(planned.toSeconds());
   }
 }

@@ -29,7 +29,7 @@ class HaltTest {
     Path done = directory.resolve("done");
     assertThat(new Halt().awaitEnd(Duration.ofMillis(1), null)).isEmpty();
     assertThat(new Halt().awaitEnd(Duration.ofMillis(1), done).orElseThrow())
-        .contains("before " + done + " existed");
+        .contains("the --until file " + done + " does not exist");
     Files.createFile(done);
     assertThat(new Halt().awaitEnd(Duration.ofDays(1), done)).isEmpty();
   }
