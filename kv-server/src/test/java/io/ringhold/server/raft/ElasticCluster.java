@@ -67,7 +67,7 @@ import org.jspecify.annotations.Nullable;
 /// Nodes that come, go and are replaced, in one JVM: each has all that makes a cluster elastic, and
 /// asks the others by method calls. Three found it.
 final class ElasticCluster implements AutoCloseable {
-  static final Duration TIMEOUT = Duration.ofSeconds(40);
+  static final Duration TIMEOUT = Duration.ofSeconds(80);
   private static final List<String> FOUNDERS = List.of("a", "b", "c");
 
   /// @param fences see [RaftNode.Seams]

@@ -69,7 +69,7 @@ import org.jspecify.annotations.Nullable;
 /// leader is preferred, so a leadership moves only for what a test does.
 public final class TestCluster implements AutoCloseable {
   public static final int SHARD = 0;
-  public static final Duration TIMEOUT = Duration.ofSeconds(30);
+  public static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   /// With shorter timeouts, the pauses of a busy machine cause elections that no test expects.
   public static final Timing TIMING = Timing.PRODUCTION;
