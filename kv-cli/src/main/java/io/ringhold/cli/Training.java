@@ -1,13 +1,13 @@
 package io.ringhold.cli;
 
-import io.ringhold.client.TlsFiles;
-import java.nio.file.Path;
 import io.ringhold.client.ClusterMap;
 import io.ringhold.client.Condition;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.KvClientOptions;
 import io.ringhold.client.ReadLevel;
+import io.ringhold.client.TlsFiles;
 import io.ringhold.tooling.console.Utf8;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

@@ -63,7 +63,8 @@ public final class AvailableNode implements AutoCloseable {
   public Outcome write(Call call, Bytes key, Change change, long nowMs)
       throws InterruptedException {
     return sized(
-        call, key,
+        call,
+        key,
         coordinate(
             call,
             call.quorums().w(),
@@ -75,11 +76,12 @@ public final class AvailableNode implements AutoCloseable {
 
   public Outcome read(Call call, Bytes key) throws InterruptedException {
     return sized(
-        call, key,
+        call,
+        key,
         coordinate(
             call,
             call.quorums().r(),
-room.sizesIn(call.id()).of(key),
+            room.sizesIn(call.id()).of(key),
             (coordinator, then) -> coordinator.read(key, call.quorums(), then),
             AvailableNode::unavailable,
             unavailable("the replicas have not answered in time")));

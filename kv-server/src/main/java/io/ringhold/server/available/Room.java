@@ -24,8 +24,7 @@ final class Room {
   }
 
   /// Returns what gives the room back; empty if there was none in time.
-  Optional<Runnable> take(long dataBytes, Deadline deadline)
-      throws InterruptedException {
+  Optional<Runnable> take(long dataBytes, Deadline deadline) throws InterruptedException {
     int bytes = (int) Math.min(BYTES, OPERATION_BYTES + dataBytes);
     return free.tryAcquire(bytes, deadline.remainingNanos() / 2, TimeUnit.NANOSECONDS)
         ? Optional.of(() -> free.release(bytes))
