@@ -105,12 +105,12 @@ public final class Transport implements RpcType {
             Duration.ofMillis(
                 RaftServerConfigKeys.Rpc.timeoutMin(server.getProperties())
                     .toLong(TimeUnit.MILLISECONDS));
-        var ordered = new OrderedElections(electionMin);
-        RaftServer inTurn = proxy(RaftServer.class, new InTurn(server, electionMin, ordered));
+        var votes = new VoteCalls(electionMin);
+        RaftServer inTurn = proxy(RaftServer.class, new InTurn(server, electionMin, votes));
         Yielding yielding = parameters.getNonNull(YIELDING, Yielding.class);
         return proxy(
             GrpcServices.class,
-            new Outgoing(super.newRaftServerRpc(inTurn), inTurn, yielding, ordered));
+            new Outgoing(super.newRaftServerRpc(inTurn), inTurn, yielding, votes));
       }
     };
   }
@@ -132,7 +132,7 @@ public final class Transport implements RpcType {
   /// A candidate whose pre-vote fails follows again, and tries after its next timeout. Ratis' own
   /// way to pause elections would leave it a candidate that never asks, also after the pause.
   private record Outgoing(
-      GrpcServices rpc, RaftServer server, Yielding yielding, OrderedElections ordered)
+      GrpcServices rpc, RaftServer server, Yielding yielding, VoteCalls votes)
       implements InvocationHandler {
     @Override
     public Object invoke(Object proxy, Method method, Object @Nullable [] arguments)
@@ -143,23 +143,23 @@ public final class Transport implements RpcType {
       if (vote.getPreVote() && yielding.yields(vote.getServerRequest().getRaftGroupId().getId())) {
         throw new IOException("another replica is fitter to lead");
       }
-      return ordered.ask(vote, () -> rpc.requestVote(vote));
+      return votes.ask(vote, () -> rpc.requestVote(vote));
     }
   }
 
   private static final class InTurn implements InvocationHandler {
     private final RaftServer server;
     private final Duration patience;
-    private final OrderedElections ordered;
+    private final VoteCalls votes;
 
     /// By division: one that was closed may never end what it was writing.
     private final Map<RaftServer.Division, Appends> appends =
         Collections.synchronizedMap(new WeakHashMap<>());
 
-    InTurn(RaftServer server, Duration patience, OrderedElections ordered) {
+    InTurn(RaftServer server, Duration patience, VoteCalls votes) {
       this.server = server;
       this.patience = patience;
-      this.ordered = ordered;
+      this.votes = votes;
     }
 
     @Override
@@ -170,12 +170,13 @@ public final class Transport implements RpcType {
             appendsOf(entries.getServerRequest()).append(entries);
         case RequestVoteRequestProto vote -> {
           wake(vote.getServerRequest());
+          votes.giveWayTo(vote);
           yield vote.getPreVote()
               ? PreVote.answer(divisionOf(vote.getServerRequest()), vote, patience)
               : appendsOf(vote.getServerRequest()).between(() -> server.requestVote(vote));
         }
         case StartLeaderElectionRequestProto order -> {
-          ordered.begins(order.getServerRequest().getRaftGroupId());
+          votes.electionBegins(order.getServerRequest().getRaftGroupId());
           yield appendsOf(order.getServerRequest())
               .between(() -> server.startLeaderElection(order));
         }
