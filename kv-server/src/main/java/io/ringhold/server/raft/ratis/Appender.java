@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
@@ -34,9 +35,8 @@ public final class Appender extends GrpcLogAppender {
   /// Ratis wakes no appender when another follower has answered.
   private static final long HELD_BACK_POLL_MS = 5;
 
-  /// So long entries gather for a follower that the majority does not need: one request and one
-  /// sync then serve them all. A write waits that much longer when a faster follower stalls.
-  private static final long GATHERING_MS = 4;
+  /// Entries stop gathering for a follower when nothing was committed for so long.
+  private static final long STALL_MS = 5;
 
   /// So long after a read at a follower, nothing gathers for it.
   private static final long READING_NANOS = Duration.ofSeconds(1).toNanos();
@@ -87,6 +87,25 @@ public final class Appender extends GrpcLogAppender {
       return hasAppendEntries() && !(isGathering && canWait());
     } catch (IllegalStateException _) {
       return true; // the log is closed, which ends the loop
+    }
+  }
+
+  /// Waits while the others commit without this follower, so that one request and one sync serve
+  /// several entries. See ADR 31.
+  private void gather() {
+    isGathering = true;
+    try {
+      while (canWait() && getHeartbeatWaitTimeMs() > 0) {
+        long committed = getRaftLog().getLastCommittedIndex();
+        if (!bell.await(STALL_MS, TimeUnit.MILLISECONDS)
+            && getRaftLog().getLastCommittedIndex() == committed) {
+          return;
+        }
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    } finally {
+      isGathering = false;
     }
   }
 
@@ -196,10 +215,9 @@ public final class Appender extends GrpcLogAppender {
     if (getFollower().getNextIndex() >= getRaftLog().getNextIndex()) {
       heldBackSince = null; // it may have got the entries with a snapshot
     }
-    isGathering = hasJustSent && canWait();
-    hasJustSent = false;
-    if (isGathering) {
-      return GATHERING_MS;
+    if (hasJustSent) {
+      hasJustSent = false;
+      gather();
     }
     return heldBackSince == null ? super.getWaitTimeMs() : HELD_BACK_POLL_MS;
   }

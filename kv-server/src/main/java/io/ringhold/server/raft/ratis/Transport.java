@@ -131,8 +131,7 @@ public final class Transport implements RpcType {
 
   /// A candidate whose pre-vote fails follows again, and tries after its next timeout. Ratis' own
   /// way to pause elections would leave it a candidate that never asks, also after the pause.
-  private record Outgoing(
-      GrpcServices rpc, RaftServer server, Yielding yielding, VoteCalls votes)
+  private record Outgoing(GrpcServices rpc, RaftServer server, Yielding yielding, VoteCalls votes)
       implements InvocationHandler {
     @Override
     public Object invoke(Object proxy, Method method, Object @Nullable [] arguments)
