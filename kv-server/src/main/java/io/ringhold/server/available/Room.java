@@ -8,7 +8,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /// Bounds the memory of the operations that this node coordinates. How large an answer is shows
-/// only when it is there, so each operation counts as large as its key can be by [KeySizes].
+/// only when it is there, so each operation reserves what [KeySizes] estimates for its key.
 final class Room {
   /// What a page of a scan can take on its way.
   static final long PAGE_BYTES = 768 << 10;

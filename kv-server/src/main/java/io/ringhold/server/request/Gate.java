@@ -123,8 +123,8 @@ public final class Gate {
     return usage.quotaOf(who);
   }
 
-  /// For what was permitted and admitted. Bytes that are known only afterwards count as 0
-  /// operations.
+  /// For what was permitted and admitted. Pass 0 operations to charge bytes that are known only
+  /// afterwards.
   void charge(Identity who, int operations, LongSupplier bytes) {
     usage.charge(who, operations, bytes);
   }

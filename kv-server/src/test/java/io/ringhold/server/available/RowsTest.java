@@ -16,9 +16,9 @@ class RowsTest {
   void aKeyThatIsOverwrittenStaysInItsLeaf(@TempDir Path root) throws IOException {
     var key = Bytes.utf8("key");
     var later = new Siblings(new VersionVector(1, List.of()), List.of());
-    try (var disk = new Disk(root, new KeySizes())) {
+    try (var disk = new Disk(root, _ -> {})) {
       disk.open();
-      var rows = new Rows(disk, Bytes.wrap(new byte[Rows.PREFIX_BYTES]), _ -> {});
+      var rows = new Rows(disk, Bytes.wrap(new byte[Rows.PREFIX_BYTES]), new KeySizes());
       rows.put(7, key, Siblings.NONE);
       long withIndex = disk.unsyncedBytes();
       disk.sync();

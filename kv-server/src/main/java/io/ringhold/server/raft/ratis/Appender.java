@@ -38,7 +38,7 @@ public final class Appender extends GrpcLogAppender {
   /// Entries stop gathering for a follower when nothing was committed for so long.
   private static final long STALL_MS = 5;
 
-  /// So long after a read at a follower, nothing gathers for it.
+  /// For this long after a read at any follower, nothing gathers.
   private static final long READING_NANOS = Duration.ofSeconds(1).toNanos();
 
   /// Implemented by the state machine, the only thing of ours that Ratis keeps with a group.
@@ -114,6 +114,7 @@ public final class Appender extends GrpcLogAppender {
     long unsent = getRaftLog().getNextIndex() - getFollower().getNextIndex();
     if (unsent >= RaftSettings.ENTRIES_PER_SYNC_MAX
         || System.nanoTime() - readAtNanos < READING_NANOS
+        || isJoining()
         || VotersOf.isJoint(conf)) {
       return false;
     }
@@ -131,6 +132,7 @@ public final class Appender extends GrpcLogAppender {
 
   /// Tells the follower how much is committed, if it does not know yet: reads wait for that there.
   /// Ratis would say it with the next entry or heartbeat, up to half a second later.
+  /// Entries then do not gather for a while.
   public void tell(long committed) {
     readAtNanos = System.nanoTime();
     if (getFollower().getCommitIndex() < committed) {

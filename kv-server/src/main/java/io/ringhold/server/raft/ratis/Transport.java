@@ -165,8 +165,10 @@ public final class Transport implements RpcType {
     public Object invoke(Object proxy, Method method, Object @Nullable [] arguments)
         throws Throwable {
       return switch (arguments == null ? null : arguments[0]) {
-        case AppendEntriesRequestProto entries when method.getName().endsWith("Async") ->
-            appendsOf(entries.getServerRequest()).append(entries);
+        case AppendEntriesRequestProto entries when method.getName().endsWith("Async") -> {
+          votes.giveWayTo(entries);
+          yield appendsOf(entries.getServerRequest()).append(entries);
+        }
         case RequestVoteRequestProto vote -> {
           wake(vote.getServerRequest());
           votes.giveWayTo(vote);

@@ -6,17 +6,18 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.thirdparty.io.grpc.Context;
 import org.apache.ratis.thirdparty.io.grpc.Context.CancellableContext;
 
-/// Ends this node's calls for votes where waiting for a silent voter keeps a shard without a
+/// Cancels this node's vote requests when waiting for a silent voter would leave a shard without a
 /// leader. To Raft that is only a lost message.
 final class VoteCalls {
   private final Map<CancellableContext, RequestVoteRequestProto> open = new ConcurrentHashMap<>();
 
-  /// The term of the first round since the last order or pre-vote.
+  /// The term of the first round since the last pre-vote or [Transport#orderElection].
   private final Map<RaftGroupIdProto, Long> firstTerms = new ConcurrentHashMap<>();
 
   private final long repeatedRoundMs;
@@ -55,10 +56,19 @@ final class VoteCalls {
   /// A candidate of Ratis 3.3.0 answers a rival with a higher term only when its own round has
   /// ended. By then the rival's round may have timed out.
   void giveWayTo(RequestVoteRequestProto rival) {
+    if (!rival.getPreVote()) {
+      cancelUpTo(groupOf(rival), rival.getCandidateTerm() - 1);
+    }
+  }
+
+  /// It makes a leader wait in the same way, and nothing is committed meanwhile.
+  void giveWayTo(AppendEntriesRequestProto leader) {
+    cancelUpTo(leader.getServerRequest().getRaftGroupId(), leader.getLeaderTerm());
+  }
+
+  private void cancelUpTo(RaftGroupIdProto group, long term) {
     open.forEach((call, own) -> {
-      if (!rival.getPreVote()
-          && groupOf(own).equals(groupOf(rival))
-          && own.getCandidateTerm() < rival.getCandidateTerm()) {
+      if (groupOf(own).equals(group) && own.getCandidateTerm() <= term) {
         call.close();
       }
     });

@@ -35,7 +35,7 @@ final class LeaseLines {
   record Name(Bytes lease, @Nullable Bytes client, int holderHash) {}
 
   /// @param claimed set by whoever sends the write to the log, so that only one does
-  /// @param news released when the waiter may have become the first, was claimed, or was told
+  /// @param news released when the waiter may be the first, was claimed, or its write has ended
   /// @param outcome of its write, if a release has claimed it
   record Waiter(
       Name name,

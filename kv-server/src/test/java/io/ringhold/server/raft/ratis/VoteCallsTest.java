@@ -3,6 +3,7 @@ package io.ringhold.server.raft.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.Context;
@@ -32,16 +33,31 @@ class VoteCallsTest {
     assertThat(isEnded(vote("a", 5), preVote("a", 6))).isFalse();
   }
 
+  @Test
+  void aLeaderEndsTheCallsOfItsTermButNotThoseOfALaterOne() throws Exception {
+    AppendEntriesRequestProto leader =
+        AppendEntriesRequestProto.newBuilder()
+            .setServerRequest(vote("a", 5).getServerRequest())
+            .setLeaderTerm(5)
+            .build();
+    assertThat(isEndedBy(preVote("a", 5), () -> calls.giveWayTo(leader))).isTrue();
+    assertThat(isEndedBy(vote("a", 6), () -> calls.giveWayTo(leader))).isFalse();
+  }
+
   private boolean hasDeadline(RequestVoteRequestProto vote) throws Exception {
     return calls.ask(vote, () -> Context.current().getDeadline() != null);
   }
 
   private boolean isEnded(RequestVoteRequestProto own, RequestVoteRequestProto rival)
       throws Exception {
+    return isEndedBy(own, () -> calls.giveWayTo(rival));
+  }
+
+  private boolean isEndedBy(RequestVoteRequestProto own, Runnable event) throws Exception {
     return calls.ask(
         own,
         () -> {
-          calls.giveWayTo(rival);
+          event.run();
           return Context.current().isCancelled();
         });
   }
