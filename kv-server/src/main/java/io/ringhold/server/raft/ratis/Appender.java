@@ -131,8 +131,8 @@ public final class Appender extends GrpcLogAppender {
   }
 
   /// Tells the follower how much is committed, if it does not know yet: reads wait for that there.
-  /// Ratis would say it with the next entry or heartbeat, up to half a second later.
-  /// Entries then do not gather for a while.
+  /// Ratis would say it with the next entry or heartbeat, up to half a second later. Entries then
+  /// do not gather for a while.
   public void tell(long committed) {
     readAtNanos = System.nanoTime();
     if (getFollower().getCommitIndex() < committed) {
