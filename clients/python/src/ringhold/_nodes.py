@@ -40,7 +40,7 @@ class Link:
         self.silence, self.counted_until = 0, now
 
     def waited_in_vain(self, since: float, now: float) -> None:
-        """A pause between attempts says little. It counts a bit, or a rare caller would stay with a frozen node."""
+        """Count at most 1 s of a pause between attempts: enough that a rare caller still leaves a frozen node."""
         pause = PAUSE_SECONDS_MAX if self.silence else 0
         self.silence += now - max(since - pause, self.counted_until)
         self.counted_until = now
