@@ -20,7 +20,7 @@ class AccessIT extends WithUsers {
   void aServerThatForgetsToLookAtScansIsCaught() throws Exception {
     start(
         new Defect(
-            "request/Gate.java", "if (use.reads()) {", "if (use.reads() && use.range() == null) {"),
+            "request/Gate.java", "if (use.reads() ", "if (use.reads() && use.range() == null "),
         Timeouts.HALF);
     users();
 
