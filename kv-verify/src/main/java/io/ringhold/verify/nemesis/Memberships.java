@@ -34,6 +34,8 @@ final class Memberships {
   private static final int SWAP_MILLIS_MAX = 500;
 
   private static final int BAD_WRITES_MILLIS = 20;
+  private static final int VICTIMS_MAX = 8;
+  private static final int ELECTION_MILLIS = 1_000;
 
   private final ProcessCluster cluster;
   private final Operator operator;
@@ -266,6 +268,18 @@ final class Memberships {
   /// A replica of a shard moves, and the node that leads the shard loses its log meanwhile.
   private void failLog(Fault fault, Random random) throws IOException, InterruptedException {
     makeRoom();
+    // The victim may just have lost its shard to another fault. The next turn of this fault would
+    // come after all others of its lane, too late for a short run.
+    for (int tries = 0; tries < VICTIMS_MAX; tries++) {
+      if (failLogOfSomeLeader(fault, random)) {
+        return;
+      }
+      Thread.sleep(ELECTION_MILLIS);
+    }
+  }
+
+  private boolean failLogOfSomeLeader(Fault fault, Random random)
+      throws IOException, InterruptedException {
     try (var victim = operator.pick(() -> victims.leader(random))) {
       ServerProcess leader = victim.node();
       Optional<Shift> found = shiftOfShardLedBy(leader, random);
@@ -281,6 +295,7 @@ final class Memberships {
           operator.awaitSettled();
         }
       }
+      return found.isPresent();
     }
   }
 
