@@ -21,6 +21,10 @@ final class Speeds {
   /// gets none.
   private static final int SHARPNESS = 16;
 
+  /// A follower counts as taking 1.5 times as long. A few reads at a follower share neither a call
+  /// nor a question to the leader, so they cost even the leader more than they spare it.
+  private static final double FOLLOWER_HANDICAP = Math.log(1.5);
+
   /// How long an answer counts.
   private static final double MEMORY_NANOS = 1e9;
 
@@ -99,10 +103,10 @@ final class Speeds {
       }
     }
     Replica chosen = leader;
-    double sum = 0;
-    for (Replica replica : known) {
-      double share =
-          replica.isKnown() ? Math.exp(SHARPNESS * (leader.slowness - replica.slowness)) : 0;
+    double sum = 1;
+    for (Replica replica : known.subList(1, known.size())) {
+      double lead = leader.slowness - replica.slowness - FOLLOWER_HANDICAP;
+      double share = replica.isKnown() ? Math.exp(SHARPNESS * lead) : 0;
       sum += share;
       if (dice.nextDouble() * sum < share) {
         chosen = replica;

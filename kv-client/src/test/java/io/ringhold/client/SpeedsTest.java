@@ -48,6 +48,11 @@ class SpeedsTest {
   }
 
   @Test
+  void followersThatAreOnlyAsQuickGetNearlyNone() {
+    assertThat(shares(any -> 500, any -> 500, any -> 500)[0]).isGreaterThan(0.95);
+  }
+
+  @Test
   void readsAreSpreadWhenTheLeaderIsTheLimit() {
     Node follower = share -> 500 + 1_000 * share;
     var shares = shares(share -> 300 + 3_000 * share, follower, follower);
