@@ -38,8 +38,9 @@ public final class Appender extends GrpcLogAppender {
   /// Entries stop gathering for a follower when nothing was committed for so long.
   private static final long STALL_MS = 5;
 
-  /// For this long after a read at any follower, nothing gathers.
-  private static final long READING_NANOS = Duration.ofSeconds(1).toNanos();
+  /// For this long after a read at any follower, nothing gathers. It is short, because the Java
+  /// client tries a follower a few times a second even if it reads from the leader.
+  private static final long READING_NANOS = Duration.ofMillis(50).toNanos();
 
   /// Implemented by the state machine, the only thing of ours that Ratis keeps with a group.
   public interface Registry {
