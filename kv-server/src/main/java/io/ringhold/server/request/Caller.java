@@ -3,6 +3,7 @@ package io.ringhold.server.request;
 import io.ringhold.server.access.Identity;
 import io.ringhold.server.failure.Attempt;
 import io.ringhold.server.failure.Errors;
+import io.ringhold.server.raft.reads.Cohort;
 import io.ringhold.server.routing.Trip;
 import io.ringhold.server.shard.Refusal;
 import java.util.ArrayList;
@@ -12,18 +13,30 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Who waits for an answer.
 ///
 /// @param endsHere see [Trip]
-public record Caller(Identity who, boolean endsHere, Line line) {
+/// @param cohort null if each read needs a check of its own
+public record Caller(Identity who, boolean endsHere, Line line, @Nullable Cohort cohort) {
+  public Caller(Identity who, boolean endsHere, Line line) {
+    this(who, endsHere, line, null);
+  }
+
   Trip trip() {
-    return new Trip(line.deadline(), endsHere, line::hasGone);
+    return new Trip(
+        line.deadline(), endsHere, line::hasGone, cohort == null ? new Cohort() : cohort);
   }
 
   /// For a request of several shards, whose sender cannot be sent on to one leader.
   public Caller anywhere() {
-    return new Caller(who, false, line);
+    return new Caller(who, false, line, cohort);
+  }
+
+  /// For a request whose reads are one [Cohort].
+  Caller together() {
+    return new Caller(who, endsHere, line, new Cohort());
   }
 
   /// For work that may block, when this thread must not. It is not begun for a caller that has

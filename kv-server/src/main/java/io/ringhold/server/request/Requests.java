@@ -255,7 +255,7 @@ public record Requests(
   /// Answers the first keys, and at least one. The caller asks again for the others.
   public Result<List<Entry.Found>> getMany(
       Caller caller, String name, List<Bytes> keys, @Nullable ReadLevel level) {
-    return Result.of(() -> new ManyKeys(this, caller.anywhere(), name).get(keys, level));
+    return Result.of(() -> new ManyKeys(this, caller.anywhere().together(), name).get(keys, level));
   }
 
   /// @param condition of each delete

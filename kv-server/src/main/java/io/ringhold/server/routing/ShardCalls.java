@@ -144,7 +144,7 @@ public record ShardCalls(String self, Routes routes, Forwarding others, DiskGuar
       Route route, int shard, Query query, ReadLevel level, Trip trip, RemoteRead remote)
       throws InterruptedException {
     return switch (route) {
-      case Route.Local(var replica) -> replica.read(query, level, trip.deadline());
+      case Route.Local(var replica) -> replica.read(query, level, trip.cohort(), trip.deadline());
       case Route.Remote(var node) -> readThere(node, shard, level, trip, remote);
       case Route.Refused(var refusal) -> new Answer.Refused(refusal);
     };

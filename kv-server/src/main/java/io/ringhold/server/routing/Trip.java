@@ -1,5 +1,6 @@
 package io.ringhold.server.routing;
 
+import io.ringhold.server.raft.reads.Cohort;
 import io.ringhold.server.time.Deadline;
 import java.util.function.BooleanSupplier;
 
@@ -10,8 +11,10 @@ import java.util.function.BooleanSupplier;
 ///   rather hear of a better node at once: it is neither passed on nor tried again
 /// @param isAbandoned whether its caller has gone, which a caller without a deadline may do any
 ///   time
-public record Trip(Deadline deadline, boolean endsHere, BooleanSupplier isAbandoned) {
+/// @param cohort the reads that began together with this one
+public record Trip(
+    Deadline deadline, boolean endsHere, BooleanSupplier isAbandoned, Cohort cohort) {
   public Trip(Deadline deadline, boolean endsHere) {
-    this(deadline, endsHere, () -> false);
+    this(deadline, endsHere, () -> false, new Cohort());
   }
 }

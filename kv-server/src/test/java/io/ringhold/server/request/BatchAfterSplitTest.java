@@ -9,6 +9,7 @@ import io.ringhold.server.access.Identity;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.disk.DiskGuard;
 import io.ringhold.server.failure.Failure;
+import io.ringhold.server.raft.reads.Cohort;
 import io.ringhold.server.routing.KeysOnly;
 import io.ringhold.server.routing.LeaderCalls;
 import io.ringhold.server.routing.Route;
@@ -159,7 +160,7 @@ class BatchAfterSplitTest {
     public void couldNotAnswer(int shard, String node) {}
 
     @Override
-    public Answer read(Query query, ReadLevel level, Deadline deadline) {
+    public Answer read(Query query, ReadLevel level, Cohort cohort, Deadline deadline) {
       throw new UnsupportedOperationException();
     }
 

@@ -9,6 +9,7 @@ import io.ringhold.ring.Arc;
 import io.ringhold.ring.Sharding;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.disk.DiskGuard;
+import io.ringhold.server.raft.reads.Cohort;
 import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
@@ -117,7 +118,7 @@ class ShardCallsTest {
     }
 
     @Override
-    public Answer read(Query query, ReadLevel asFresh, Deadline deadline) {
+    public Answer read(Query query, ReadLevel asFresh, Cohort cohort, Deadline deadline) {
       asked++;
       level = asFresh;
       return answer;
@@ -176,7 +177,7 @@ class ShardCallsTest {
   void anOfferIsLeftToTheWaitingWriteOnlyIfNothingWasWritten() throws IOException {
     var put = new Operation.Put(KEYSPACE.storageKey(KEY), KEY, new Condition.None());
     var write = new Command.Write(null, List.of(put));
-    var trip = new Trip(Deadline.in(LONG), false, () -> false);
+    var trip = new Trip(Deadline.in(LONG), false, () -> false, new Cohort());
     routes.next = new Route.Remote("b");
     assertThat(calls.offer(write, trip).resultNow()).isEmpty();
     routes.next = new Route.Local(here);
@@ -253,7 +254,7 @@ class ShardCallsTest {
   void nothingIsTriedAgainForACallerThatHasGone() throws Exception {
     routes.next = new Route.Local(here);
     here.answer = new Answer.Refused(refusal(Refusal.Reason.NO_LEADER));
-    var trip = new Trip(new Deadline(LONG.toNanos()), false, () -> here.asked == 2);
+    var trip = new Trip(new Deadline(LONG.toNanos()), false, () -> here.asked == 2, new Cohort());
     assertThat(get(trip)).isEqualTo(here.answer);
     assertThat(here.asked).isEqualTo(2);
   }

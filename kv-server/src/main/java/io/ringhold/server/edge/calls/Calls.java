@@ -11,6 +11,7 @@ import io.ringhold.server.edge.load.Inflow;
 import io.ringhold.server.edge.login.Login;
 import io.ringhold.server.failure.Attempt;
 import io.ringhold.server.failure.Errors;
+import io.ringhold.server.raft.reads.Cohort;
 import io.ringhold.server.request.Caller;
 import io.ringhold.server.request.Line;
 import io.ringhold.server.request.Memory;
@@ -38,6 +39,7 @@ public final class Calls {
   static final Duration DEADLINE_DEFAULT = Duration.ofSeconds(10);
 
   private static final Context.Key<Deadline> OURS = Context.key("ringhold-deadline");
+  private static final Context.Key<Cohort> COHORT = Context.key("ringhold-cohort");
   static final CompletableFuture<?> ENDED = CompletableFuture.completedFuture(true);
   private static final ExecutorService VIRTUAL_THREADS =
       Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("call-", 0).factory());
@@ -164,7 +166,13 @@ public final class Calls {
     return new Caller(
         Login.caller(),
         ForwardingHeader.mustEndHere(),
-        new CallLine(Context.current(), CallMemory.current()));
+        new CallLine(Context.current(), CallMemory.current()),
+        COHORT.get());
+  }
+
+  /// Begins the requests of one message. Their reads are one [Cohort].
+  public static void together(Runnable requests) {
+    Context.current().withValue(COHORT, new Cohort()).run(requests);
   }
 
   private record CallLine(Context call, Memory memory) implements Line {

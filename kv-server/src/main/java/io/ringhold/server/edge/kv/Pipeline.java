@@ -8,6 +8,7 @@ import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.api.v1.PipelineRequest;
 import io.ringhold.api.v1.PipelineResponse;
 import io.ringhold.api.v1.PipelineResponse.One;
+import io.ringhold.server.edge.calls.Calls;
 import io.ringhold.server.edge.calls.OperationTimes;
 import io.ringhold.server.edge.load.CallMemory;
 import io.ringhold.server.failure.Errors;
@@ -72,6 +73,10 @@ final class Pipeline {
         !request.getRequestsList().stream()
             .allMatch(one -> one.hasPut() || one.hasDelete() || one.hasEdit());
     memory.begins();
+    Calls.together(() -> begin(request));
+  }
+
+  private void begin(PipelineRequest request) {
     for (int i = 0; i < request.getRequestsCount(); i++) {
       PipelineRequest.One one = request.getRequests(i);
       int number = i;

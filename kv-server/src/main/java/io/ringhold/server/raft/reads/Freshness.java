@@ -37,9 +37,10 @@ public final class Freshness {
   }
 
   /// @return why the read cannot be served; null when it can
-  public @Nullable Refusal await(ReadLevel level, Deadline deadline) throws InterruptedException {
+  public @Nullable Refusal await(ReadLevel level, Cohort cohort, Deadline deadline)
+      throws InterruptedException {
     return switch (level) {
-      case ReadLevel.Linearizable() -> awaitConfirmed(deadline);
+      case ReadLevel.Linearizable() -> cohort.once(this, () -> awaitConfirmed(deadline));
       case ReadLevel.Session(var receipt) -> awaitApplied(receipt.index(), deadline);
       case ReadLevel.Bounded(var age) -> awaitBounded(age, deadline);
       case ReadLevel.Stale() -> seat.problem() == null ? null : seat.unavailable();

@@ -21,6 +21,7 @@ import io.ringhold.server.raft.log.RatisProposer;
 import io.ringhold.server.raft.log.ShardStateMachine;
 import io.ringhold.server.raft.ratis.RaftGroups;
 import io.ringhold.server.raft.ratis.RefusedWrites;
+import io.ringhold.server.raft.reads.Cohort;
 import io.ringhold.server.raft.reads.Confirmation;
 import io.ringhold.server.raft.reads.Freshness;
 import io.ringhold.server.raft.reads.TermConfirmation;
@@ -167,9 +168,14 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader {
     };
   }
 
-  @Override
   public Answer read(Query query, ReadLevel level, Deadline deadline) throws InterruptedException {
-    Refusal refusal = freshness.await(level, deadline);
+    return read(query, level, new Cohort(), deadline);
+  }
+
+  @Override
+  public Answer read(Query query, ReadLevel level, Cohort cohort, Deadline deadline)
+      throws InterruptedException {
+    Refusal refusal = freshness.await(level, cohort, deadline);
     if (refusal != null) {
       return new Answer.Refused(refusal);
     }
@@ -388,7 +394,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader {
   /// Waits until the state is as fresh as the level asks. Returns why that failed, or null.
   public @Nullable Refusal awaitFresh(ReadLevel level, Deadline deadline)
       throws InterruptedException {
-    return freshness.await(level, deadline);
+    return freshness.await(level, new Cohort(), deadline);
   }
 
   /// Waits until a condition on the state holds, or the deadline passes.

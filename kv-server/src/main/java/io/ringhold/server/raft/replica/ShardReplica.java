@@ -1,5 +1,6 @@
 package io.ringhold.server.raft.replica;
 
+import io.ringhold.server.raft.reads.Cohort;
 import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.History;
@@ -22,7 +23,8 @@ public interface ShardReplica {
   Optional<CompletableFuture<Outcome>> offer(Command command, Deadline deadline);
 
   /// Blocks until the state is as fresh as the level asks, then answers from it.
-  Answer read(Query query, ReadLevel level, Deadline deadline) throws InterruptedException;
+  Answer read(Query query, ReadLevel level, Cohort cohort, Deadline deadline)
+      throws InterruptedException;
 
   /// Like [#write], for the put that acquires a lease. It first waits in line for the key.
   ///
