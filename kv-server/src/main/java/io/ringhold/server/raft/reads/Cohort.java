@@ -23,7 +23,7 @@ public final class Cohort {
   /// The first read of a replica makes the check, and the others wait for it. A refusal is not
   /// kept, so that a retry checks again.
   @Nullable Refusal once(Object replica, Check check) throws InterruptedException {
-    var own = new CompletableFuture<@Nullable Refusal>();
+    CompletableFuture<@Nullable Refusal> own = new CompletableFuture<>();
     CompletableFuture<@Nullable Refusal> first = byReplica.putIfAbsent(replica, own);
     if (first != null) {
       try {
