@@ -67,6 +67,23 @@ class ChangingVotersTest {
     }
   }
 
+  @Test
+  void aVoterThatHasMissedAMoveElectsTheNewReplica() throws Exception {
+    try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
+      Voters voters = threeAndACopy(cluster);
+      cluster.stop(voters.staying());
+      cluster.vote(
+          voters.leader(), List.of(voters.leader(), voters.staying(), voters.leaving(), NEW));
+      cluster.vote(voters.leader(), List.of(voters.leader(), voters.staying(), NEW));
+      cluster.stop(voters.leader());
+      cluster.stop(voters.leaving());
+
+      cluster.start(voters.staying());
+
+      awaitWrite(cluster, List.of(voters.staying(), NEW));
+    }
+  }
+
   /// Only the leader and the new replica have the exchange. Elected anew, the leader forgets the
   /// old voters, and commits what those two overwrite.
   @Test

@@ -106,11 +106,13 @@ public final class Transport implements RpcType {
                 RaftServerConfigKeys.Rpc.timeoutMin(server.getProperties())
                     .toLong(TimeUnit.MILLISECONDS));
         var votes = new VoteCalls(electionMin);
-        RaftServer inTurn = proxy(RaftServer.class, new InTurn(server, electionMin, votes));
+        var strangers = new StrangerVotes();
+        RaftServer inTurn =
+            proxy(RaftServer.class, new InTurn(server, electionMin, votes, strangers));
         Yielding yielding = parameters.getNonNull(YIELDING, Yielding.class);
         return proxy(
             GrpcServices.class,
-            new Outgoing(super.newRaftServerRpc(inTurn), inTurn, yielding, votes));
+            new Outgoing(super.newRaftServerRpc(inTurn), inTurn, yielding, votes, strangers));
       }
     };
   }
@@ -131,7 +133,12 @@ public final class Transport implements RpcType {
 
   /// A candidate whose pre-vote fails follows again, and tries after its next timeout. Ratis' own
   /// way to pause elections would leave it a candidate that never asks, also after the pause.
-  private record Outgoing(GrpcServices rpc, RaftServer server, Yielding yielding, VoteCalls votes)
+  private record Outgoing(
+      GrpcServices rpc,
+      RaftServer server,
+      Yielding yielding,
+      VoteCalls votes,
+      StrangerVotes strangers)
       implements InvocationHandler {
     @Override
     public Object invoke(Object proxy, Method method, Object @Nullable [] arguments)
@@ -142,6 +149,7 @@ public final class Transport implements RpcType {
       if (vote.getPreVote() && yielding.yields(vote.getServerRequest().getRaftGroupId().getId())) {
         throw new IOException("another replica is fitter to lead");
       }
+      strangers.spend(vote);
       return votes.ask(vote, () -> rpc.requestVote(vote));
     }
   }
@@ -150,15 +158,17 @@ public final class Transport implements RpcType {
     private final RaftServer server;
     private final Duration patience;
     private final VoteCalls votes;
+    private final StrangerVotes strangers;
 
     /// By division: one that was closed may never end what it was writing.
     private final Map<RaftServer.Division, Appends> appends =
         Collections.synchronizedMap(new WeakHashMap<>());
 
-    InTurn(RaftServer server, Duration patience, VoteCalls votes) {
+    InTurn(RaftServer server, Duration patience, VoteCalls votes, StrangerVotes strangers) {
       this.server = server;
       this.patience = patience;
       this.votes = votes;
+      this.strangers = strangers;
     }
 
     @Override
@@ -172,9 +182,11 @@ public final class Transport implements RpcType {
         case RequestVoteRequestProto vote -> {
           wake(vote.getServerRequest());
           votes.giveWayTo(vote);
+          RaftServer.Division replica = divisionOf(vote.getServerRequest());
           yield vote.getPreVote()
-              ? PreVote.answer(divisionOf(vote.getServerRequest()), vote, patience)
-              : appendsOf(vote.getServerRequest()).between(() -> server.requestVote(vote));
+              ? strangers.answer(replica, vote, asked -> PreVote.answer(replica, asked, patience))
+              : appendsOf(vote.getServerRequest())
+                  .between(() -> strangers.answer(replica, vote, server::requestVote));
         }
         case StartLeaderElectionRequestProto order -> {
           votes.electionBegins(order.getServerRequest().getRaftGroupId());
