@@ -84,8 +84,8 @@ final class Appends {
     return written.thenCompose(_ -> reply);
   }
 
-  /// Votes, or stands for election, when all entries that have come are in the log. Later ones
-  /// wait.
+  /// Votes, stands for election or takes a [SnapshotNotice] when all entries that have come are in
+  /// the log. Later ones wait.
   Object between(Election election) throws IOException {
     CompletableFuture<Void> over = new CompletableFuture<>();
     CompletableFuture<?> before;

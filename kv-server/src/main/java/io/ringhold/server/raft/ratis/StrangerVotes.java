@@ -9,7 +9,6 @@ import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
-import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.LifeCycle;
@@ -37,9 +36,9 @@ final class StrangerVotes {
 
   private static boolean isOfStranger(RaftServer.Division replica, RequestVoteRequestProto vote)
       throws IOException {
-    var candidate = RaftPeerId.valueOf(vote.getServerRequest().getRequestorId());
+    String candidate = vote.getServerRequest().getRequestorId().toStringUtf8();
     return replica.getInfo().getLifeCycleState() == LifeCycle.State.RUNNING
-        && replica.getRaftConf().getPeer(candidate) == null
+        && !VotersOf.peerIds(replica.getRaftConf()).contains(candidate)
         // A sole voter elects itself without a request that we would see.
         && VotersOf.halves(replica.getRaftConf()).stream().allMatch(half -> half.size() > 1)
         // One that has missed its own removal is behind, and must not raise the term.

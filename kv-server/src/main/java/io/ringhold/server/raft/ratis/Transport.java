@@ -15,6 +15,7 @@ import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
@@ -149,6 +150,7 @@ public final class Transport implements RpcType {
       if (vote.getPreVote() && yielding.yields(vote.getServerRequest().getRaftGroupId().getId())) {
         throw new IOException("another replica is fitter to lead");
       }
+      // If a stranger has got the vote first, Ratis has ended this candidacy.
       strangers.spend(vote);
       return votes.ask(vote, () -> rpc.requestVote(vote));
     }
@@ -192,6 +194,12 @@ public final class Transport implements RpcType {
           votes.electionBegins(order.getServerRequest().getRaftGroupId());
           yield appendsOf(order.getServerRequest())
               .between(() -> server.startLeaderElection(order));
+        }
+        case InstallSnapshotRequestProto notice -> {
+          RaftServer.Division replica = divisionOf(notice.getServerRequest());
+          yield appendsOf(notice.getServerRequest())
+              .between(
+                  () -> server.installSnapshot(SnapshotNotice.withoutOldVoters(replica, notice)));
         }
         case null, default -> passOn(server, method, arguments);
       };

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringhold.server.raft.TestCluster;
 import io.ringhold.server.raft.group.ShardGroup;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -11,18 +12,22 @@ import java.util.stream.LongStream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.MetadataProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
+import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 
 /// Sends a replica entries over its Raft port, in any order and as often as a test wants; and asks
@@ -106,6 +111,39 @@ final class FakeLeader implements AutoCloseable {
     } catch (StatusRuntimeException _) {
       return false;
     }
+  }
+
+  /// Says that the replica, its leader and one other have been the voters since a log index.
+  InstallSnapshotRequestProto notice(int termsAgo, long index, String other) {
+    var notice =
+        InstallSnapshotRequestProto.newBuilder()
+            .setServerRequest(addressed)
+            .setLeaderTerm(TERM - termsAgo);
+    notice.getNotificationBuilder().getFirstAvailableTermIndexBuilder().setTerm(TERM);
+    var voters =
+        notice
+            .getLastRaftConfigurationLogEntryProtoBuilder()
+            .setIndex(index)
+            .getConfigurationEntryBuilder();
+    for (ByteString id :
+        List.of(
+            addressed.getReplyId(), addressed.getRequestorId(), ByteString.copyFromUtf8(other))) {
+      voters
+          .addPeersBuilder()
+          .setId(id)
+          .setAddress(channel.authority())
+          .setStartupRole(RaftPeerRole.FOLLOWER);
+    }
+    return notice.build();
+  }
+
+  void send(InstallSnapshotRequestProto notice) {
+    var _ =
+        ClientCalls.blockingUnaryCall(
+            channel,
+            RaftServerProtocolServiceGrpc.getInstallSnapshotMethod(),
+            CallOptions.DEFAULT,
+            notice);
   }
 
   private static LogEntryProto entry(long index) {
