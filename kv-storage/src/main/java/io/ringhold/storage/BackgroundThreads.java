@@ -6,12 +6,17 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 
-/// One thread flushes and one compacts, each in the order of asking, which is fair among shards,
+/// Some threads flush and as many compact, each in the order of asking, which is fair among shards,
 /// and one reads tables again.
 final class BackgroundThreads implements Background {
-  private final ScheduledThreadPoolExecutor flushes = worker("ringhold-flush");
-  private final ScheduledThreadPoolExecutor compactions = worker("ringhold-compaction");
-  private final ScheduledThreadPoolExecutor scrubs = worker("ringhold-scrub");
+  private final ScheduledThreadPoolExecutor flushes;
+  private final ScheduledThreadPoolExecutor compactions;
+  private final ScheduledThreadPoolExecutor scrubs = worker("ringhold-scrub", 1);
+
+  BackgroundThreads(int threads) {
+    flushes = worker("ringhold-flush", threads);
+    compactions = worker("ringhold-compaction", threads);
+  }
 
   @Override
   public void flush(Runnable work, Duration delay) {
@@ -46,10 +51,10 @@ final class BackgroundThreads implements Background {
     var _ = worker.schedule(work, delay.toNanos(), TimeUnit.NANOSECONDS);
   }
 
-  private static ScheduledThreadPoolExecutor worker(String name) {
+  private static ScheduledThreadPoolExecutor worker(String name, int count) {
     var threads = Thread.ofPlatform().daemon().name(name).factory();
     var worker =
-        new ScheduledThreadPoolExecutor(1, threads, new ThreadPoolExecutor.DiscardPolicy());
+        new ScheduledThreadPoolExecutor(count, threads, new ThreadPoolExecutor.DiscardPolicy());
     worker.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     return worker;
   }

@@ -9,6 +9,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
@@ -29,6 +31,8 @@ public final class Engine implements AutoCloseable {
   private final Closeable lock;
   private final BlockCache cache;
   private final Background background;
+  private final WriteRate writeRate;
+  private final AtomicLong mergingBytes = new AtomicLong();
   private final Map<String, Shard> shards = new ConcurrentHashMap<>();
   private final Scrub scrub = new Scrub(shards.values());
   private final Map<String, Boolean> names = new ConcurrentHashMap<>();
@@ -48,6 +52,7 @@ public final class Engine implements AutoCloseable {
     this.background = background;
     this.lock = lock;
     cache = new BlockCache(options.blockCacheBytes());
+    writeRate = new WriteRate(options.bytesPerSecond(), System::nanoTime, LockSupport::parkNanos);
   }
 
   /// Opens a directory, which is created when it is missing, and holds it against every other
@@ -56,7 +61,7 @@ public final class Engine implements AutoCloseable {
   /// @throws StorageException.Locked when another engine holds it
   public static Engine open(
       FileSystem fs, Path directory, EngineOptions options, EngineListener listener) {
-    return open(fs, directory, options, listener, BackgroundThreads::new);
+    return open(fs, directory, options, listener, () -> new BackgroundThreads(options.threads()));
   }
 
   static Engine open(
@@ -208,6 +213,15 @@ public final class Engine implements AutoCloseable {
 
   Background background() {
     return background;
+  }
+
+  WriteRate writeRate() {
+    return writeRate;
+  }
+
+  /// The space on the disk that running compactions count on.
+  AtomicLong mergingBytes() {
+    return mergingBytes;
   }
 
   void closed(Shard shard) {

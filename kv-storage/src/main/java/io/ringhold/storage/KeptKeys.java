@@ -11,5 +11,6 @@ public interface KeptKeys {
 
   /// @param attachment of the shard's last durable flush: after a crash the shard is read as it was
   ///   then, so nothing newer may decide
+  /// @return what several threads may ask at once
   Predicate<Entry> of(Bytes attachment);
 }

@@ -11,7 +11,7 @@ final class SealedMemtable {
   private final DurableState state;
 
   /// Set when the tables are written but the edit has not been committed for lack of space. Used by
-  /// the flush thread only.
+  /// one flush at a time.
   private @Nullable VersionEdit edit;
 
   SealedMemtable(Memtable memtable, DurableState state) {

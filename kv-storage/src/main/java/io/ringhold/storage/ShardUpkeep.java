@@ -13,10 +13,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// What the background threads do for one shard: flush its memtables in order, and compact its
@@ -28,7 +28,8 @@ final class ShardUpkeep {
   private final KeptKeys kept;
   private final CompactionPicker picker;
   private final Compactor compactor;
-  private final AtomicBoolean compactionAsked = new AtomicBoolean();
+  private final SerialWork flushing;
+  private final SerialWork compacting;
 
   /// Work holds the read side; closing takes the write side and keeps it.
   private final ReentrantReadWriteLock running = new ReentrantReadWriteLock();
@@ -37,14 +38,14 @@ final class ShardUpkeep {
   private final LongAdder compactions = new LongAdder();
   private final LongAdder bytesWritten = new LongAdder();
 
-  /// A compaction whose tables are written but whose edit found no space; only the compaction
-  /// thread looks at it.
+  /// A compaction whose tables are written but whose edit found no space; only [#compacting] looks
+  /// at it.
   private @Nullable Finished finished;
 
-  /// Since the last compaction found no room; only the compaction thread looks at it.
+  /// Since the last compaction found no room; only [#compacting] looks at it.
   private boolean waitsForRoom;
 
-  /// Whether this shard gave up its last turn; only the compaction thread looks at it.
+  /// Whether this shard gave up its last turn; only [#compacting] looks at it.
   private boolean hasYielded;
 
   private record Finished(Compaction compaction, VersionEdit edit) {}
@@ -60,29 +61,35 @@ final class ShardUpkeep {
     this.kept = kept;
     var options = engine.options();
     picker = new CompactionPicker(options.levelZeroTablesMax(), options.levelOneBytesMax());
+    var background = engine.background();
+    var rate = engine.writeRate();
     compactor =
         new Compactor(
-            new TableOutput(
-                engine.files(),
-                files.directory(),
-                options.blockBytesMin(),
-                options.tableBytesMax(),
-                files::nextNumber,
-                () -> !shard.isOpen()));
+            output(rate::flushed),
+            output(bytes -> rate.compacted(bytes, () -> !shard.isOpen())),
+            options.threads(),
+            slice -> background.compact(slice, Duration.ZERO));
+    flushing = new SerialWork(background::flush, this::flush);
+    compacting = new SerialWork(background::compact, this::compact);
+  }
+
+  private TableOutput output(LongConsumer wrote) {
+    return new TableOutput(
+        engine.files(),
+        files.directory(),
+        engine.options().blockBytesMin(),
+        engine.options().tableBytesMax(),
+        files::nextNumber,
+        () -> !shard.isOpen(),
+        wrote);
   }
 
   void flushSoon() {
-    engine.background().flush(this::flush, Duration.ZERO);
+    flushing.ask(Duration.ZERO);
   }
 
   void compactSoon() {
-    compactAfter(Duration.ZERO);
-  }
-
-  private void compactAfter(Duration delay) {
-    if (compactionAsked.compareAndSet(false, true)) {
-      engine.background().compact(this::compact, delay);
-    }
+    compacting.ask(Duration.ZERO);
   }
 
   /// Work with the shard's files, after whose end another shard may have the directory.
@@ -111,12 +118,11 @@ final class ShardUpkeep {
         this::flushOldest,
         full -> {
           shard.diskIsFull(full);
-          engine.background().flush(this::flush, pause());
+          flushing.ask(pause());
         });
   }
 
   private void compact() {
-    compactionAsked.set(false);
     // Let a shard with a larger backlog go first, but never twice in a row. Otherwise frequent
     // restarts could starve the shards that open last.
     hasYielded =
@@ -134,7 +140,7 @@ final class ShardUpkeep {
             engine.listener().failed(shard.name(), full);
           }
           waitsForRoom = true;
-          compactAfter(pause());
+          compacting.ask(pause());
         });
   }
 
@@ -190,6 +196,9 @@ final class ShardUpkeep {
     flushes.increment();
     bytesWritten.add(bytes(edit));
     engine.listener().flushed(shard.name(), oldest.position(), bytes(edit), since(begin));
+    if (shard.oldestSealed() != null) {
+      flushSoon();
+    }
     compactSoon();
   }
 
@@ -234,6 +243,7 @@ final class ShardUpkeep {
 
   private @Nullable Finished write() throws IOException {
     Version version = shard.retainedVersion();
+    long reserved = 0;
     try {
       // Whoever reads what comes of this has applied at least what is durable.
       long nowMs = shard.durable().timestampMs();
@@ -246,11 +256,14 @@ final class ShardUpkeep {
       var compaction =
           picked.reduced(stepTables(), options.tableBytesMax() / 4, 2 * options.levelOneBytesMax());
       if (!compaction.onlyMoves()) {
-        checkRoomFor("a merge of tables", compaction.inputBytes() + options.memtableBudgetBytes());
+        reserved = compaction.inputBytes();
+        long ofAll = engine.mergingBytes().addAndGet(reserved);
+        checkRoomFor("a merge of tables", ofAll + options.memtableBudgetBytes());
       }
       waitsForRoom = false;
       return new Finished(compaction, compactor.compact(version, compaction, keys, nowMs));
     } finally {
+      engine.mergingBytes().addAndGet(-reserved);
       version.release();
     }
   }

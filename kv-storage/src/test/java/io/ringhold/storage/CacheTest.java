@@ -84,6 +84,20 @@ class CacheTest {
     assertThat(engine.stats().cacheBytes()).isLessThan(cached + (1 << 20) / 16);
   }
 
+  @Test
+  void aShardOpensNoTableBeforeItIsRead() {
+    merge();
+    shard.close();
+    var files = (MemoryFileSystem) engine.files();
+    shard = engine.openShard("s");
+    background.runAll();
+    assertThat(files.openFiles()).as("the lock and the manifest at most").isLessThanOrEqualTo(2);
+    int open = files.openFiles();
+    readAll(1);
+    assertThat(files.openFiles()).isEqualTo(open + 1);
+    assertThat(shard.stats().levels().get(1).tables()).isGreaterThan(1);
+  }
+
   /// Writes a few keys everywhere, so that all tables are merged with them.
   private void merge() {
     long before = shard.stats().compactions();

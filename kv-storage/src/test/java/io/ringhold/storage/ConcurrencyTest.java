@@ -27,7 +27,7 @@ class ConcurrencyTest {
   /// Memtables for about 50 batches, blocks for about 10 rows, and a cache that holds next to
   /// nothing.
   private static final EngineOptions SMALL =
-      new EngineOptions(64 << 10, 1 << 20, 4_000, 200, 4_000, 2, 8_000, Duration.ofMillis(1));
+      new EngineOptions(64 << 10, 1 << 20, 4_000, 200, 4_000, 2, 8_000, Duration.ofMillis(1), 2, 0);
 
   @TempDir Path root;
   private final AtomicBoolean done = new AtomicBoolean();

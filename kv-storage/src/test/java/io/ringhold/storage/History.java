@@ -373,12 +373,14 @@ final class History {
     return new EngineOptions(
         any(500, 5_000, 100_000),
         any(2_000, 100_000),
-        any(0, 1_000, 100_000),
+        any(0, 2_500, 100_000),
         any(1, 60, 300, 8_000),
         any(1, 300, 2_000, 100_000),
         any(1, 2, 3, 5),
         any(200, 1_500, 20_000),
-        Duration.ofMillis(1));
+        Duration.ofMillis(1),
+        any(1, 3),
+        0);
   }
 
   private int any(int... choices) {

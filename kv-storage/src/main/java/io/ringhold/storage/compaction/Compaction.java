@@ -109,6 +109,21 @@ public record Compaction(
         : ofSkipped.toList();
   }
 
+  /// Ascending ranges that together have all keys, one for each thread at most. Each ends with a
+  /// table that is not full, so it gets two lower tables at least.
+  List<Span> slices(int threads) {
+    int count = Math.clamp(lower.size() / 2, 1, threads);
+    var slices = new ArrayList<Span>();
+    byte[] from = new byte[0];
+    for (int i = 1; i < count; i++) {
+      byte[] to = lower.get(i * lower.size() / count).info().firstKey();
+      slices.add(new Span(from, to, Span.Way.ASCENDING));
+      from = to;
+    }
+    slices.add(new Span(from, null, Span.Way.ASCENDING));
+    return slices;
+  }
+
   private Compaction of(List<Table> taken, long skippedBytesMin) throws IOException {
     var merged = new ArrayList<Table>();
     var untouched = new ArrayList<Table>();

@@ -11,18 +11,21 @@ import io.ringhold.storage.sstable.TableInfo;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
 /// Writes memtables and merged tables, keeping of each key only the newest version.
 ///
 /// Older versions may go at once: a snapshot holds the memtables and the [Version] it was taken
 /// from, so it never looks into the tables written here.
-public record Compactor(TableOutput output) {
+///
+/// @param threads that may share one merge: the caller, and those of `others` that are idle
+public record Compactor(TableOutput flushed, TableOutput merged, int threads, Executor others) {
 
   /// Writes a memtable to tables for level 0.
   public List<VersionEdit.Added> flush(Memtable memtable, long nowMs) throws IOException {
     return at(
-        0, output.write(memtable.cursor(Span.all(), Long.MAX_VALUE), List.of(), false, nowMs));
+        0, flushed.write(memtable.cursor(Span.all(), Long.MAX_VALUE), List.of(), false, nowMs));
   }
 
   /// Merges the inputs, or only moves them; the edit is not yet committed.
@@ -38,10 +41,15 @@ public record Compactor(TableOutput output) {
       var moved = compaction.upper().stream().map(table -> table.info()).toList();
       return new VersionEdit(null, removed, at(target, moved));
     }
+    var borders = compaction.borders();
+    var slices = new ArrayList<Slice>();
+    for (var span : compaction.slices(threads)) {
+      slices.add(
+          new Slice(() ->
+              merged.write(living(version, compaction, span, kept, nowMs), borders, true, nowMs)));
+    }
     var added =
-        output
-            .write(living(version, compaction, kept, nowMs), compaction.borders(), true, nowMs)
-            .stream()
+        Slice.writeAll(slices, others, merged).stream()
             .map(table -> new VersionEdit.Added(compaction.levelOf(table.firstKey()), table))
             .toList();
     return new VersionEdit(null, removed, added);
@@ -50,11 +58,13 @@ public record Compactor(TableOutput output) {
   /// What has expired becomes a tombstone, and a tombstone is needed only as long as something
   /// deeper could come to light without it.
   private static EntryCursor living(
-      Version version, Compaction compaction, Predicate<Entry> kept, long nowMs)
+      Version version, Compaction compaction, Span span, Predicate<Entry> kept, long nowMs)
       throws IOException {
     var sources = new ArrayList<EntryCursor>();
     for (var table : compaction.inputs().toList()) {
-      sources.add(table.cursorPastCache(Span.all()));
+      if (span.touches(table.info().firstKey(), table.info().lastKey())) {
+        sources.add(table.cursorPastCache(span));
+      }
     }
     var newest = MergingCursor.of(sources, Span.Way.ASCENDING);
     return new EntryCursor() {

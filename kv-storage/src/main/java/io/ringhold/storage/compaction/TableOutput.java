@@ -12,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -20,13 +21,16 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param numbers gives each table its number
 /// @param cancelled asked now and then; when true the work ends with [CancelledException]
+/// @param wrote told of the bytes as they are written; it may wait
 public record TableOutput(
     FileSystem files,
     Path directory,
     int blockBytesMin,
     long tableBytesMax,
     LongSupplier numbers,
-    BooleanSupplier cancelled) {
+    BooleanSupplier cancelled,
+    LongConsumer wrote) {
+  private static final long TOLD_BYTES = 256 << 10;
 
   /// Writes all of it.
   ///
@@ -66,17 +70,23 @@ public record TableOutput(
         ahead.remove();
       }
       try (var writer = begin(compress, begun)) {
+        long told = 0;
         do {
           if (cancelled.getAsBoolean()) {
             throw new CancelledException();
           }
           writer.add(newest);
+          if (writer.bytes() - told >= TOLD_BYTES) {
+            wrote.accept(writer.bytes() - told);
+            told = writer.bytes();
+          }
           more = newest.next();
         } while (more
             && writer.bytes() < tableBytesMax
             && !writer.isFull()
             && !isPast(newest, ahead.peek()));
         finished.add(writer.finish(nowMs));
+        wrote.accept(Math.max(0, finished.getLast().bytes() - told));
       }
     }
   }

@@ -109,7 +109,7 @@ final class Block {
   }
 
   /// 0 when the key begins with the prefix; else how keys with the prefix compare to it.
-  int comparePrefix(byte[] key) {
+  private int comparePrefix(byte[] key) {
     int end = HEADER_BYTES + prefixLength;
     int differ =
         Arrays.mismatch(bytes, HEADER_BYTES, end, key, 0, Math.min(prefixLength, key.length));
@@ -122,7 +122,7 @@ final class Block {
   }
 
   /// How an entry compares to a key with the same prefix and the same head.
-  int compareSuffix(int index, byte[] key) {
+  private int compareSuffix(int index, byte[] key) {
     long suffix = varint(row(index) + Long.BYTES);
     int length = (int) suffix;
     int keyLength = key.length - prefixLength;
@@ -170,6 +170,10 @@ final class Block {
     System.arraycopy(bytes, HEADER_BYTES, to, at, prefixLength);
   }
 
+  byte[] prefix() {
+    return Arrays.copyOfRange(bytes, HEADER_BYTES, tags);
+  }
+
   int prefixLength() {
     return prefixLength;
   }
@@ -186,12 +190,16 @@ final class Block {
   }
 
   /// Of a key with the prefix.
-  long headOf(byte[] key) {
+  private long headOf(byte[] key) {
     return Keys.head(key, prefixLength, key.length);
   }
 
   long head(int index) {
-    return LittleEndian.getLong(bytes, heads + Long.BYTES * index);
+    return LittleEndian.getLong(bytes, headAt(index));
+  }
+
+  int headAt(int index) {
+    return heads + Long.BYTES * index;
   }
 
   int row(int index) {
@@ -203,11 +211,15 @@ final class Block {
 
   /// A number in its low half, and in its high half where the next thing begins.
   long varint(int at) {
-    int first = bytes[at];
-    return first >= 0 ? (long) (at + 1) << 32 | first : longVarint(at);
+    return varint(bytes, at);
   }
 
-  private long longVarint(int from) {
+  static long varint(byte[] bytes, int at) {
+    int first = bytes[at];
+    return first >= 0 ? (long) (at + 1) << 32 | first : longVarint(bytes, at);
+  }
+
+  private static long longVarint(byte[] bytes, int from) {
     int value = 0;
     int at = from;
     int shift = 0;

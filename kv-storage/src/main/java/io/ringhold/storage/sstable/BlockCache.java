@@ -1,22 +1,24 @@
 package io.ringhold.storage.sstable;
 
-import io.ringhold.storage.sstable.CachedBlocks.Cached;
+import io.ringhold.storage.sstable.CacheSlots.Cached;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.Queue;
 import java.util.SequencedSet;
 import java.util.concurrent.atomic.LongAdder;
 
-/// Checked blocks of all shards, bounded in bytes, by S3-FIFO (Yang and others 2023): new blocks
-/// pass through a small queue, and only those that are asked for again, there or soon after they
-/// have left, get into the large one. So a scan of everything pushes out nothing that is used.
+/// Checked blocks of all shards, and pages of their indexes and filters, bounded in bytes, by
+/// S3-FIFO (Yang and others 2023): new ones pass through a small queue, and only those that are
+/// asked for again, there or soon after they have left, get into the large one. So a scan of
+/// everything pushes out nothing that is used. Pages need no priority: each is asked for as often as
+/// many blocks together.
 public final class BlockCache {
   private static final int SMALL_SHARE = 10;
   private static final int USES_TO_STAY = 2;
 
   private final long bytesMax;
-  private final Queue<Cached> small = new ArrayDeque<>();
-  private final Queue<Cached> large = new ArrayDeque<>();
+  private final Queue<Cached<?>> small = new ArrayDeque<>();
+  private final Queue<Cached<?>> large = new ArrayDeque<>();
   private final SequencedSet<Long> ghosts = new LinkedHashSet<>();
   private final LongAdder hits = new LongAdder();
   private final LongAdder misses = new LongAdder();
@@ -32,16 +34,13 @@ public final class BlockCache {
     return smallBytes + largeBytes;
   }
 
+  /// Of data blocks, as the misses are.
   public long hits() {
     return hits.sum();
   }
 
   public long misses() {
     return misses.sum();
-  }
-
-  CachedBlocks blocksOf(TableId table, int blocks) {
-    return new CachedBlocks(this, table, blocks);
   }
 
   void hit() {
@@ -53,11 +52,11 @@ public final class BlockCache {
   }
 
   /// A block that would push out a quarter of the others is not worth them.
-  boolean wants(Cached cached) {
+  boolean wants(Cached<?> cached) {
     return cached.bytes() <= bytesMax / 4;
   }
 
-  synchronized void add(Cached cached) {
+  synchronized void add(Cached<?> cached) {
     if (ghosts.remove(cached.identity())) {
       addUsed(cached);
     } else {
@@ -73,7 +72,7 @@ public final class BlockCache {
   }
 
   /// Adds one that is known to be asked for.
-  synchronized void addUsed(Cached cached) {
+  synchronized void addUsed(Cached<?> cached) {
     large.add(cached);
     largeBytes += cached.bytes();
     shrink();
@@ -90,7 +89,7 @@ public final class BlockCache {
     }
   }
 
-  private static long sweep(Queue<Cached> queue) {
+  private static long sweep(Queue<Cached<?>> queue) {
     queue.removeIf(cached -> !cached.isThere());
     return queue.stream().mapToLong(Cached::bytes).sum();
   }

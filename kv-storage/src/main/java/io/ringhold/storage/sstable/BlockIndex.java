@@ -2,112 +2,124 @@ package io.ringhold.storage.sstable;
 
 import io.ringhold.storage.entry.Entry;
 import io.ringhold.storage.entry.Keys;
+import io.ringhold.storage.io.LittleEndian;
+import java.io.IOException;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
-/// Finds the block of a key among the first keys of all blocks of a table.
+/// The index of a table, read through the cache a page at a time. Only the first key of each page
+/// stays in memory.
 ///
-/// They are searched in pages: first for the page, then in it, by eight bytes of each key behind
-/// what all keys of the page share. So keys of one table with long prefixes are told apart by
-/// numbers that lie side by side, and a search touches few cache lines. Made when a table is
-/// opened; the file has the keys alone.
+/// In the file the index is one [Block], so a page is two pieces of it: heads and rows.
 final class BlockIndex {
-  private static final int PAGE = 64;
-  private static final byte[] NO_KEY = new byte[0];
+  private static final int PLACE_BYTES = Long.BYTES + Integer.BYTES;
 
-  private final Block firstKeys;
+  private final TableId table;
+  private final BlockCache cache;
+  private final int blocks;
+  private final byte[] prefix;
+  private final SortedKeys pageKeys;
+  private final Pages heads;
+  private final Pages rows;
+  private final CacheSlots<IndexPage> cached;
 
-  /// Of the first key of each page, behind what all keys share.
-  private final long[] pageHeads;
-
-  /// What the keys of each page share.
-  private final byte[][] shared;
-
-  /// Of each key, behind what its page shares.
-  private final long[] heads;
-
-  BlockIndex(Block firstKeys) {
-    this.firstKeys = firstKeys;
-    int pages = (firstKeys.count() + PAGE - 1) / PAGE;
-    pageHeads = new long[pages];
-    shared = new byte[pages][];
-    heads = new long[firstKeys.count()];
-    var buffer = new KeyBuffer();
-    var entry = new Entry();
-    for (int page = 0; page < pages; page++) {
-      int from = page * PAGE;
-      int end = Math.min(from + PAGE, heads.length);
-      byte[] first = firstKeys.key(from);
-      byte[] last = firstKeys.key(end - 1);
-      int differ = Arrays.mismatch(first, last);
-      shared[page] = Arrays.copyOf(first, differ < 0 ? first.length : differ);
-      pageHeads[page] = firstKeys.head(from);
-      for (int i = from; i < end; i++) {
-        firstKeys.read(i, buffer, entry);
-        int keyEnd = entry.keyAt() + entry.keyLength();
-        heads[i] = Keys.head(entry.keyBytes(), entry.keyAt() + shared[page].length, keyEnd);
-      }
-    }
-  }
-
-  int count() {
-    return heads.length;
-  }
-
-  /// A key that no block before this one has.
-  byte[] firstKey(int block) {
-    return firstKeys.key(block);
-  }
-
-  /// Puts `place` at what is stored of a block: its place in the file.
-  void read(int block, Entry place) {
-    firstKeys.read(block, NO_KEY, place);
-  }
-
-  /// The last block whose first key is not behind `key`; the first block when there is none.
-  int blockOf(byte[] key) {
-    int prefix = firstKeys.comparePrefix(key);
-    if (prefix != 0) {
-      return prefix < 0 ? heads.length - 1 : 0;
-    }
-    int page = pageOf(key);
-    return page < 0 ? 0 : blockOf(key, page);
-  }
-
-  /// The last page that does not begin behind `key`, or -1.
-  private int pageOf(byte[] key) {
-    return upperBound(pageHeads, 0, pageHeads.length, firstKeys.headOf(key), PAGE, key) - 1;
-  }
-
-  private int blockOf(byte[] key, int page) {
-    byte[] prefix = shared[page];
-    int from = page * PAGE;
-    int end = Math.min(from + PAGE, heads.length);
-    int common = Math.min(prefix.length, key.length);
-    if (Arrays.mismatch(prefix, 0, common, key, 0, common) >= 0) {
-      // It is not before the page's first key, so it is behind all of them.
-      return end - 1;
-    }
-    return upperBound(heads, from, end, Keys.head(key, prefix.length, key.length), 1, key) - 1;
-  }
-
-  /// The first place from `from` on whose key is behind `key`, or `end`.
+  /// Of the checked bytes before `end`. It keeps none of them.
   ///
-  /// @param step how many first keys there are for each of the heads
-  private int upperBound(long[] heads, int from, int end, long head, int step, byte[] key) {
-    int low = from;
-    int high = end;
-    while (low < high) {
-      int middle = (low + high) >>> 1;
-      int order = Long.compareUnsigned(heads[middle], head);
-      if (order == 0) {
-        order = firstKeys.compareSuffix(middle * step, key);
+  /// @throws IllegalArgumentException or [IndexOutOfBoundsException] when they are no index
+  BlockIndex(Part parts, Footer footer, byte[] bytes, int end, BlockCache cache) {
+    var whole = new Block(bytes, end);
+    checkPlaces(whole, footer.dataBytes());
+    this.cache = cache;
+    table = parts.id();
+    blocks = whole.count();
+    prefix = whole.prefix();
+    pageKeys = SortedKeys.of(whole, IndexPage.BLOCKS);
+    long at = footer.indexAt();
+    int pages = pageKeys.count();
+    int headsEnd = whole.headAt(blocks);
+    heads = new Pages(parts, at, bytes, pages, i -> whole.headAt(i * IndexPage.BLOCKS), headsEnd);
+    rows = new Pages(parts, at, bytes, pages, i -> whole.row(i * IndexPage.BLOCKS), end);
+    cached = new CacheSlots<>(cache, table, at, pages);
+  }
+
+  /// The blocks lie side by side, from the beginning of the file to the end of the data.
+  private static void checkPlaces(Block whole, long dataBytes) {
+    var place = new Entry();
+    var noKey = new byte[0];
+    long at = 0;
+    for (int i = 0; i < whole.count(); i++) {
+      whole.read(i, noKey, place);
+      byte[] bytes = place.valueBytes();
+      boolean known =
+          place.storedLength() == PLACE_BYTES && LittleEndian.getLong(bytes, place.storedAt()) == at;
+      int length = known ? LittleEndian.getInt(bytes, place.storedAt() + Long.BYTES) : -1;
+      if (length < 0) {
+        throw new IllegalArgumentException("the place of block " + i);
       }
-      if (order <= 0) {
-        low = middle + 1;
-      } else {
-        high = middle;
-      }
+      at += length;
     }
-    return low;
+    if (at != dataBytes) {
+      throw new IllegalArgumentException("blocks end at " + at);
+    }
+  }
+
+  int blocks() {
+    return blocks;
+  }
+
+  int pages() {
+    return pageKeys.count();
+  }
+
+  /// The page with the block in which a key is or would be.
+  int pageOf(byte[] key) {
+    return pageKeys.floor(key);
+  }
+
+  IndexPage page(int number, Reading reading) throws IOException {
+    var page = cached.get(number, reading);
+    if (page == null) {
+      page = decode(number, heads.read(number), rows.read(number));
+      cached.put(number, page, page.bytes(), reading);
+    }
+    return page;
+  }
+
+  @Nullable IndexPage pageIfCached(int number) {
+    return cached.peek(number);
+  }
+
+  /// Checks nothing: these bytes were checked as a part of the whole index.
+  private IndexPage decode(int number, byte[] headBytes, byte[] rowBytes) {
+    int count = headBytes.length / Long.BYTES;
+    // A row is longer than a head and a tail.
+    var suffixes = new byte[rowBytes.length];
+    var starts = new int[count + 1];
+    var offsets = new long[count + 1];
+    int row = 0;
+    for (int i = 0; i < count; i++) {
+      long suffix = Block.varint(rowBytes, row + Long.BYTES);
+      int tailAt = Block.next(Block.varint(rowBytes, Block.next(suffix)));
+      int tailLength = Math.max(0, (int) suffix - Long.BYTES);
+      Keys.putHead(suffixes, starts[i], LittleEndian.getLong(headBytes, i * Long.BYTES));
+      System.arraycopy(rowBytes, tailAt, suffixes, starts[i] + Long.BYTES, tailLength);
+      starts[i + 1] = starts[i] + (int) suffix;
+      offsets[i] = LittleEndian.getLong(rowBytes, tailAt + tailLength);
+      row = tailAt + tailLength + PLACE_BYTES;
+    }
+    offsets[count] = offsets[count - 1] + LittleEndian.getInt(rowBytes, row - Integer.BYTES);
+    var firstKeys = new SortedKeys(prefix, Arrays.copyOf(suffixes, starts[count]), starts);
+    return new IndexPage(
+        number, firstKeys, offsets, new CacheSlots<>(cache, table, offsets[0], count));
+  }
+
+  /// Takes its pages and their blocks out of the cache, see [CacheSlots#clear].
+  long clear() {
+    long bytes = 0;
+    for (int number = 0; number < pages(); number++) {
+      var page = cached.peek(number);
+      bytes += page == null ? 0 : page.cached().clear();
+    }
+    return bytes + cached.clear();
   }
 }

@@ -27,16 +27,22 @@ public final class CompactedTable implements Closeable {
   /// Takes what is free of the cache, as long as the tables in whose place it will be are read.
   public void prepare(List<Table> before) throws IOException {
     var opened = table.opened();
-    for (int block = 0; block < opened.blocks(); block++) {
-      byte[] key = opened.firstKey(block);
-      if (before.stream().noneMatch(other -> other.isCached(key))) {
-        continue;
+    for (int number = 0; number < opened.index().pages(); number++) {
+      var page = opened.index().page(number, Reading.ONCE);
+      for (int slot = 0; slot < page.count(); slot++) {
+        byte[] key = page.firstKey(slot);
+        if (before.stream().anyMatch(other -> other.isCached(key))) {
+          want(opened, number * IndexPage.BLOCKS + slot);
+        }
       }
-      if (cache.hasRoom()) {
-        opened.cache(block);
-      } else {
-        wanted.set(block);
-      }
+    }
+  }
+
+  private void want(OpenTable opened, int block) throws IOException {
+    if (cache.hasRoom()) {
+      var _ = opened.block(block, Reading.AHEAD);
+    } else {
+      wanted.set(block);
     }
   }
 
@@ -44,7 +50,7 @@ public final class CompactedTable implements Closeable {
   public void succeed() throws IOException {
     var opened = table.opened();
     for (int block = wanted.nextSetBit(0); block >= 0; block = wanted.nextSetBit(block + 1)) {
-      opened.cache(block);
+      var _ = opened.block(block, Reading.AHEAD);
     }
   }
 

@@ -7,27 +7,55 @@ import org.jspecify.annotations.Nullable;
 
 /// Says "not here" for 255 of 256 absent keys, at about 9 bits a key and 3 reads: a binary fuse
 /// filter with 8-bit fingerprints (Graf and Lemire 2022). The fingerprints at a key's three places,
-/// in three neighbouring segments, give its own when combined.
+/// in three neighbouring segments, give its own when combined. [PagedFilter] asks it.
 ///
 /// ```
 /// seed u64 | segment length u32 | number of segments u32 | fingerprint u8 * (segments + 2) * length
 /// ```
 final class FuseFilter {
-  private static final int HEADER_BYTES = 16;
+  static final int HEADER_BYTES = 16;
   private static final int TRIES = 64;
 
-  private final long seed;
-  private final int segmentLength;
-  private final int segments;
+  private final Shape shape;
   private final byte[] fingerprints;
-  private final int from;
 
-  private FuseFilter(long seed, int segmentLength, int segments, byte[] fingerprints, int from) {
-    this.seed = seed;
-    this.segmentLength = segmentLength;
-    this.segments = segments;
+  /// The header: it says where the places of a key are.
+  record Shape(long seed, int segmentLength, int segments) {
+    /// Reads what [FuseFilter#write] wrote, from the bytes before `end`.
+    ///
+    /// @throws IllegalArgumentException or [IndexOutOfBoundsException] when these are not the bytes
+    ///   of a filter: then some place would lie outside
+    static Shape read(byte[] bytes, int end) {
+      int segmentLength = LittleEndian.getInt(bytes, 8);
+      int segments = LittleEndian.getInt(bytes, 12);
+      long places = (segments + 2L) * segmentLength;
+      if (segments < 1
+          || Integer.bitCount(segmentLength) != 1
+          || segmentLength < 0
+          || places != end - HEADER_BYTES) {
+        throw new IllegalArgumentException(
+            "no filter of " + segments + " segments of " + segmentLength + " places");
+      }
+      return new Shape(LittleEndian.getLong(bytes, 0), segmentLength, segments);
+    }
+
+    long mixed(long hash) {
+      return mix(hash + seed);
+    }
+
+    int place(long mixed, int which) {
+      int first = (int) Math.unsignedMultiplyHigh(mixed, (long) segments * segmentLength);
+      return switch (which) {
+        case 0 -> first;
+        case 1 -> (first + segmentLength) ^ ((int) (mixed >>> 18) & (segmentLength - 1));
+        default -> (first + 2 * segmentLength) ^ ((int) mixed & (segmentLength - 1));
+      };
+    }
+  }
+
+  private FuseFilter(Shape shape, byte[] fingerprints) {
+    this.shape = shape;
     this.fingerprints = fingerprints;
-    this.from = from;
   }
 
   /// Roughly what the filter of so many keys takes.
@@ -54,9 +82,8 @@ final class FuseFilter {
     int segments = Math.max(1, (int) ((capacity + segmentLength - 1) / segmentLength) - 2);
     var fingerprints = new byte[(segments + 2) * segmentLength];
     for (int attempt = 1; attempt <= TRIES; attempt++) {
-      var next =
-          new FuseFilter(
-              mix(attempt * 0x9e3779b97f4a7c15L), segmentLength, segments, fingerprints, 0);
+      var shape = new Shape(mix(attempt * 0x9e3779b97f4a7c15L), segmentLength, segments);
+      var next = new FuseFilter(shape, fingerprints);
       if (next.fill(distinct, size)) {
         return next;
       }
@@ -71,9 +98,9 @@ final class FuseFilter {
     var keysAt = new int[places];
     var xorAt = new long[places];
     for (int i = 0; i < count; i++) {
-      long hash = mix(hashes[i] + seed);
+      long hash = shape.mixed(hashes[i]);
       for (int which = 0; which < 3; which++) {
-        int place = place(hash, which);
+        int place = shape.place(hash, which);
         keysAt[place]++;
         xorAt[place] ^= hash;
       }
@@ -97,7 +124,7 @@ final class FuseFilter {
       order[peeled] = hash;
       own[peeled++] = place;
       for (int which = 0; which < 3; which++) {
-        int other = place(hash, which);
+        int other = shape.place(hash, which);
         xorAt[other] ^= hash;
         if (--keysAt[other] == 1) {
           alone[waiting++] = other;
@@ -114,28 +141,13 @@ final class FuseFilter {
     return true;
   }
 
-  /// @param hash of a key, any 64 bits that are well mixed
-  boolean mayContain(long hash) {
-    long mixed = mix(hash + seed);
-    return (byte) combined(mixed) == (byte) fingerprint(mixed);
-  }
-
   private int combined(long hash) {
-    return fingerprints[from + place(hash, 0)]
-        ^ fingerprints[from + place(hash, 1)]
-        ^ fingerprints[from + place(hash, 2)];
+    return fingerprints[shape.place(hash, 0)]
+        ^ fingerprints[shape.place(hash, 1)]
+        ^ fingerprints[shape.place(hash, 2)];
   }
 
-  private int place(long hash, int which) {
-    int first = (int) Math.unsignedMultiplyHigh(hash, (long) segments * segmentLength);
-    return switch (which) {
-      case 0 -> first;
-      case 1 -> (first + segmentLength) ^ ((int) (hash >>> 18) & (segmentLength - 1));
-      default -> (first + 2 * segmentLength) ^ ((int) hash & (segmentLength - 1));
-    };
-  }
-
-  private static int fingerprint(long hash) {
+  static int fingerprint(long hash) {
     return (int) (hash ^ hash >>> 32);
   }
 
@@ -147,25 +159,7 @@ final class FuseFilter {
   }
 
   ByteWriter write() {
-    return new ByteWriter().u64(seed).u32(segmentLength).u32(segments).bytes(fingerprints);
-  }
-
-  /// Reads what [#write] wrote, from the bytes before `end`.
-  ///
-  /// @throws IllegalArgumentException or [IndexOutOfBoundsException] when these are not the bytes
-  ///   of a filter: then some place would lie outside
-  static FuseFilter read(byte[] bytes, int end) {
-    int segmentLength = LittleEndian.getInt(bytes, 8);
-    int segments = LittleEndian.getInt(bytes, 12);
-    long places = (segments + 2L) * segmentLength;
-    if (segments < 1
-        || Integer.bitCount(segmentLength) != 1
-        || segmentLength < 0
-        || places != end - HEADER_BYTES) {
-      throw new IllegalArgumentException(
-          "no filter of " + segments + " segments of " + segmentLength + " places");
-    }
-    return new FuseFilter(
-        LittleEndian.getLong(bytes, 0), segmentLength, segments, bytes, HEADER_BYTES);
+    var out = new ByteWriter().u64(shape.seed()).u32(shape.segmentLength());
+    return out.u32(shape.segments()).bytes(fingerprints);
   }
 }

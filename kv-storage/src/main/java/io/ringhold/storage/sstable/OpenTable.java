@@ -1,10 +1,8 @@
 package io.ringhold.storage.sstable;
 
-import io.ringhold.storage.entry.Entry;
 import io.ringhold.storage.io.ByteReader;
 import io.ringhold.storage.io.CorruptFileException;
 import io.ringhold.storage.io.FileSystem;
-import io.ringhold.storage.io.LittleEndian;
 import io.ringhold.storage.io.ReadFile;
 import java.io.Closeable;
 import java.io.IOException;
@@ -12,22 +10,21 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// An open file with its filter and index in memory.
+/// An open file. Opening checks its filter and index as a whole; from then on they are read in
+/// pages, through the cache.
 final class OpenTable implements Closeable {
-  private static final int PLACE_BYTES = Long.BYTES + Integer.BYTES;
-
   private final ReadFile file;
   private final Part parts;
   private final TableInfo info;
-  private final @Nullable FuseFilter filter;
+  private final @Nullable PagedFilter filter;
   private final BlockIndex index;
-  private final CachedBlocks cached;
+  private final BlockCache cache;
 
   private OpenTable(
       ReadFile file,
       Part parts,
       TableInfo info,
-      @Nullable FuseFilter filter,
+      @Nullable PagedFilter filter,
       BlockIndex index,
       BlockCache cache) {
     this.file = file;
@@ -35,7 +32,7 @@ final class OpenTable implements Closeable {
     this.info = info;
     this.filter = filter;
     this.index = index;
-    cached = cache.blocksOf(parts.id(), index.count());
+    this.cache = cache;
   }
 
   /// Opens a table and checks that it is the one the manifest speaks of.
@@ -97,108 +94,74 @@ final class OpenTable implements Closeable {
     }
     int filterBytes = (int) footer.filterBytes();
     var filter =
-        filterBytes == 0 ? null : parts.read(footer.filterAt(), filterBytes, FuseFilter::read);
+        filterBytes == 0
+            ? null
+            : parts.readRaw(
+                footer.filterAt(),
+                filterBytes,
+                (bytes, end) -> new PagedFilter(parts, footer.filterAt(), bytes, end, cache));
     var index =
-        parts.read(
+        parts.readRaw(
             footer.indexAt(),
             footer.indexBytes(),
-            (bytes, end) -> new BlockIndex(new Block(bytes, end)));
-    var table = new OpenTable(file, parts, info, filter, index, cache);
-    table.checkPlaces(footer);
-    return table;
+            (bytes, end) -> new BlockIndex(parts, footer, bytes, end, cache));
+    return new OpenTable(file, parts, info, filter, index, cache);
   }
 
-  /// The blocks lie side by side, from the beginning of the file to the end of the data.
-  private void checkPlaces(Footer footer) throws IOException {
-    var place = new Entry();
-    long at = 0;
-    for (int i = 0; i < blocks(); i++) {
-      index.read(i, place);
-      boolean known = place.storedLength() == PLACE_BYTES && offset(place) == at;
-      if (!known || length(place) < 0) {
-        throw new CorruptFileException(parts.path(), footer.indexAt(), "the place of block " + i);
-      }
-      at += length(place);
-    }
-    if (at != footer.dataBytes()) {
-      throw new CorruptFileException(parts.path(), footer.indexAt(), "blocks end at " + at);
-    }
-  }
-
-  private static long offset(Entry place) {
-    return LittleEndian.getLong(place.valueBytes(), place.storedAt());
-  }
-
-  private static int length(Entry place) {
-    return LittleEndian.getInt(place.valueBytes(), place.storedAt() + Long.BYTES);
-  }
-
-  boolean mayContain(long hash) {
+  boolean mayContain(long hash) throws IOException {
     return filter == null || filter.mayContain(hash);
   }
 
-  int blocks() {
-    return index.count();
+  BlockIndex index() {
+    return index;
   }
 
   /// The block in which a key is or would be.
-  int blockOf(byte[] key) {
-    return index.blockOf(key);
+  Block blockOf(byte[] key) throws IOException {
+    var page = index.page(index.pageOf(key), Reading.ASKED);
+    return block(page, page.slotOf(key), Reading.ASKED);
   }
 
-  Block block(int number) throws IOException {
-    var block = cached.get(number);
+  Block block(int number, Reading reading) throws IOException {
+    return block(index.page(number / IndexPage.BLOCKS, reading), number % IndexPage.BLOCKS, reading);
+  }
+
+  Block block(IndexPage page, int slot, Reading reading) throws IOException {
+    var block = page.cached().get(slot, reading);
     if (block == null) {
-      block = blockUncached(number);
-      cached.put(number, block);
+      return load(page, slot, reading);
+    }
+    if (reading == Reading.ASKED) {
+      cache.hit();
     }
     return block;
-  }
-
-  /// For whoever reads everything once: what is not in the cache is not put there.
-  Block blockOnce(int number) throws IOException {
-    var block = cached.peek(number);
-    return block == null ? blockUncached(number) : block;
   }
 
   boolean isCached(byte[] key) {
-    return cached.peek(blockOf(key)) != null;
+    var page = index.pageIfCached(index.pageOf(key));
+    return page != null && page.cached().peek(page.slotOf(key)) != null;
   }
 
-  /// Reads a block into the cache, unless it is there, as one that is known to be asked for.
-  void cache(int number) throws IOException {
-    if (cached.peek(number) == null) {
-      cached.putUsed(number, blockUncached(number));
+  private Block load(IndexPage page, int slot, Reading reading) throws IOException {
+    if (reading == Reading.ASKED) {
+      cache.missed();
     }
-  }
-
-  /// A key that no block before this one has.
-  byte[] firstKey(int number) {
-    return index.firstKey(number);
-  }
-
-  Block blockUncached(int number) throws IOException {
-    var place = new Entry();
-    index.read(number, place);
-    var block = parts.read(offset(place), length(place), Block::new);
-    if (!isAt(number, block.key(0), block.key(block.count() - 1))) {
-      throw new CorruptFileException(parts.path(), offset(place), "keys of another block");
+    var block = parts.read(page.offset(slot), page.length(slot), Block::new);
+    if (!isAt(page, slot, block.key(0)) || !isAt(page, slot, block.key(block.count() - 1))) {
+      throw new CorruptFileException(parts.path(), page.offset(slot), "keys of another block");
     }
+    page.cached().put(slot, block, block.bytes(), reading);
     return block;
   }
 
-  /// Whether a block with these keys at its ends belongs there: then the table is sorted as a
-  /// whole.
-  private boolean isAt(int number, byte[] first, byte[] last) {
-    return info.covers(first)
-        && info.covers(last)
-        && blockOf(first) == number
-        && blockOf(last) == number;
+  /// Whether a key belongs there. If the ends of each block do, the table is sorted as a whole.
+  private boolean isAt(IndexPage page, int slot, byte[] key) {
+    return info.covers(key) && index.pageOf(key) == page.number() && page.slotOf(key) == slot;
   }
 
   @Override
   public void close() throws IOException {
-    cached.drop();
+    cache.dropped(index.clear() + (filter == null ? 0 : filter.clear()));
     file.close();
   }
 }

@@ -55,6 +55,20 @@ record Part(Path path, ReadFile file, TableId id) {
     }
   }
 
+  /// The same for a part whose pieces are read again later, so that it must not be compressed.
+  <T> T readRaw(long offset, int length, Decoder<T> decoder) throws IOException {
+    return read(
+        offset,
+        length,
+        (bytes, end) -> {
+          // What was decompressed has no trailer.
+          if (end == bytes.length) {
+            throw new IllegalArgumentException("a compressed index or filter");
+          }
+          return decoder.decode(bytes, end);
+        });
+  }
+
   private static byte[] decompress(byte[] bytes, int end, int rawLength) {
     if (rawLength >= 0 && rawLength <= EXPANSION_MAX * (long) end) {
       byte[] raw = new byte[rawLength];

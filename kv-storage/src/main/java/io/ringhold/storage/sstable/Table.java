@@ -59,7 +59,7 @@ public final class Table {
       if (!table.mayContain(hash)) {
         return false;
       }
-      var block = table.block(table.blockOf(key));
+      var block = table.blockOf(key);
       int index = block.find(key, hash);
       if (index < 0) {
         return false;
@@ -72,15 +72,13 @@ public final class Table {
   }
 
   public EntryCursor cursor(Span span) throws IOException {
-    var table = opened();
-    return new TableCursor(table, table::block, span);
+    return new TableCursor(opened(), Reading.ASKED, span);
   }
 
   /// For a compaction: it reads everything once and must not push the readers' blocks out of the
   /// cache.
   public EntryCursor cursorPastCache(Span span) throws IOException {
-    var table = opened();
-    return new TableCursor(table, table::blockOnce, span);
+    return new TableCursor(opened(), Reading.ONCE, span);
   }
 
   /// Whether the block where the key is or would be is in the cache.
@@ -94,8 +92,11 @@ public final class Table {
   /// @throws CorruptFileException when something in it is not what was written
   public void check() throws IOException {
     try (var again = OpenTable.open(directory.files(), path, info, new BlockCache(0))) {
-      for (int block = 0; block < again.blocks(); block++) {
-        var _ = again.blockUncached(block);
+      for (int number = 0; number < again.index().pages(); number++) {
+        var page = again.index().page(number, Reading.ONCE);
+        for (int slot = 0; slot < page.count(); slot++) {
+          var _ = again.block(page, slot, Reading.ONCE);
+        }
       }
     }
   }

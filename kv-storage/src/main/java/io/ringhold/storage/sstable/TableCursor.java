@@ -7,34 +7,29 @@ import org.jspecify.annotations.Nullable;
 
 /// Walks one table, a block at a time.
 final class TableCursor extends EntryCursor {
-  interface BlockSource {
-    Block block(int number) throws IOException;
-  }
-
   private final OpenTable table;
-  private final BlockSource blocks;
+  private final Reading reading;
   private final Span span;
   private final KeyBuffer keys = new KeyBuffer();
+  private IndexPage page;
   private int number;
   private @Nullable Block block;
 
   /// The entry that comes next.
   private int index;
 
-  TableCursor(OpenTable table, BlockSource blocks, Span span) throws IOException {
+  TableCursor(OpenTable table, Reading reading, Span span) throws IOException {
     this.table = table;
-    this.blocks = blocks;
+    this.reading = reading;
     this.span = span;
-    if (span.ascending()) {
-      number = table.blockOf(span.from());
-      block = blocks.block(number);
-      index = block.lowerBound(span.from());
-    } else {
-      byte[] to = span.to();
-      number = to == null ? table.blocks() - 1 : table.blockOf(to);
-      block = blocks.block(number);
-      index = (to == null ? block.count() : block.lowerBound(to)) - 1;
-    }
+    byte[] start = span.ascending() ? span.from() : span.to();
+    var pages = table.index();
+    page = pages.page(start == null ? pages.pages() - 1 : pages.pageOf(start), reading);
+    int slot = start == null ? page.count() - 1 : page.slotOf(start);
+    number = page.number() * IndexPage.BLOCKS + slot;
+    block = table.block(page, slot, reading);
+    int before = start == null ? block.count() : block.lowerBound(start);
+    index = span.ascending() ? before : before - 1;
   }
 
   @Override
@@ -51,7 +46,7 @@ final class TableCursor extends EntryCursor {
     while (block != null && index == block.count()) {
       number++;
       index = 0;
-      block = number < table.blocks() ? blocks.block(number) : null;
+      block = number < table.index().blocks() ? readBlock() : null;
     }
     if (block == null) {
       return false;
@@ -63,7 +58,7 @@ final class TableCursor extends EntryCursor {
   private boolean descend() throws IOException {
     while (block != null && index < 0) {
       number--;
-      block = number >= 0 ? blocks.block(number) : null;
+      block = number >= 0 ? readBlock() : null;
       index = block == null ? 0 : block.count() - 1;
     }
     if (block == null) {
@@ -71,6 +66,13 @@ final class TableCursor extends EntryCursor {
     }
     block.read(index--, keys, this);
     return compareKey(span.from()) >= 0 || end();
+  }
+
+  private Block readBlock() throws IOException {
+    if (page.number() != number / IndexPage.BLOCKS) {
+      page = table.index().page(number / IndexPage.BLOCKS, reading);
+    }
+    return table.block(page, number % IndexPage.BLOCKS, reading);
   }
 
   private boolean end() {

@@ -104,7 +104,7 @@ public final class TableWriter implements Closeable {
   }
 
   /// Bytes of the file if it ended here, roughly. Blocks can compress to less than their place in
-  /// the index takes, which every reader has in memory.
+  /// the index takes, which is read as a whole when the table is opened.
   public long bytes() {
     return written + block.bytes() + index.bytes() + FuseFilter.bytes(entries);
   }

@@ -34,6 +34,7 @@ public final class MemoryFileSystem implements FileSystem {
   private boolean powered = true;
   private long freeBytes = Long.MAX_VALUE / 2;
   private long operations;
+  private long bytesRead;
   private long failAt = -1;
   private boolean forGood;
   private Fault fault = Fault.IO_ERROR;
@@ -86,6 +87,10 @@ public final class MemoryFileSystem implements FileSystem {
 
   public synchronized long operations() {
     return operations;
+  }
+
+  public synchronized long bytesRead() {
+    return bytesRead;
   }
 
   /// Whether a crash would leave the file as it is.
@@ -379,6 +384,7 @@ public final class MemoryFileSystem implements FileSystem {
         if (offset < 0 || length < 0 || offset + length > file.size()) {
           throw new EOFException(path.toString());
         }
+        bytesRead += length;
         return file.read((int) offset, length);
       }
     }

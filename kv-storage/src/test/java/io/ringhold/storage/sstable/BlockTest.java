@@ -43,7 +43,7 @@ class BlockTest {
     var out = new ByteWriter();
     build(entries).finish(out);
     var block = new Block(out.array(), out.length());
-    var index = new BlockIndex(block);
+    var index = SortedKeys.of(block, 1);
     List<byte[]> keys = new ArrayList<>(entries.keySet());
     assertThat(block.count()).isEqualTo(keys.size());
     var buffer = new KeyBuffer();
@@ -63,7 +63,7 @@ class BlockTest {
     }
     for (byte[] probe : probes) {
       assertThat(block.lowerBound(probe)).isEqualTo(entries.headMap(probe, false).size());
-      assertThat(index.blockOf(probe))
+      assertThat(index.floor(probe))
           .isEqualTo(Math.max(0, entries.headMap(probe, true).size() - 1));
       assertThat(block.find(probe, Keys.hash(probe, 0, probe.length)) >= 0)
           .isEqualTo(entries.containsKey(probe));

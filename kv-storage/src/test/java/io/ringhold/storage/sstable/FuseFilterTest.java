@@ -4,9 +4,11 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringhold.storage.entry.Keys;
+import io.ringhold.storage.io.MemoryFileSystem;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -16,21 +18,34 @@ class FuseFilterTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 10, 100, 1_000, 10_000, 300_000})
-  void everyKeyIsFoundAndOfOthersOneIn256(int keys) {
+  void everyKeyIsFoundAndOfOthersOneIn256(int keys) throws IOException {
     var hashes = hashes("key", keys);
     var written = requireNonNull(FuseFilter.of(hashes, keys)).write().toArray();
-    var filter = FuseFilter.read(written, written.length);
-    assertThat(LongStream.of(hashes).allMatch(filter::mayContain)).isTrue();
-    long wrong = LongStream.of(hashes("other", OTHERS)).filter(filter::mayContain).count();
-    assertThat(wrong).isLessThan(OTHERS / 150);
+    assertThat(found(written, hashes)).isEqualTo(keys);
+    assertThat(found(written, hashes("other", OTHERS))).isLessThan(OTHERS / 150);
     assertThat((double) written.length).isLessThan(1.6 * keys + 100);
   }
 
   @Test
-  void aKeyThatIsThereTwiceIsOne() {
+  void aKeyThatIsThereTwiceIsOne() throws IOException {
     var hashes = new long[] {7, 7, 9, 7};
     var filter = requireNonNull(FuseFilter.of(hashes, hashes.length));
-    assertThat(filter.mayContain(7) && filter.mayContain(9)).isTrue();
+    assertThat(found(filter.write().toArray(), new long[] {7, 9})).isEqualTo(2);
+  }
+
+  private static int found(byte[] written, long[] hashes) throws IOException {
+    var files = new MemoryFileSystem();
+    var path = Path.of("/filter");
+    files.overwrite(path, written);
+    try (var file = files.open(path)) {
+      var parts = new Part(path, file, new TableId(1, 2));
+      var filter = new PagedFilter(parts, 0, written, written.length, new BlockCache(1 << 20));
+      int found = 0;
+      for (long hash : hashes) {
+        found += filter.mayContain(hash) ? 1 : 0;
+      }
+      return found;
+    }
   }
 
   private static long[] hashes(String prefix, int count) {

@@ -83,15 +83,15 @@ class LimitsTest {
       var info = writer.finish(0);
       try (var table =
           OpenTable.open(files, DIRECTORY.resolve(info.fileName()), info, new BlockCache(0))) {
-        assertThat(table.blocks()).isEqualTo(COUNT_MAX);
-        assertThat(table.blockUncached(COUNT_MAX - 1).key(0)).isEqualTo(key(COUNT_MAX - 1));
+        assertThat(table.index().blocks()).isEqualTo(COUNT_MAX);
+        assertThat(table.block(COUNT_MAX - 1, Reading.ONCE).key(0)).isEqualTo(key(COUNT_MAX - 1));
       }
       entry.at(Entry.put(COUNT_MAX + 1), key(COUNT_MAX), 0, Integer.BYTES, NOTHING, 0, 0);
       assertThatIllegalStateException().isThrownBy(() -> next.add(entry));
     }
   }
 
-  /// Readers have the index in memory, and long keys need more of it than of the data, when that
+  /// Opening reads the whole index, and long keys need more of it than of the data, when that
   /// compresses well.
   @Test
   void aTableEndsInTimeThoughNearlyAllOfItIsIndex() throws IOException {
@@ -108,7 +108,7 @@ class LimitsTest {
     var numbers = new AtomicLong();
     var output =
         new TableOutput(
-            files, DIRECTORY, 100, tableBytesMax, numbers::incrementAndGet, () -> false);
+            files, DIRECTORY, 100, tableBytesMax, numbers::incrementAndGet, () -> false, _ -> {});
     var tables = output.write(memtable.cursor(Span.all(), Long.MAX_VALUE), List.of(), true, 0);
     assertThat(tables)
         .allSatisfy(table -> assertThat(table.bytes()).isLessThan(2L * tableBytesMax));

@@ -1,0 +1,51 @@
+package io.ringhold.storage;
+
+import java.time.Duration;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// Work that any thread of a pool may do, but never two at once. Each run sees what the one before
+/// did, and no thread waits for another.
+final class SerialWork {
+  private final BiConsumer<Runnable, Duration> pool;
+  private final Runnable work;
+
+  /// The delay of the run that was asked for and has not begun.
+  private @Nullable Duration asked;
+
+  private boolean isRunning;
+
+  SerialWork(BiConsumer<Runnable, Duration> pool, Runnable work) {
+    this.pool = pool;
+    this.work = work;
+  }
+
+  /// A run will begin after this call. If one waits already, it is that one.
+  synchronized void ask(Duration delay) {
+    if (asked == null) {
+      asked = delay;
+      startIfDue();
+    }
+  }
+
+  private void run() {
+    synchronized (this) {
+      asked = null;
+      isRunning = true;
+    }
+    try {
+      work.run();
+    } finally {
+      synchronized (this) {
+        isRunning = false;
+        startIfDue();
+      }
+    }
+  }
+
+  private void startIfDue() {
+    if (asked != null && !isRunning) {
+      pool.accept(this::run, asked);
+    }
+  }
+}

@@ -1,0 +1,72 @@
+package io.ringhold.storage.compaction;
+
+import io.ringhold.storage.io.NoSpaceException;
+import io.ringhold.storage.sstable.TableInfo;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/// The part of a compaction within one range of keys. The first thread that comes writes it.
+final class Slice {
+  interface Work {
+    List<TableInfo> write() throws IOException;
+  }
+
+  private final AtomicReference<@Nullable Work> untaken;
+  private final Semaphore ended = new Semaphore(0);
+  private List<TableInfo> tables = List.of();
+  private @Nullable Throwable failure;
+
+  Slice(Work work) {
+    untaken = new AtomicReference<>(work);
+  }
+
+  /// The caller writes what no other thread has begun, so it never waits for a busy pool. Nothing
+  /// runs any more when this ends.
+  ///
+  /// @throws NoSpaceException or [CancelledException] after the tables of all slices are deleted
+  static List<TableInfo> writeAll(List<Slice> slices, Executor others, TableOutput output)
+      throws IOException {
+    slices.stream().skip(1).forEach(slice -> others.execute(slice::write));
+    slices.forEach(Slice::write);
+    slices.forEach(slice -> slice.ended.acquireUninterruptibly());
+    var written = new ArrayList<TableInfo>();
+    IOException givenUp = null;
+    for (var slice : slices) {
+      switch (slice.failure) {
+        case null -> written.addAll(slice.tables);
+        // These must not hide what fails the shard.
+        case NoSpaceException e -> givenUp = e;
+        case CancelledException e -> givenUp = e;
+        case IOException e -> throw e;
+        case RuntimeException e -> throw e;
+        case Throwable e -> throw (Error) e;
+      }
+    }
+    if (givenUp != null) {
+      for (var table : written) {
+        output.files().delete(output.directory().resolve(table.fileName()));
+      }
+      throw givenUp;
+    }
+    return written;
+  }
+
+  private void write() {
+    var work = untaken.getAndSet(null);
+    if (work == null) {
+      return;
+    }
+    try {
+      tables = work.write();
+    } catch (IOException | RuntimeException | Error e) {
+      failure = e;
+    } finally {
+      ended.release();
+    }
+  }
+}

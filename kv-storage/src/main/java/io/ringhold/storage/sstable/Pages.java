@@ -1,0 +1,45 @@
+package io.ringhold.storage.sstable;
+
+import io.ringhold.storage.io.CorruptFileException;
+import java.io.IOException;
+import java.util.function.IntUnaryOperator;
+import java.util.zip.CRC32C;
+
+/// Reads pieces of a part that has one checksum in the file. Each piece gets its own, in memory,
+/// from bytes that have just passed that of the whole part.
+final class Pages {
+  private final Part parts;
+  private final long partAt;
+  private final int[] starts;
+  private final int[] checksums;
+
+  /// @param checked the part, as it is in the file
+  /// @param start where a page begins in it
+  /// @param end where the last one ends
+  Pages(Part parts, long partAt, byte[] checked, int count, IntUnaryOperator start, int end) {
+    this.parts = parts;
+    this.partAt = partAt;
+    starts = new int[count + 1];
+    checksums = new int[count];
+    starts[count] = end;
+    for (int page = count - 1; page >= 0; page--) {
+      starts[page] = start.applyAsInt(page);
+      checksums[page] = checksum(checked, starts[page], starts[page + 1]);
+    }
+  }
+
+  byte[] read(int page) throws IOException {
+    long at = partAt + starts[page];
+    byte[] bytes = Part.readWhole(parts.path(), parts.file(), at, starts[page + 1] - starts[page]);
+    if (checksum(bytes, 0, bytes.length) != checksums[page]) {
+      throw new CorruptFileException(parts.path(), at, "checksum of a page of the index or filter");
+    }
+    return bytes;
+  }
+
+  private static int checksum(byte[] bytes, int from, int end) {
+    var crc = new CRC32C();
+    crc.update(bytes, from, end - from);
+    return (int) crc.getValue();
+  }
+}

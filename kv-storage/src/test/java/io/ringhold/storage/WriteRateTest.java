@@ -1,0 +1,40 @@
+package io.ringhold.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+class WriteRateTest {
+  private static final long MS = 1_000_000;
+
+  private final AtomicLong now = new AtomicLong();
+  private final WriteRate byteAMs = new WriteRate(1_000, now::get, now::addAndGet);
+
+  @Test
+  void aCompactionWaitsForItsBytesAndForThoseOfFlushes() {
+    byteAMs.flushed(300);
+    assertThat(now).hasValue(0);
+    byteAMs.compacted(200, () -> false);
+    assertThat(now).hasValue(500 * MS);
+  }
+
+  @Test
+  void aLongRestAllowsOnlyAShortBurst() {
+    now.set(60_000 * MS);
+    byteAMs.compacted(500, () -> false);
+    assertThat(now).hasValue(60_400 * MS);
+  }
+
+  @Test
+  void aShardThatClosesDoesNotWaitItOut() {
+    byteAMs.compacted(60_000, () -> now.get() > 0);
+    assertThat(now).hasValue(20 * MS);
+  }
+
+  @Test
+  void withoutALimitNobodyWaits() {
+    new WriteRate(0, now::get, now::addAndGet).compacted(1L << 40, () -> false);
+    assertThat(now).hasValue(0);
+  }
+}
