@@ -207,7 +207,10 @@ final class NodeBoot {
             Engine.open(
                 new DiskFileSystem(),
                 root.resolve("shards"),
-                EngineOptions.defaults(),
+                EngineOptions.forNode(
+                    Runtime.getRuntime().availableProcessors(),
+                    Runtime.getRuntime().maxMemory(),
+                    Math.max(0L, config.compactionMibPerSecond()) << 20),
                 new EngineMeters(Metrics.globalRegistry, events)));
     RaftNode raft =
         started(

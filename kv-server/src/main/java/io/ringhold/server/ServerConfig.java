@@ -83,6 +83,10 @@ public interface ServerConfig {
   @WithDefault("256")
   long diskFreeMibMin();
 
+  /// What flushes and compactions may write together; 0 for no limit.
+  @WithDefault("256")
+  int compactionMibPerSecond();
+
   /// How long a shard keeps its changes for watchers and backups.
   @WithDefault("60")
   int historyMinutes();

@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Group commit of one shard: gathers the commands that wait while an entry is under way and
@@ -61,6 +62,7 @@ public final class CommandLane implements AutoCloseable {
 
   private final int shard;
   private final Function<List<Command>, CompletableFuture<List<Outcome>>> log;
+  private final IntToLongFunction slowdown;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
   private final ArrayDeque<Waiting> queue = new ArrayDeque<>();
@@ -80,10 +82,18 @@ public final class CommandLane implements AutoCloseable {
   private long lookedAtNanos = System.nanoTime();
   private boolean closed;
 
+  /// No entry begins before this.
+  private volatile long pausedUntilNanos = System.nanoTime();
+
   /// @param log makes one entry of the commands, and gives it to a [Proposer]
-  public CommandLane(int shard, Function<List<Command>, CompletableFuture<List<Outcome>>> log) {
+  /// @param slowdown the nanoseconds from an entry of so many bytes to the next, see [Slowdown]
+  public CommandLane(
+      int shard,
+      Function<List<Command>, CompletableFuture<List<Outcome>>> log,
+      IntToLongFunction slowdown) {
     this.shard = shard;
     this.log = log;
+    this.slowdown = slowdown;
     // A virtual thread would wait behind all the writes that wait for it.
     Thread.ofPlatform().daemon().name("lane-" + shard).start(this::run);
   }
@@ -144,7 +154,7 @@ public final class CommandLane implements AutoCloseable {
     Waiting first = queue.peekFirst();
     return first != null
         && next.command() instanceof Command.Write
-        && isBusy
+        && (isBusy || pausedUntilNanos - next.sinceNanos() > 0)
         && appliedAtNanos - first.sinceNanos() > 0
         && 2 * (next.sinceNanos() - first.sinceNanos()) > next.deadline().remainingNanos();
   }
@@ -153,6 +163,9 @@ public final class CommandLane implements AutoCloseable {
     try {
       for (List<Waiting> group = take(); !group.isEmpty(); group = take()) {
         propose(group);
+        // While the entry is under way, so that no write waits for the question.
+        long nanos = slowdown.applyAsLong(group.stream().mapToInt(Waiting::bytes).sum());
+        pausedUntilNanos = System.nanoTime() + nanos;
       }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
@@ -193,10 +206,13 @@ public final class CommandLane implements AutoCloseable {
     if (queue.isEmpty()) {
       return Long.MAX_VALUE;
     }
+    long now = System.nanoTime();
+    if (pausedUntilNanos - now > 0) {
+      return Math.min(LOOK_NANOS, pausedUntilNanos - now);
+    }
     if (queue.size() >= expected) {
       return 0;
     }
-    long now = System.nanoTime();
     long sinceApplied = now - appliedAtNanos;
     long sinceArrived = now - arrivedAtNanos;
     return Math.max(

@@ -19,6 +19,7 @@ import io.ringhold.server.raft.log.LogDirectories;
 import io.ringhold.server.raft.log.LogKeeping;
 import io.ringhold.server.raft.log.RatisProposer;
 import io.ringhold.server.raft.log.ShardStateMachine;
+import io.ringhold.server.raft.log.Slowdown;
 import io.ringhold.server.raft.ratis.RaftGroups;
 import io.ringhold.server.raft.ratis.RefusedWrites;
 import io.ringhold.server.raft.reads.Confirmation;
@@ -111,7 +112,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader {
     this.freshness = new Freshness(seat, applied, confirmation, common.peers());
     this.proposer = new RatisProposer(shard(), seat.node(), refusedWrites);
     this.handover = new LeaseHandover(machine, common.proposers().apply(proposer), Time.SYSTEM);
-    this.lane = new CommandLane(shard(), commands -> handover.propose(commands, clock::stamp));
+    this.lane = new CommandLane(shard(), commands -> handover.propose(commands, clock::stamp), bytes -> Slowdown.nanos(store.pressure(), bytes));
   }
 
   public int shard() {

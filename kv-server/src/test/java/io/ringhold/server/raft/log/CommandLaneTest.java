@@ -30,11 +30,15 @@ class CommandLaneTest {
   private static final int IN_FLIGHT = 1;
   private static final int WAITING = 4_096;
   private static final int KIB = 1024;
+
+  /// After a larger entry the lane pauses for an hour.
+  private static final int PAUSING_BYTES = 2 * KIB * KIB;
+
   private static final Instant NOW = Instant.ofEpochMilli(1_700_000_000_000L);
 
   private final HeldLog log = new HeldLog();
   private final CommandLane lane =
-      new CommandLane(7, commands -> log.propose(new LogEntry(NOW.toEpochMilli(), commands, true)));
+      new CommandLane(7, commands -> log.propose(new LogEntry(NOW.toEpochMilli(), commands, true)), bytes -> bytes > PAUSING_BYTES ? TimeUnit.HOURS.toNanos(1) : 0);
 
   /// A log that answers an entry when it is told to.
   private static final class HeldLog implements CommandLane.Proposer {
@@ -214,6 +218,24 @@ class CommandLaneTest {
     var renewal = new Command.Renew(Bytes.utf8("lease"), 1);
     assertRefused(
         lane.submit(renewal, Deadline.in(Duration.ofMillis(50))).get(), Refusal.Reason.DEADLINE);
+  }
+
+  @Test
+  void aLaneThatPausesProposesNothingButKeepsDeadlinesAndCloses() throws Exception {
+    Caller<Outcome> large = submit(1, PAUSING_BYTES);
+    Proposed entry = log.next();
+    Caller<Outcome> waiting = submitAll(2, 1, 0).getFirst();
+    entry.apply();
+    assertThat(large.get()).isEqualTo(applied(1));
+    var renewal = new Command.Renew(Bytes.utf8("lease"), 1);
+    assertRefused(
+        lane.submit(renewal, Deadline.in(Duration.ofMillis(20))).get(), Refusal.Reason.DEADLINE);
+    assertRefused(
+        lane.submit(command(3, 0), Deadline.in(Duration.ofMillis(20))).get(),
+        Refusal.Reason.OVERLOADED);
+    lane.close();
+    assertRefused(waiting.get(), Refusal.Reason.NOT_READY);
+    assertThat(log.proposed).isEmpty();
   }
 
   private List<Proposed> fillTheLane() throws InterruptedException {
