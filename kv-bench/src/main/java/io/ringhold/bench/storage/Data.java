@@ -26,13 +26,20 @@ final class Data {
   private static final int ABSENT_KEYS = 1 << 16;
 
   private final Shape shape;
+  private final int count;
   private final byte[][] keys;
   private final byte[][] absent = new byte[ABSENT_KEYS][];
   private final byte[] noise;
 
   Data(Shape shape, int count) {
+    this(shape, count, count);
+  }
+
+  /// @param kept so many keys stay in memory; the others are made each time
+  Data(Shape shape, int count, int kept) {
     this.shape = shape;
-    keys = new byte[count][];
+    this.count = count;
+    keys = new byte[kept][];
     Arrays.setAll(keys, i -> keyOf(i));
     Arrays.setAll(absent, i -> keyOf(ABSENT + i));
     noise = new byte[1 << 20];
@@ -47,11 +54,11 @@ final class Data {
   }
 
   int count() {
-    return keys.length;
+    return count;
   }
 
   byte[] key(int i) {
-    return keys[i];
+    return i < keys.length ? keys[i] : keyOf(i);
   }
 
   /// A key like the others that nobody has written.
@@ -69,7 +76,7 @@ final class Data {
   }
 
   long rawBytes() {
-    return (long) count() * (keys[0].length + shape.valueBytes);
+    return (long) count() * (key(0).length + shape.valueBytes);
   }
 
   private byte[] keyOf(long i) {

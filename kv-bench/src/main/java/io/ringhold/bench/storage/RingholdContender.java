@@ -15,9 +15,12 @@ import io.ringhold.storage.entry.Entry;
 import io.ringhold.storage.io.DiskFileSystem;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 
 final class RingholdContender implements Contender {
   private static final Duration POLL = Duration.ofMillis(20);
+  private static final long LEVEL_ONE_BYTES = 256 << 20;
 
   private final Engine engine;
   private final Shard shard;
@@ -45,7 +48,7 @@ final class RingholdContender implements Contender {
         usual.blockBytesMin(),
         64 << 20,
         usual.levelZeroTablesMax(),
-        256 << 20,
+        LEVEL_ONE_BYTES,
         usual.diskFullPause());
   }
 
@@ -77,6 +80,22 @@ final class RingholdContender implements Contender {
         return;
       }
     } while (shard.pressure() > 0 || shard.stats().compactions() != before.compactions());
+  }
+
+  /// Waits until no level is too large. [#settle] does not notice a long merge of deeper levels.
+  void awaitLevels() {
+    while (isOverfull(shard.stats())) {
+      LockSupport.parkNanos(POLL.toNanos());
+      // It throws if the shard has failed.
+      shard.advance(shard.applied());
+    }
+  }
+
+  private static boolean isOverfull(ShardStats stats) {
+    var levels = stats.levels();
+    return levels.getFirst().tables() >= EngineOptions.defaults().levelZeroTablesMax()
+        || IntStream.range(1, levels.size())
+            .anyMatch(i -> levels.get(i).bytes() >= LEVEL_ONE_BYTES * Math.pow(10, i - 1));
   }
 
   @Override

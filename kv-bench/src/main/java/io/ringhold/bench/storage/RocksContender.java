@@ -11,6 +11,7 @@ import org.rocksdb.CompressionType;
 import org.rocksdb.DataBlockIndexType;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.HyperClockCache;
+import org.rocksdb.IndexType;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
@@ -58,6 +59,19 @@ final class RocksContender implements Contender {
                   .setCacheIndexAndFilterBlocks(false));
     }
 
+    /// Indexes and filters in the cache, in partitions, with their top level pinned.
+    Tuned partitioned() {
+      var tables = (BlockBasedTableConfig) options.tableFormatConfig();
+      options.setTableFormatConfig(
+          tables
+              .setIndexType(IndexType.kTwoLevelIndexSearch)
+              .setPartitionFilters(true)
+              .setCacheIndexAndFilterBlocks(true)
+              .setCacheIndexAndFilterBlocksWithHighPriority(true)
+              .setPinTopLevelIndexAndFilter(true));
+      return this;
+    }
+
     @Override
     public void close() {
       options.close();
@@ -76,13 +90,22 @@ final class RocksContender implements Contender {
   }
 
   RocksContender(Path directory, long cacheBytes, long memtableBytes) {
-    tuned = new Tuned(cacheBytes, memtableBytes);
+    this(directory, new Tuned(cacheBytes, memtableBytes));
+  }
+
+  private RocksContender(Path directory, Tuned tuned) {
+    this.tuned = tuned;
     try {
       db = RocksDB.open(tuned.options(), directory.toString());
     } catch (RocksDBException e) {
       throw new IllegalStateException(e);
     }
     iterator = db.newIterator(reads);
+  }
+
+  /// See [Tuned#partitioned].
+  static RocksContender partitioned(Path directory, long cacheBytes, long memtableBytes) {
+    return new RocksContender(directory, new Tuned(cacheBytes, memtableBytes).partitioned());
   }
 
   @Override

@@ -25,8 +25,20 @@ import picocli.CommandLine.Option;
       "Of each workload the run with the median time counts. A ratio is RocksDB's time divided by ours."
     })
 public final class StorageBench implements Callable<Integer> {
-  private static final long MEMTABLE_BYTES = 64 << 20;
+  static final long MEMTABLE_BYTES = 64 << 20;
   private static final List<Opener> ENGINES = List.of(Opener.RINGHOLD, Opener.ROCKSDB);
+
+  enum Part {
+    SHAPES,
+    BEYOND_MEMORY
+  }
+
+  @Option(
+      names = "--only",
+      split = ",",
+      defaultValue = "SHAPES,BEYOND_MEMORY",
+      description = "The second has fixed records and caches. Default: ${DEFAULT-VALUE}.")
+  private List<Part> parts = List.of();
 
   @Option(
       names = "--shapes",
@@ -71,18 +83,22 @@ public final class StorageBench implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() throws IOException {
+  public Integer call() throws IOException, InterruptedException {
     Path directory = data == null ? Files.createTempDirectory("storage-bench") : create(data);
     try {
-      for (Data.Shape shape : shapes) {
-        measure(
-            directory.resolve(shape.name()),
-            new Data(shape, shape == Data.Shape.LARGE ? keys / 16 : keys));
+      if (parts.contains(Part.SHAPES)) {
+        for (Data.Shape shape : shapes) {
+          measure(
+              directory.resolve(shape.name()),
+              new Data(shape, shape == Data.Shape.LARGE ? keys / 16 : keys));
+        }
       }
+      return parts.contains(Part.BEYOND_MEMORY)
+          ? BeyondMemory.report(create(directory.resolve("beyond-memory")), rounds, nanos())
+          : CommandLine.ExitCode.OK;
     } finally {
       delete(directory);
     }
-    return CommandLine.ExitCode.OK;
   }
 
   private void measure(Path directory, Data data) {
