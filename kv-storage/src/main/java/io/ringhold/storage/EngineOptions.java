@@ -61,8 +61,17 @@ public record EngineOptions(
       int levelZeroTablesMax,
       long levelOneBytesMax,
       Duration diskFullPause) {
-    this(memtableBytesMax, memtableBudgetBytes, blockCacheBytes, blockBytesMin, tableBytesMax,
-        levelZeroTablesMax, levelOneBytesMax, diskFullPause, 1, 0);
+    this(
+        memtableBytesMax,
+        memtableBudgetBytes,
+        blockCacheBytes,
+        blockBytesMin,
+        tableBytesMax,
+        levelZeroTablesMax,
+        levelOneBytesMax,
+        diskFullPause,
+        1,
+        0);
   }
 
   /// The defaults, with the threads and the cache that a node of this size can afford.

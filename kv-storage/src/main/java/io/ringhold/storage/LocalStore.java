@@ -95,7 +95,13 @@ public final class LocalStore implements AutoCloseable {
       LocalStoreOptions options,
       EngineListener listener,
       InstantSource clock) {
-    return open(files, directory, options, listener, clock, BackgroundThreads::new);
+    return open(
+        files,
+        directory,
+        options,
+        listener,
+        clock,
+        () -> new BackgroundThreads(options.engine().threads()));
   }
 
   static LocalStore open(

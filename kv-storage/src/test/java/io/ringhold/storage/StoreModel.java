@@ -69,7 +69,7 @@ final class StoreModel {
 
   /// From the next [#open] on, and then a seed repeats the choices only.
   void useThreads() {
-    background = BackgroundThreads::new;
+    background = () -> new BackgroundThreads(2);
   }
 
   void open() {

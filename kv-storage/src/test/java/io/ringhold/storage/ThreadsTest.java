@@ -11,9 +11,10 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Phaser;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,7 +30,7 @@ class ThreadsTest {
 
   private final MemoryFileSystem files = new MemoryFileSystem();
   private final Set<Thread> met = ConcurrentHashMap.newKeySet();
-  private final Phaser meeting = new Phaser(2);
+  private final CompletableFuture<Boolean> meeting = new CompletableFuture<>();
   private final Semaphore done = new Semaphore(0);
 
   @Test
@@ -45,7 +46,7 @@ class ThreadsTest {
     try (var engine = Engine.open(files, Model.ROOT, TWO, listener)) {
       List.of("a", "b").forEach(name -> engine.openShard(name).rotate(Bytes.EMPTY));
       done.acquire(2);
-      assertThat(met).hasSize(2);
+      assertThat(meeting).isCompletedWithValue(true);
     }
   }
 
@@ -60,17 +61,18 @@ class ThreadsTest {
         };
     // The picker asks too, but of deletes.
     KeptKeys kept =
-        _ -> entry -> {
-          if (!entry.tombstone()) {
-            meet();
-          }
-          return true;
-        };
+        _ ->
+            entry -> {
+              if (!entry.tombstone()) {
+                meet();
+              }
+              return true;
+            };
     leaveAMergeIn("s");
     try (var engine = Engine.open(files, Model.ROOT, TWO, listener);
         var shard = engine.openShard("s", kept)) {
       done.acquire();
-      assertThat(met).hasSize(2);
+      assertThat(meeting).isCompletedWithValue(true);
       for (int i = 0; i < KEYS; i++) {
         assertThat(requireNonNull(shard.get(key(i))).value()).isEqualTo(Bytes.utf8("new"));
       }
@@ -122,9 +124,11 @@ class ThreadsTest {
   }
 
   private void meet() {
-    if (met.add(Thread.currentThread())) {
-      meeting.arriveAndAwaitAdvance();
+    met.add(Thread.currentThread());
+    if (met.size() == 2) {
+      meeting.complete(true);
     }
+    meeting.completeOnTimeout(false, 30, TimeUnit.SECONDS).join();
   }
 
   /// Many old tables in level 1, and two in level 0 that have all keys anew.

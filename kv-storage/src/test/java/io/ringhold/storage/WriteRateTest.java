@@ -13,10 +13,19 @@ class WriteRateTest {
 
   @Test
   void aCompactionWaitsForItsBytesAndForThoseOfFlushes() {
-    byteAMs.flushed(300);
+    byteAMs.flushed(200);
     assertThat(now).hasValue(0);
-    byteAMs.compacted(200, () -> false);
+    byteAMs.compacted(300, () -> false);
     assertThat(now).hasValue(500 * MS);
+  }
+
+  @Test
+  void flushesBeyondTheLimitLeaveCompactionsHalfOfItAndNoLongDebt() {
+    byteAMs.flushed(1_000_000);
+    byteAMs.compacted(100, () -> false);
+    assertThat(now).hasValue(200 * MS);
+    byteAMs.compacted(5_000, () -> false);
+    assertThat(now).hasValue(6_100 * MS);
   }
 
   @Test

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -31,8 +32,9 @@ final class Slice {
   /// @throws NoSpaceException or [CancelledException] after the tables of all slices are deleted
   static List<TableInfo> writeAll(List<Slice> slices, Executor others, TableOutput output)
       throws IOException {
-    slices.stream().skip(1).forEach(slice -> others.execute(slice::write));
-    slices.forEach(Slice::write);
+    var failed = new AtomicBoolean();
+    slices.stream().skip(1).forEach(slice -> others.execute(() -> slice.write(failed)));
+    slices.forEach(slice -> slice.write(failed));
     slices.forEach(slice -> slice.ended.acquireUninterruptibly());
     var written = new ArrayList<TableInfo>();
     IOException givenUp = null;
@@ -56,15 +58,17 @@ final class Slice {
     return written;
   }
 
-  private void write() {
+  /// @param failed whether any slice has: then no further one begins
+  private void write(AtomicBoolean failed) {
     var work = untaken.getAndSet(null);
     if (work == null) {
       return;
     }
     try {
-      tables = work.write();
+      tables = failed.get() ? List.of() : work.write();
     } catch (IOException | RuntimeException | Error e) {
       failure = e;
+      failed.set(true);
     } finally {
       ended.release();
     }

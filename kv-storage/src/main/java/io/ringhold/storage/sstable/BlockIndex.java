@@ -51,7 +51,8 @@ final class BlockIndex {
       whole.read(i, noKey, place);
       byte[] bytes = place.valueBytes();
       boolean known =
-          place.storedLength() == PLACE_BYTES && LittleEndian.getLong(bytes, place.storedAt()) == at;
+          place.storedLength() == PLACE_BYTES
+              && LittleEndian.getLong(bytes, place.storedAt()) == at;
       int length = known ? LittleEndian.getInt(bytes, place.storedAt() + Long.BYTES) : -1;
       if (length < 0) {
         throw new IllegalArgumentException("the place of block " + i);

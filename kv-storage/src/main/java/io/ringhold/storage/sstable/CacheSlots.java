@@ -3,8 +3,8 @@ package io.ringhold.storage.sstable;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
-/// Those of some neighbouring blocks or pages that are in the cache, by their number: finding one is
-/// reading one place of an array.
+/// Those of some neighbouring blocks or pages that are in the cache, by their number: finding one
+/// is reading one place of an array.
 final class CacheSlots<T> {
   private final BlockCache cache;
   private final long identity;

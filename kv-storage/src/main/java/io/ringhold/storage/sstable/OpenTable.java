@@ -108,8 +108,17 @@ final class OpenTable implements Closeable {
     return new OpenTable(file, parts, info, filter, index, cache);
   }
 
-  boolean mayContain(long hash) throws IOException {
-    return filter == null || filter.mayContain(hash);
+  boolean mayContain(byte[] key, long hash) throws IOException {
+    if (filter == null) {
+      return true;
+    }
+    var answer = filter.askCache(hash);
+    if (answer != PagedFilter.Answer.NOT_CACHED) {
+      return answer == PagedFilter.Answer.MAYBE;
+    }
+    // A hot key would else need three pages of the filter beside its block.
+    var block = blockIfCached(key);
+    return (block != null && block.find(key, hash) >= 0) || filter.mayContain(hash);
   }
 
   BlockIndex index() {
@@ -123,7 +132,8 @@ final class OpenTable implements Closeable {
   }
 
   Block block(int number, Reading reading) throws IOException {
-    return block(index.page(number / IndexPage.BLOCKS, reading), number % IndexPage.BLOCKS, reading);
+    return block(
+        index.page(number / IndexPage.BLOCKS, reading), number % IndexPage.BLOCKS, reading);
   }
 
   Block block(IndexPage page, int slot, Reading reading) throws IOException {
@@ -137,9 +147,9 @@ final class OpenTable implements Closeable {
     return block;
   }
 
-  boolean isCached(byte[] key) {
+  @Nullable Block blockIfCached(byte[] key) {
     var page = index.pageIfCached(index.pageOf(key));
-    return page != null && page.cached().peek(page.slotOf(key)) != null;
+    return page == null ? null : page.cached().peek(page.slotOf(key));
   }
 
   private Block load(IndexPage page, int slot, Reading reading) throws IOException {

@@ -7,6 +7,12 @@ final class PagedFilter {
   private static final int PAGE_BITS = 12;
   private static final int PAGE_BYTES = 1 << PAGE_BITS;
 
+  enum Answer {
+    NO,
+    MAYBE,
+    NOT_CACHED
+  }
+
   private final FuseFilter.Shape shape;
   private final Pages pages;
   private final CacheSlots<byte[]> cached;
@@ -16,27 +22,48 @@ final class PagedFilter {
     shape = FuseFilter.Shape.read(bytes, end);
     int count = Math.ceilDiv(end - FuseFilter.HEADER_BYTES, PAGE_BYTES);
     pages =
-        new Pages(parts, at, bytes, count, page -> FuseFilter.HEADER_BYTES + page * PAGE_BYTES, end);
+        new Pages(
+            parts, at, bytes, count, page -> FuseFilter.HEADER_BYTES + page * PAGE_BYTES, end);
     cached = new CacheSlots<>(cache, parts.id(), at, count);
   }
 
   /// @param hash of a key, any 64 bits that are well mixed
+  Answer askCache(long hash) {
+    long mixed = shape.mixed(hash);
+    int first = cachedAt(shape.place(mixed, 0));
+    int second = cachedAt(shape.place(mixed, 1));
+    int third = cachedAt(shape.place(mixed, 2));
+    if ((first | second | third) < 0) {
+      return Answer.NOT_CACHED;
+    }
+    return matches(mixed, first ^ second ^ third) ? Answer.MAYBE : Answer.NO;
+  }
+
+  /// Reads the pages that [#askCache] has missed.
   boolean mayContain(long hash) throws IOException {
     long mixed = shape.mixed(hash);
-    int combined = at(shape.place(mixed, 0)) ^ at(shape.place(mixed, 1)) ^ at(shape.place(mixed, 2));
+    return matches(
+        mixed, at(shape.place(mixed, 0)) ^ at(shape.place(mixed, 1)) ^ at(shape.place(mixed, 2)));
+  }
+
+  private static boolean matches(long mixed, int combined) {
     return (byte) combined == (byte) FuseFilter.fingerprint(mixed);
+  }
+
+  /// The fingerprint at a place, or -1.
+  private int cachedAt(int place) {
+    byte[] page = cached.get(place >>> PAGE_BITS, Reading.ASKED);
+    return page == null ? -1 : page[place & (PAGE_BYTES - 1)] & 0xff;
   }
 
   private byte at(int place) throws IOException {
     int number = place >>> PAGE_BITS;
-    byte[] page = cached.get(number, Reading.ASKED);
-    return (page == null ? load(number) : page)[place & (PAGE_BYTES - 1)];
-  }
-
-  private byte[] load(int number) throws IOException {
-    byte[] page = pages.read(number);
-    cached.put(number, page, page.length, Reading.ASKED);
-    return page;
+    byte[] page = cached.peek(number);
+    if (page == null) {
+      page = pages.read(number);
+      cached.put(number, page, page.length, Reading.ASKED);
+    }
+    return page[place & (PAGE_BYTES - 1)];
   }
 
   /// See [CacheSlots#clear].

@@ -23,7 +23,8 @@ final class SortedKeys {
     this.suffixes = suffixes;
     this.starts = starts;
     int count = starts.length - 1;
-    int differ = Arrays.mismatch(suffixes, 0, starts[1], suffixes, starts[count - 1], starts[count]);
+    int differ =
+        Arrays.mismatch(suffixes, 0, starts[1], suffixes, starts[count - 1], starts[count]);
     int common = differ < 0 ? starts[1] : differ;
     shared = Arrays.copyOf(prefix, prefixLength + common);
     System.arraycopy(suffixes, 0, shared, prefixLength, common);

@@ -56,7 +56,7 @@ public final class Table {
   public boolean get(byte[] key, long hash, Entry found) throws IOException {
     try {
       var table = opened();
-      if (!table.mayContain(hash)) {
+      if (!table.mayContain(key, hash)) {
         return false;
       }
       var block = table.blockOf(key);
@@ -84,7 +84,7 @@ public final class Table {
   /// Whether the block where the key is or would be is in the cache.
   boolean isCached(byte[] key) {
     var table = open;
-    return table != null && info.covers(key) && table.isCached(key);
+    return table != null && info.covers(key) && table.blockIfCached(key) != null;
   }
 
   /// Reads all of the file again, from its footer to its last block.

@@ -47,14 +47,19 @@ class SliceTest {
       assertThatThrownBy(() -> writeAll(table(), failing(why), table())).isSameAs(why);
       assertThat(files.list(DIRECTORY)).isEmpty();
     }
+    assertThat(numbers).as("tables begun").hasValue(2);
   }
 
   @Test
   void aFullDiskDoesNotHideAFailedSync() {
     var full = new NoSpaceException("full");
     var broken = new IOException("sync");
-    assertThatThrownBy(() -> writeAll(failing(full), failing(broken), failing(full)))
-        .isSameAs(broken);
+    var overtaken =
+        new Slice(() -> {
+          busyPool.forEach(Runnable::run);
+          throw full;
+        });
+    assertThatThrownBy(() -> writeAll(overtaken, failing(broken))).isSameAs(broken);
   }
 
   private List<TableInfo> writeAll(Slice... slices) throws IOException {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringhold.storage.entry.Keys;
 import io.ringhold.storage.io.MemoryFileSystem;
+import io.ringhold.storage.sstable.PagedFilter.Answer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -41,9 +42,13 @@ class FuseFilterTest {
       var parts = new Part(path, file, new TableId(1, 2));
       var filter = new PagedFilter(parts, 0, written, written.length, new BlockCache(1 << 20));
       int found = 0;
+      int differ = 0;
       for (long hash : hashes) {
-        found += filter.mayContain(hash) ? 1 : 0;
+        boolean maybe = filter.mayContain(hash);
+        found += maybe ? 1 : 0;
+        differ += filter.askCache(hash) == (maybe ? Answer.MAYBE : Answer.NO) ? 0 : 1;
       }
+      assertThat(differ).isZero();
       return found;
     }
   }

@@ -68,6 +68,15 @@ class PagedTableTest {
   }
 
   @Test
+  void aKeyInACachedBlockNeedsNoFilter() throws IOException {
+    var keys = numbered(3);
+    var table = write(keys, new BlockCache(100_000));
+    assertThat(firstTwo(table, Span.all())).hasSize(2);
+    assertThat(bytesToGet(table, keys.getFirst())).isZero();
+    assertThat(bytesToGet(table, keys.getLast())).isPositive();
+  }
+
+  @Test
   void pagesLeaveTheCacheWithTheirTable() throws IOException {
     var cache = new BlockCache(100_000);
     var keys = numbered(200);

@@ -85,6 +85,9 @@ public final class CommandLane implements AutoCloseable {
   /// No entry begins before this.
   private volatile long pausedUntilNanos = System.nanoTime();
 
+  /// The newest one. Until it is answered the lane does not pause, or its lease could end.
+  private @Nullable Waiting renewal;
+
   /// @param log makes one entry of the commands, and gives it to a [Proposer]
   /// @param slowdown the nanoseconds from an entry of so many bytes to the next, see [Slowdown]
   public CommandLane(
@@ -136,6 +139,9 @@ public final class CommandLane implements AutoCloseable {
             "shard %d has more writes waiting than it can commit before the deadline of this one; not applied, try again later");
       }
       queue.add(waiting);
+      if (waiting.command() instanceof Command.Renew) {
+        renewal = waiting;
+      }
       queuedBytes += waiting.bytes();
       arrivedAtNanos = waiting.sinceNanos();
       if (!isBusy && (queue.size() == 1 || queue.size() >= expected)) {
@@ -207,7 +213,7 @@ public final class CommandLane implements AutoCloseable {
       return Long.MAX_VALUE;
     }
     long now = System.nanoTime();
-    if (pausedUntilNanos - now > 0) {
+    if (pausedUntilNanos - now > 0 && (renewal == null || renewal.outcome().isDone())) {
       return Math.min(LOOK_NANOS, pausedUntilNanos - now);
     }
     if (queue.size() >= expected) {

@@ -7,11 +7,11 @@ import java.time.Duration;
 public final class Slowdown {
   private static final double FROM_PRESSURE = 0.5;
 
-  /// Half way from there to refusal. The rate falls from no limit to nothing without a step, so it
+  /// Half way from there to refusal. The rate falls without a step, so it
   /// settles where compactions keep up, on fast disks and on slow ones.
   private static final double HALF_WAY_BYTES_PER_SECOND = 16 << 20;
 
-  /// Renewals of leases wait, too.
+  /// Far below the timeouts of clients. Where that is not slow enough, writes are refused.
   private static final long NANOS_MAX = Duration.ofMillis(100).toNanos();
 
   private Slowdown() {}

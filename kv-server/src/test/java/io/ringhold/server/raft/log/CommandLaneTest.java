@@ -221,21 +221,19 @@ class CommandLaneTest {
   }
 
   @Test
-  void aLaneThatPausesProposesNothingButKeepsDeadlinesAndCloses() throws Exception {
+  void aLaneThatPausesKeepsDeadlinesAndGoesOnOnlyForARenewal() throws Exception {
     Caller<Outcome> large = submit(1, PAUSING_BYTES);
     Proposed entry = log.next();
-    Caller<Outcome> waiting = submitAll(2, 1, 0).getFirst();
+    submitAll(2, 1, 0);
     entry.apply();
     assertThat(large.get()).isEqualTo(applied(1));
-    var renewal = new Command.Renew(Bytes.utf8("lease"), 1);
-    assertRefused(
-        lane.submit(renewal, Deadline.in(Duration.ofMillis(20))).get(), Refusal.Reason.DEADLINE);
-    assertRefused(
-        lane.submit(command(3, 0), Deadline.in(Duration.ofMillis(20))).get(),
-        Refusal.Reason.OVERLOADED);
-    lane.close();
-    assertRefused(waiting.get(), Refusal.Reason.NOT_READY);
+    var soon = Duration.ofMillis(20);
+    assertRefused(lane.submit(new Command.DigestMark(), Deadline.in(soon)).get(), Refusal.Reason.DEADLINE);
+    assertRefused(lane.submit(command(3, 0), Deadline.in(soon)).get(), Refusal.Reason.OVERLOADED);
     assertThat(log.proposed).isEmpty();
+    var renewal = new Command.Renew(Bytes.utf8("lease"), 1);
+    var _ = lane.submit(renewal, Deadline.in(Caller.TIMEOUT));
+    assertThat(log.next().entry().commands()).containsExactly(command(2, 0), renewal);
   }
 
   private List<Proposed> fillTheLane() throws InterruptedException {
