@@ -7,8 +7,8 @@ import java.time.Duration;
 public final class Slowdown {
   private static final double FROM_PRESSURE = 0.5;
 
-  /// Half way from there to refusal. The rate falls without a step, so it
-  /// settles where compactions keep up, on fast disks and on slow ones.
+  /// Half way from there to refusal. The rate falls without a step, so it settles where compactions
+  /// keep up, on fast disks and on slow ones.
   private static final double HALF_WAY_BYTES_PER_SECOND = 16 << 20;
 
   /// Far below the timeouts of clients. Where that is not slow enough, writes are refused.

@@ -112,7 +112,11 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader {
     this.freshness = new Freshness(seat, applied, confirmation, common.peers());
     this.proposer = new RatisProposer(shard(), seat.node(), refusedWrites);
     this.handover = new LeaseHandover(machine, common.proposers().apply(proposer), Time.SYSTEM);
-    this.lane = new CommandLane(shard(), commands -> handover.propose(commands, clock::stamp), bytes -> Slowdown.nanos(store.pressure(), bytes));
+    this.lane =
+        new CommandLane(
+            shard(),
+            commands -> handover.propose(commands, clock::stamp),
+            bytes -> Slowdown.nanos(store.pressure(), bytes));
   }
 
   public int shard() {

@@ -38,7 +38,10 @@ class CommandLaneTest {
 
   private final HeldLog log = new HeldLog();
   private final CommandLane lane =
-      new CommandLane(7, commands -> log.propose(new LogEntry(NOW.toEpochMilli(), commands, true)), bytes -> bytes > PAUSING_BYTES ? TimeUnit.HOURS.toNanos(1) : 0);
+      new CommandLane(
+          7,
+          commands -> log.propose(new LogEntry(NOW.toEpochMilli(), commands, true)),
+          bytes -> bytes > PAUSING_BYTES ? TimeUnit.HOURS.toNanos(1) : 0);
 
   /// A log that answers an entry when it is told to.
   private static final class HeldLog implements CommandLane.Proposer {
@@ -228,7 +231,8 @@ class CommandLaneTest {
     entry.apply();
     assertThat(large.get()).isEqualTo(applied(1));
     var soon = Duration.ofMillis(20);
-    assertRefused(lane.submit(new Command.DigestMark(), Deadline.in(soon)).get(), Refusal.Reason.DEADLINE);
+    assertRefused(
+        lane.submit(new Command.DigestMark(), Deadline.in(soon)).get(), Refusal.Reason.DEADLINE);
     assertRefused(lane.submit(command(3, 0), Deadline.in(soon)).get(), Refusal.Reason.OVERLOADED);
     assertThat(log.proposed).isEmpty();
     var renewal = new Command.Renew(Bytes.utf8("lease"), 1);
