@@ -7,6 +7,7 @@ import io.ringhold.bytes.Bytes;
 import io.ringhold.storage.io.MemoryFileSystem;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Random;
@@ -196,9 +197,8 @@ class MergeTest {
 
   private static void assertAllThere(Shard shard, int flushes) {
     assertThat(requireNonNull(shard.get(HOT)).value()).isEqualTo(key(flushes - 1));
-    for (int i = 0; i < flushes * APPENDED; i++) {
-      assertThat(shard.get(appended(i))).as("key %d", i).isNotNull();
-    }
+    assertThat(IntStream.range(0, flushes * APPENDED).filter(i -> shard.get(appended(i)) == null))
+        .isEmpty();
   }
 
   private static Bytes appended(int number) {
@@ -207,6 +207,6 @@ class MergeTest {
 
   /// In scattered order, so that every flushed table overlaps with the others.
   private static Bytes key(int number) {
-    return Bytes.utf8("%08x".formatted(number * 0x9e3779b1));
+    return Bytes.utf8(HexFormat.of().toHexDigits(number * 0x9e3779b1));
   }
 }

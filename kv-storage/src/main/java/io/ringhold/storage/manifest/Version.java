@@ -83,16 +83,14 @@ public final class Version {
   public boolean get(byte[] key, Entry found) throws IOException {
     long hash = Keys.hash(key, 0, key.length);
     for (var table : levels[0]) {
-      if (table.info().covers(key) && table.get(key, hash, found)) {
+      if (table.get(key, hash, found)) {
         return true;
       }
     }
     for (int level = 1; level < LEVELS; level++) {
       var tables = levels[level];
       int at = firstNotEndingBefore(tables, key);
-      if (at < tables.length
-          && Arrays.compareUnsigned(tables[at].info().firstKey(), key) <= 0
-          && tables[at].get(key, hash, found)) {
+      if (at < tables.length && tables[at].get(key, hash, found)) {
         return true;
       }
     }

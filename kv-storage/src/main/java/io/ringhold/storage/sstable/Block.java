@@ -41,7 +41,7 @@ final class Block {
   ///   of a block
   Block(byte[] bytes, int end) {
     this.bytes = bytes;
-    count = LittleEndian.getShort(bytes, 0);
+    count = count(bytes);
     prefixLength = LittleEndian.getShort(bytes, 2);
     int flags = bytes[4];
     wide = (flags & WIDE) != 0;
@@ -52,12 +52,25 @@ final class Block {
     new BlockCheck(this, bytes, end).run(rows);
   }
 
+  static int count(byte[] bytes) {
+    return LittleEndian.getShort(bytes, 0);
+  }
+
   int count() {
     return count;
   }
 
   int bytes() {
     return bytes.length;
+  }
+
+  /// Whether it has a key, and then `found` is at it.
+  boolean get(byte[] key, long hash, Entry found) {
+    int index = find(key, hash);
+    if (index >= 0) {
+      read(index, key, found);
+    }
+    return index >= 0;
   }
 
   /// The entry with a key, or -1.

@@ -17,8 +17,8 @@ public final class BlockCache {
   private static final int USES_TO_STAY = 2;
 
   private final long bytesMax;
-  private final Queue<Cached<?>> small = new ArrayDeque<>();
-  private final Queue<Cached<?>> large = new ArrayDeque<>();
+  private final Queue<Cached> small = new ArrayDeque<>();
+  private final Queue<Cached> large = new ArrayDeque<>();
   private final SequencedSet<Long> ghosts = new LinkedHashSet<>();
   private final LongAdder hits = new LongAdder();
   private final LongAdder misses = new LongAdder();
@@ -52,11 +52,11 @@ public final class BlockCache {
   }
 
   /// A block that would push out a quarter of the others is not worth them.
-  boolean wants(Cached<?> cached) {
+  boolean wants(Cached cached) {
     return cached.bytes() <= bytesMax / 4;
   }
 
-  synchronized void add(Cached<?> cached) {
+  synchronized void add(Cached cached) {
     if (ghosts.remove(cached.identity())) {
       addUsed(cached);
     } else {
@@ -72,7 +72,7 @@ public final class BlockCache {
   }
 
   /// Adds one that is known to be asked for.
-  synchronized void addUsed(Cached<?> cached) {
+  synchronized void addUsed(Cached cached) {
     large.add(cached);
     largeBytes += cached.bytes();
     shrink();
@@ -89,7 +89,7 @@ public final class BlockCache {
     }
   }
 
-  private static long sweep(Queue<Cached<?>> queue) {
+  private static long sweep(Queue<Cached> queue) {
     queue.removeIf(cached -> !cached.isThere());
     return queue.stream().mapToLong(Cached::bytes).sum();
   }
@@ -110,8 +110,8 @@ public final class BlockCache {
     if (!oldest.isThere()) {
       return;
     }
-    if (oldest.uses >= USES_TO_STAY) {
-      oldest.uses = 0;
+    if (oldest.uses() >= USES_TO_STAY) {
+      oldest.uses(0);
       large.add(oldest);
       largeBytes += oldest.bytes();
     } else {
@@ -125,8 +125,8 @@ public final class BlockCache {
 
   private void shrinkLarge() {
     var oldest = large.remove();
-    if (oldest.isThere() && oldest.uses > 0) {
-      oldest.uses--;
+    if (oldest.isThere() && oldest.uses() > 0) {
+      oldest.uses(oldest.uses() - 1);
       large.add(oldest);
     } else {
       largeBytes -= oldest.bytes();

@@ -5,13 +5,12 @@ import io.ringhold.storage.entry.Keys;
 import io.ringhold.storage.io.LittleEndian;
 import java.io.IOException;
 import java.util.Arrays;
-import org.jspecify.annotations.Nullable;
 
 /// The index of a table, read through the cache a page at a time. Only the first key of each page
 /// stays in memory.
 ///
 /// In the file the index is one [Block], so a page is two pieces of it: heads and rows.
-final class BlockIndex {
+final class BlockIndex extends CacheSlots<IndexPage> {
   private static final int PLACE_BYTES = Long.BYTES + Integer.BYTES;
 
   private final TableId table;
@@ -21,12 +20,12 @@ final class BlockIndex {
   private final SortedKeys pageKeys;
   private final Pages heads;
   private final Pages rows;
-  private final CacheSlots<IndexPage> cached;
 
   /// Of the checked bytes before `end`. It keeps none of them.
   ///
   /// @throws IllegalArgumentException or [IndexOutOfBoundsException] when they are no index
   BlockIndex(Part parts, Footer footer, byte[] bytes, int end, BlockCache cache) {
+    super(cache, parts.id(), footer.indexAt(), Math.ceilDiv(Block.count(bytes), IndexPage.BLOCKS));
     var whole = new Block(bytes, end);
     checkPlaces(whole, footer.dataBytes());
     this.cache = cache;
@@ -39,7 +38,6 @@ final class BlockIndex {
     int headsEnd = whole.headAt(blocks);
     heads = new Pages(parts, at, bytes, pages, i -> whole.headAt(i * IndexPage.BLOCKS), headsEnd);
     rows = new Pages(parts, at, bytes, pages, i -> whole.row(i * IndexPage.BLOCKS), end);
-    cached = new CacheSlots<>(cache, table, at, pages);
   }
 
   /// The blocks lie side by side, from the beginning of the file to the end of the data.
@@ -78,16 +76,17 @@ final class BlockIndex {
   }
 
   IndexPage page(int number, Reading reading) throws IOException {
-    var page = cached.get(number, reading);
+    var page = get(number, reading);
     if (page == null) {
       page = decode(number, heads.read(number), rows.read(number));
-      cached.put(number, page, page.bytes(), reading);
+      put(number, page, reading);
     }
     return page;
   }
 
-  @Nullable IndexPage pageIfCached(int number) {
-    return cached.peek(number);
+  @Override
+  int bytesOf(IndexPage page) {
+    return page.bytes();
   }
 
   /// Checks nothing: these bytes were checked as a part of the whole index.
@@ -110,17 +109,17 @@ final class BlockIndex {
     }
     offsets[count] = offsets[count - 1] + LittleEndian.getInt(rowBytes, row - Integer.BYTES);
     var firstKeys = new SortedKeys(prefix, Arrays.copyOf(suffixes, starts[count]), starts);
-    return new IndexPage(
-        number, firstKeys, offsets, new CacheSlots<>(cache, table, offsets[0], count));
+    return new IndexPage(number, firstKeys, offsets, cache, table);
   }
 
   /// Takes its pages and their blocks out of the cache, see [CacheSlots#clear].
+  @Override
   long clear() {
     long bytes = 0;
     for (int number = 0; number < pages(); number++) {
-      var page = cached.peek(number);
-      bytes += page == null ? 0 : page.cached().clear();
+      var page = peek(number);
+      bytes += page == null ? 0 : page.clear();
     }
-    return bytes + cached.clear();
+    return bytes + super.clear();
   }
 }

@@ -1,47 +1,59 @@
 package io.ringhold.storage.sstable;
 
-import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import org.jspecify.annotations.Nullable;
 
 /// Those of some neighbouring blocks or pages that are in the cache, by their number: finding one
 /// is reading one place of an array.
-final class CacheSlots<T> {
+///
+/// Each object on the way of a get costs it a miss in the processor's cache. So owners extend this,
+/// and the slots hold the values themselves.
+abstract class CacheSlots<T> {
+  private static final VarHandle SLOT = MethodHandles.arrayElementVarHandle(Object[].class);
+  private static final int USES_MAX = 3;
+
+  /// What a value costs beside its bytes.
+  private static final int OVERHEAD_BYTES = 120;
+
   private final BlockCache cache;
   private final long identity;
-  private final AtomicReferenceArray<@Nullable Cached<T>> slots;
+  private final @Nullable Object[] slots;
+
+  /// Counts the readers of each, up to [#USES_MAX], roughly.
+  private final byte[] uses;
 
   /// A block or page in the cache. It is replaced in its slot by null when it leaves.
-  static final class Cached<T> {
-    private static final int USES_MAX = 3;
-
-    /// What it costs beside its bytes.
-    private static final int OVERHEAD_BYTES = 120;
-
-    private final CacheSlots<T> home;
+  static final class Cached {
+    private final CacheSlots<?> home;
     private final int number;
-    private final T value;
-    private final int bytes;
+    private final long bytes;
 
-    /// Counts readers, up to [#USES_MAX], roughly.
-    byte uses;
-
-    Cached(CacheSlots<T> home, int number, T value, int bytes) {
+    Cached(CacheSlots<?> home, int number, long bytes) {
       this.home = home;
       this.number = number;
-      this.value = value;
       this.bytes = bytes;
     }
 
     long bytes() {
-      return (long) bytes + OVERHEAD_BYTES;
+      return bytes;
+    }
+
+    int uses() {
+      return home.uses[number];
+    }
+
+    void uses(int count) {
+      home.uses[number] = (byte) count;
     }
 
     boolean isThere() {
-      return home.slots.get(number) == this;
+      return home.peek(number) != null;
     }
 
     void leave() {
-      home.slots.compareAndSet(number, this, null);
+      uses(0);
+      SLOT.setRelease(home.slots, number, (Object) null);
     }
 
     long identity() {
@@ -53,19 +65,26 @@ final class CacheSlots<T> {
   CacheSlots(BlockCache cache, TableId table, long at, int count) {
     this.cache = cache;
     identity = (table.high() ^ table.low()) + at;
-    slots = new AtomicReferenceArray<>(count);
+    slots = new Object[count];
+    uses = new byte[count];
   }
 
-  @Nullable T get(int number, Reading reading) {
-    var found = slots.get(number);
-    if (found == null) {
-      return null;
+  abstract int bytesOf(T value);
+
+  @SuppressWarnings("unchecked") // only put fills the slots
+  final @Nullable T get(int number, Reading reading) {
+    Object found = SLOT.getAcquire(slots, number);
+    if (found != null && reading == Reading.ASKED) {
+      used(number);
     }
+    return (T) found;
+  }
+
+  final void used(int number) {
     // Read before written: the line is shared by all readers.
-    if (found.uses < Cached.USES_MAX && reading == Reading.ASKED) {
-      found.uses++;
+    if (uses[number] < USES_MAX) {
+      uses[number]++;
     }
-    return found.value;
   }
 
   /// Without being counted as a reader.
@@ -73,11 +92,11 @@ final class CacheSlots<T> {
     return get(number, Reading.ONCE);
   }
 
-  void put(int number, T value, int bytes, Reading reading) {
-    var cached = new Cached<>(this, number, value, bytes);
+  void put(int number, T value, Reading reading) {
+    var cached = new Cached(this, number, (long) bytesOf(value) + OVERHEAD_BYTES);
     if (reading != Reading.ONCE
         && cache.wants(cached)
-        && slots.compareAndSet(number, null, cached)) {
+        && SLOT.compareAndSet(slots, number, (Object) null, value)) {
       if (reading == Reading.AHEAD) {
         cache.addUsed(cached);
       } else {
@@ -91,9 +110,10 @@ final class CacheSlots<T> {
   /// @return the bytes for [BlockCache#dropped]
   long clear() {
     long bytes = 0;
-    for (int number = 0; number < slots.length(); number++) {
-      var cached = slots.getAndSet(number, null);
-      bytes += cached == null ? 0 : cached.bytes();
+    for (int number = 0; number < slots.length; number++) {
+      var value = peek(number);
+      bytes += value == null ? 0 : (long) bytesOf(value) + OVERHEAD_BYTES;
+      SLOT.setRelease(slots, number, (Object) null);
     }
     return bytes;
   }

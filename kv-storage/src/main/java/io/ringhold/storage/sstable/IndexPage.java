@@ -2,7 +2,7 @@ package io.ringhold.storage.sstable;
 
 /// The first keys and the places of neighbouring blocks, and those of them that are in the cache.
 /// When a page leaves the cache, nobody finds its blocks any more, and they follow it.
-final class IndexPage {
+final class IndexPage extends CacheSlots<Block> {
   static final int BLOCKS = 64;
 
   /// The headers of its objects and arrays.
@@ -11,14 +11,13 @@ final class IndexPage {
   private final int number;
   private final SortedKeys firstKeys;
   private final long[] offsets;
-  private final CacheSlots<Block> cached;
 
   /// @param offsets where each block begins in the file, and where the last one ends
-  IndexPage(int number, SortedKeys firstKeys, long[] offsets, CacheSlots<Block> cached) {
+  IndexPage(int number, SortedKeys firstKeys, long[] offsets, BlockCache cache, TableId table) {
+    super(cache, table, offsets[0], firstKeys.count());
     this.number = number;
     this.firstKeys = firstKeys;
     this.offsets = offsets;
-    this.cached = cached;
   }
 
   int number() {
@@ -30,7 +29,7 @@ final class IndexPage {
   }
 
   int bytes() {
-    return OVERHEAD_BYTES + firstKeys.bytes() + count() * (Long.BYTES + Integer.BYTES);
+    return OVERHEAD_BYTES + firstKeys.bytes() + count() * (Long.BYTES + Integer.BYTES + 1);
   }
 
   /// Which of its blocks has a key, or would have it.
@@ -51,7 +50,8 @@ final class IndexPage {
     return (int) (offsets[slot + 1] - offsets[slot]);
   }
 
-  CacheSlots<Block> cached() {
-    return cached;
+  @Override
+  int bytesOf(Block block) {
+    return block.bytes();
   }
 }

@@ -1,5 +1,6 @@
 package io.ringhold.storage.sstable;
 
+import io.ringhold.storage.entry.Entry;
 import io.ringhold.storage.io.ByteReader;
 import io.ringhold.storage.io.CorruptFileException;
 import io.ringhold.storage.io.FileSystem;
@@ -108,27 +109,46 @@ final class OpenTable implements Closeable {
     return new OpenTable(file, parts, info, filter, index, cache);
   }
 
-  boolean mayContain(byte[] key, long hash) throws IOException {
-    if (filter == null) {
-      return true;
+  PagedFilter.Answer askCache(long hash) {
+    return filter == null ? PagedFilter.Answer.MAYBE : filter.askCache(hash);
+  }
+
+  /// See [Table#get].
+  ///
+  /// @param answer of [#askCache]
+  boolean get(byte[] key, long hash, PagedFilter.Answer answer, Entry found) throws IOException {
+    int number = index.pageOf(key);
+    if (filter != null && answer == PagedFilter.Answer.NOT_CACHED) {
+      // A hot key would else need three pages of the filter beside its block.
+      if (getIfCached(number, key, hash, found)) {
+        return true;
+      }
+      if (!filter.mayContain(hash)) {
+        return false;
+      }
     }
-    var answer = filter.askCache(hash);
-    if (answer != PagedFilter.Answer.NOT_CACHED) {
-      return answer == PagedFilter.Answer.MAYBE;
+    var page = index.page(number, Reading.ASKED);
+    return block(page, page.slotOf(key), Reading.ASKED).get(key, hash, found);
+  }
+
+  private boolean getIfCached(int number, byte[] key, long hash, Entry found) {
+    var page = index.peek(number);
+    if (page == null) {
+      return false;
     }
-    // A hot key would else need three pages of the filter beside its block.
-    var block = blockIfCached(key);
-    return (block != null && block.find(key, hash) >= 0) || filter.mayContain(hash);
+    int slot = page.slotOf(key);
+    var block = page.peek(slot);
+    if (block == null || !block.get(key, hash, found)) {
+      return false;
+    }
+    index.used(number);
+    page.used(slot);
+    cache.hit();
+    return true;
   }
 
   BlockIndex index() {
     return index;
-  }
-
-  /// The block in which a key is or would be.
-  Block blockOf(byte[] key) throws IOException {
-    var page = index.page(index.pageOf(key), Reading.ASKED);
-    return block(page, page.slotOf(key), Reading.ASKED);
   }
 
   Block block(int number, Reading reading) throws IOException {
@@ -137,7 +157,7 @@ final class OpenTable implements Closeable {
   }
 
   Block block(IndexPage page, int slot, Reading reading) throws IOException {
-    var block = page.cached().get(slot, reading);
+    var block = page.get(slot, reading);
     if (block == null) {
       return load(page, slot, reading);
     }
@@ -147,9 +167,9 @@ final class OpenTable implements Closeable {
     return block;
   }
 
-  @Nullable Block blockIfCached(byte[] key) {
-    var page = index.pageIfCached(index.pageOf(key));
-    return page == null ? null : page.cached().peek(page.slotOf(key));
+  boolean isCached(byte[] key) {
+    var page = index.peek(index.pageOf(key));
+    return page != null && page.peek(page.slotOf(key)) != null;
   }
 
   private Block load(IndexPage page, int slot, Reading reading) throws IOException {
@@ -160,7 +180,7 @@ final class OpenTable implements Closeable {
     if (!isAt(page, slot, block.key(0)) || !isAt(page, slot, block.key(block.count() - 1))) {
       throw new CorruptFileException(parts.path(), page.offset(slot), "keys of another block");
     }
-    page.cached().put(slot, block, block.bytes(), reading);
+    page.put(slot, block, reading);
     return block;
   }
 

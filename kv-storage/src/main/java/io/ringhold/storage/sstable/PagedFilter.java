@@ -3,7 +3,7 @@ package io.ringhold.storage.sstable;
 import java.io.IOException;
 
 /// The [FuseFilter] of a table, read through the cache a page at a time.
-final class PagedFilter {
+final class PagedFilter extends CacheSlots<byte[]> {
   private static final int PAGE_BITS = 12;
   private static final int PAGE_BYTES = 1 << PAGE_BITS;
 
@@ -15,16 +15,18 @@ final class PagedFilter {
 
   private final FuseFilter.Shape shape;
   private final Pages pages;
-  private final CacheSlots<byte[]> cached;
 
   /// Of the part at `at`, whose checked bytes are those before `end`. It keeps none of them.
   PagedFilter(Part parts, long at, byte[] bytes, int end, BlockCache cache) {
+    super(cache, parts.id(), at, count(end));
     shape = FuseFilter.Shape.read(bytes, end);
-    int count = Math.ceilDiv(end - FuseFilter.HEADER_BYTES, PAGE_BYTES);
     pages =
         new Pages(
-            parts, at, bytes, count, page -> FuseFilter.HEADER_BYTES + page * PAGE_BYTES, end);
-    cached = new CacheSlots<>(cache, parts.id(), at, count);
+            parts, at, bytes, count(end), page -> FuseFilter.HEADER_BYTES + page * PAGE_BYTES, end);
+  }
+
+  private static int count(int end) {
+    return Math.ceilDiv(end - FuseFilter.HEADER_BYTES, PAGE_BYTES);
   }
 
   /// @param hash of a key, any 64 bits that are well mixed
@@ -52,22 +54,22 @@ final class PagedFilter {
 
   /// The fingerprint at a place, or -1.
   private int cachedAt(int place) {
-    byte[] page = cached.get(place >>> PAGE_BITS, Reading.ASKED);
+    byte[] page = get(place >>> PAGE_BITS, Reading.ASKED);
     return page == null ? -1 : page[place & (PAGE_BYTES - 1)] & 0xff;
   }
 
   private byte at(int place) throws IOException {
     int number = place >>> PAGE_BITS;
-    byte[] page = cached.peek(number);
+    byte[] page = peek(number);
     if (page == null) {
       page = pages.read(number);
-      cached.put(number, page, page.length, Reading.ASKED);
+      put(number, page, Reading.ASKED);
     }
     return page[place & (PAGE_BYTES - 1)];
   }
 
-  /// See [CacheSlots#clear].
-  long clear() {
-    return cached.clear();
+  @Override
+  int bytesOf(byte[] page) {
+    return page.length;
   }
 }

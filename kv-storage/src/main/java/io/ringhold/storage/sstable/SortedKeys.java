@@ -7,12 +7,20 @@ import java.util.Arrays;
 /// Ascending keys, searched by the eight bytes behind what all of them share. So keys with long
 /// prefixes are told apart by numbers that lie side by side, and a search touches few cache lines.
 final class SortedKeys {
+  /// Heads in a cache line.
+  private static final int LINE = 8;
+
+  private static final int FEW = 8 * LINE;
+
   private final int prefixLength;
   private final byte[] suffixes;
   private final int[] starts;
 
   /// The prefix, and what all suffixes begin with.
   private final byte[] shared;
+
+  /// Often 0, and then a search need not fetch the array.
+  private final int sharedLength;
 
   private final long[] heads;
 
@@ -28,6 +36,7 @@ final class SortedKeys {
     int common = differ < 0 ? starts[1] : differ;
     shared = Arrays.copyOf(prefix, prefixLength + common);
     System.arraycopy(suffixes, 0, shared, prefixLength, common);
+    sharedLength = shared.length;
     heads = new long[count];
     for (int i = 0; i < count; i++) {
       heads[i] = Keys.head(suffixes, starts[i] + common, starts[i + 1]);
@@ -63,14 +72,29 @@ final class SortedKeys {
 
   /// The last one that is not behind `key`; the first one when all are.
   int floor(byte[] key) {
-    int length = shared.length;
-    int byShared = Arrays.compareUnsigned(shared, 0, length, key, 0, Math.min(length, key.length));
+    int length = sharedLength;
+    int byShared =
+        length == 0
+            ? 0
+            : Arrays.compareUnsigned(shared, 0, length, key, 0, Math.min(length, key.length));
     if (byShared != 0) {
       return byShared < 0 ? heads.length - 1 : 0;
     }
     long head = Keys.head(key, length, key.length);
     int low = 1;
     int high = heads.length;
+    if (high <= FEW) {
+      // The processor fetches these lines side by side, and those of a binary search one by one.
+      int before = 0;
+      int notBehind = 0;
+      for (int i = LINE; i < heads.length; i += LINE) {
+        int order = Long.compareUnsigned(heads[i], head);
+        before += order >>> 31;
+        notBehind += (order - 1) >>> 31;
+      }
+      low = before * LINE + 1;
+      high = Math.min(high, (notBehind + 1) * LINE);
+    }
     while (low < high) {
       int middle = (low + high) >>> 1;
       int order = Long.compareUnsigned(heads[middle], head);

@@ -54,18 +54,14 @@ public final class Table {
   /// @return whether it is there, and then `found` is at it
   /// @throws TableGoneException when the caller did not hold the table and it has been deleted
   public boolean get(byte[] key, long hash, Entry found) throws IOException {
+    var table = open;
+    // First, because it is quicker than comparing keys and mostly says no.
+    var answer = table == null ? PagedFilter.Answer.NOT_CACHED : table.askCache(hash);
+    if (answer == PagedFilter.Answer.NO || !info.covers(key)) {
+      return false;
+    }
     try {
-      var table = opened();
-      if (!table.mayContain(key, hash)) {
-        return false;
-      }
-      var block = table.blockOf(key);
-      int index = block.find(key, hash);
-      if (index < 0) {
-        return false;
-      }
-      block.read(index, key, found);
-      return true;
+      return opened().get(key, hash, answer, found);
     } catch (IOException e) {
       throw gone ? new TableGoneException(path) : e;
     }
@@ -84,7 +80,7 @@ public final class Table {
   /// Whether the block where the key is or would be is in the cache.
   boolean isCached(byte[] key) {
     var table = open;
-    return table != null && info.covers(key) && table.blockIfCached(key) != null;
+    return table != null && info.covers(key) && table.isCached(key);
   }
 
   /// Reads all of the file again, from its footer to its last block.
