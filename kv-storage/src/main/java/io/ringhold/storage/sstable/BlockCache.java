@@ -1,15 +1,17 @@
 package io.ringhold.storage.sstable;
 
-import io.ringhold.storage.sstable.CachedBlocks.Cached;
+import io.ringhold.storage.sstable.CacheSlots.Cached;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.Queue;
 import java.util.SequencedSet;
 import java.util.concurrent.atomic.LongAdder;
 
-/// Checked blocks of all shards, bounded in bytes, by S3-FIFO (Yang and others 2023): new blocks
-/// pass through a small queue, and only those that are asked for again, there or soon after they
-/// have left, get into the large one. So a scan of everything pushes out nothing that is used.
+/// Checked blocks of all shards, and pages of their indexes and filters, bounded in bytes, by
+/// S3-FIFO (Yang and others 2023): new ones pass through a small queue, and only those that are
+/// asked for again, there or soon after they have left, get into the large one. So a scan of
+/// everything pushes out nothing that is used. Pages need no priority: each is asked for as often
+/// as many blocks together.
 public final class BlockCache {
   private static final int SMALL_SHARE = 10;
   private static final int USES_TO_STAY = 2;
@@ -32,16 +34,13 @@ public final class BlockCache {
     return smallBytes + largeBytes;
   }
 
+  /// Of data blocks, as the misses are.
   public long hits() {
     return hits.sum();
   }
 
   public long misses() {
     return misses.sum();
-  }
-
-  CachedBlocks blocksOf(TableId table, int blocks) {
-    return new CachedBlocks(this, table, blocks);
   }
 
   void hit() {
@@ -111,8 +110,8 @@ public final class BlockCache {
     if (!oldest.isThere()) {
       return;
     }
-    if (oldest.uses >= USES_TO_STAY) {
-      oldest.uses = 0;
+    if (oldest.uses() >= USES_TO_STAY) {
+      oldest.uses(0);
       large.add(oldest);
       largeBytes += oldest.bytes();
     } else {
@@ -126,8 +125,8 @@ public final class BlockCache {
 
   private void shrinkLarge() {
     var oldest = large.remove();
-    if (oldest.isThere() && oldest.uses > 0) {
-      oldest.uses--;
+    if (oldest.isThere() && oldest.uses() > 0) {
+      oldest.uses(oldest.uses() - 1);
       large.add(oldest);
     } else {
       largeBytes -= oldest.bytes();

@@ -54,33 +54,27 @@ public final class Table {
   /// @return whether it is there, and then `found` is at it
   /// @throws TableGoneException when the caller did not hold the table and it has been deleted
   public boolean get(byte[] key, long hash, Entry found) throws IOException {
+    var table = open;
+    // First, because it is quicker than comparing keys and mostly says no.
+    var answer = table == null ? PagedFilter.Answer.NOT_CACHED : table.askCache(hash);
+    if (answer == PagedFilter.Answer.NO || !info.covers(key)) {
+      return false;
+    }
     try {
-      var table = opened();
-      if (!table.mayContain(hash)) {
-        return false;
-      }
-      var block = table.block(table.blockOf(key));
-      int index = block.find(key, hash);
-      if (index < 0) {
-        return false;
-      }
-      block.read(index, key, found);
-      return true;
+      return opened().get(key, hash, answer, found);
     } catch (IOException e) {
       throw gone ? new TableGoneException(path) : e;
     }
   }
 
   public EntryCursor cursor(Span span) throws IOException {
-    var table = opened();
-    return new TableCursor(table, table::block, span);
+    return new TableCursor(opened(), Reading.ASKED, span);
   }
 
   /// For a compaction: it reads everything once and must not push the readers' blocks out of the
   /// cache.
   public EntryCursor cursorPastCache(Span span) throws IOException {
-    var table = opened();
-    return new TableCursor(table, table::blockOnce, span);
+    return new TableCursor(opened(), Reading.ONCE, span);
   }
 
   /// Whether the block where the key is or would be is in the cache.
@@ -94,8 +88,11 @@ public final class Table {
   /// @throws CorruptFileException when something in it is not what was written
   public void check() throws IOException {
     try (var again = OpenTable.open(directory.files(), path, info, new BlockCache(0))) {
-      for (int block = 0; block < again.blocks(); block++) {
-        var _ = again.blockUncached(block);
+      for (int number = 0; number < again.index().pages(); number++) {
+        var page = again.index().page(number, Reading.ONCE);
+        for (int slot = 0; slot < page.count(); slot++) {
+          var _ = again.block(page, slot, Reading.ONCE);
+        }
       }
     }
   }
