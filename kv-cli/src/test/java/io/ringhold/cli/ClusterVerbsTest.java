@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringhold.api.admin.v1.HealthResponse;
 import io.ringhold.api.admin.v1.Member;
 import io.ringhold.api.admin.v1.Move;
+import io.ringhold.api.admin.v1.RebalanceResponse;
 import io.ringhold.tooling.console.ExitCode;
 import io.ringhold.tooling.json.Json;
 import java.io.IOException;
@@ -188,6 +189,27 @@ class ClusterVerbsTest {
     assertThat(kv("moves").out())
         .startsWith("1 open moves (epoch 8); 2 at once, no limit on bytes")
         .containsPattern("1 +1 +node-0 +node-1 +planned");
+  }
+
+  @Test
+  void aRebalanceSaysWhatTheLoadCallsFor() throws Json.SyntaxException {
+    server.meta.weighed = RebalanceResponse.newBuilder().setSplits(1).setNote("hot").build();
+    assertThat(kv("rebalance --dry-run").out()).startsWith("hot\nshard 1 from node-0 to node-1\n");
+    server.meta.weighed = RebalanceResponse.newBuilder().setLeaders(2).setNote("uneven").build();
+    assertThat(json("rebalance --dry-run").get("leaders")).isEqualTo(number(2));
+    assertThat(kv("rebalance").out()).contains("1 moves and 2 changes of leaders planned");
+  }
+
+  @Test
+  void hotShardsAreNamed() {
+    server.meta.health.addShardsBuilder().setShard(0).setRequestsPerSecond(12);
+    server.meta.health.addShardsBuilder().setShard(1).setRequestsPerSecond(8_400).setHot(true).setWhy("one tag");
+    assertThat(kv("shards").out())
+        .contains(" 12", " 8400 hot")
+        .doesNotContain("shard 0:")
+        .endsWith("\nshard 1: one tag\n");
+    assertThat(kv("shards --json").out())
+        .contains("\"load\":{\"requests_per_second\":8400,\"hot\":true,\"why\":\"one tag\"}");
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.ringhold.api.admin.v1.HealthResponse;
 import io.ringhold.api.admin.v1.Keyspace;
 import io.ringhold.api.admin.v1.Member;
 import io.ringhold.api.admin.v1.Move;
+import io.ringhold.api.admin.v1.RebalanceResponse;
 import io.ringhold.api.admin.v1.Role;
 import io.ringhold.api.admin.v1.User;
 import java.util.ArrayList;
@@ -38,6 +39,9 @@ final class FakeMeta {
 
   HealthResponse.Builder health =
       HealthResponse.newBuilder().setLevel(HealthResponse.Level.WHOLE).setMapConfirmed(true);
+
+  /// What a rebalance answers besides its move.
+  RebalanceResponse weighed = RebalanceResponse.getDefaultInstance();
 
   /// Whether a majority of the meta group is there.
   boolean reachable = true;

@@ -135,7 +135,7 @@ class FakeVerbs extends AdminGrpc.AdminImplBase {
           if (!request.getDryRun()) {
             epoch = meta.change(epoch, _ -> meta.plan(1, "node-0", "node-1"));
           }
-          return RebalanceResponse.newBuilder().setEpoch(epoch).addMoves(planned).build();
+          return meta.weighed.toBuilder().setEpoch(epoch).addMoves(planned).build();
         });
   }
 

@@ -102,8 +102,7 @@ final class AdminWire {
   static Move.Plan plan(RebalanceResponse wire) {
     return new Move.Plan(
         wire.getEpoch(),
-        wire.getMovesList().stream().map(AdminWire::move).toList(),
-        wire.getSplits());
+        wire.getMovesList().stream().map(AdminWire::move).toList(), wire.getSplits(), wire.getLeaders(), wire.getNote());
   }
 
   private static Move move(io.ringhold.api.admin.v1.Move wire) {
@@ -193,8 +192,7 @@ final class AdminWire {
         wire.getShard(),
         level(wire.getLevel()),
         wire.getLeader(),
-        wire.getReplicasList().stream().map(AdminWire::replica).toList(),
-        wire.getWhy());
+        wire.getReplicasList().stream().map(AdminWire::replica).toList(), wire.getWhy(), wire.getRequestsPerSecond(), wire.getHot());
   }
 
   private static ClusterHealth.Replica replica(ReplicaHealth wire) {

@@ -23,6 +23,21 @@ public final class Zones {
     return most;
   }
 
+  /// Whether a shard is spread over the zones at least as well after one replica has moved.
+  ///
+  /// @param replicas names of the nodes that hold it before
+  public static boolean staySpread(
+      Collection<String> replicas, Node from, Node to, Collection<Node> nodes) {
+    return from.zone().equals(to.zone())
+        || inZone(to.zone(), replicas, nodes) < inZone(from.zone(), replicas, nodes);
+  }
+
+  private static long inZone(String zone, Collection<String> replicas, Collection<Node> nodes) {
+    return nodes.stream()
+        .filter(node -> node.zone().equals(zone) && replicas.contains(node.name()))
+        .count();
+  }
+
   static void requireEnough(Collection<Node> nodes, int replication) {
     if (replication < 1 || nodes.size() < replication) {
       throw new IllegalArgumentException(

@@ -16,7 +16,10 @@ import picocli.CommandLine.Option;
 @Command(
     name = "rebalance",
     header = "Spreads the replicas evenly over the nodes, with as few moves as possible.",
-    description = "Starts the moves and returns. To follow them, use moves --watch.")
+    description = {
+      "Once their numbers are even, it splits a hot shard, or evens out bytes and load.",
+      "Starts the moves and returns. To follow them, use moves --watch."
+    })
 public final class RebalanceCommand implements Callable<Integer> {
   private static final class Instead {
     @Option(names = "--dry-run", description = "Only show the moves.")
@@ -64,10 +67,12 @@ public final class RebalanceCommand implements Callable<Integer> {
     Move.Plan plan =
         epoch.change(admin, on -> instead.dryRun ? admin.planRebalance(on) : admin.rebalance(on));
     if (connection.json()) {
-      console.line(MoveForm.json(plan).with("dry_run", instead.dryRun));
+      console.line(MoveForm.json(plan).with("leaders", plan.leaders()).with("note", plan.note()).with("dry_run", instead.dryRun));
       return;
     }
-    if (plan.splits() > 0) {
+    if (!plan.note().isEmpty()) {
+      console.line(plan.note());
+    } else if (plan.splits() > 0) {
       console.line(
           (instead.dryRun
                   ? "%d new shards would be made by splitting, so that every node has one to lead. Then the replicas would be spread. Do it with: %s rebalance --epoch %d"
@@ -75,18 +80,22 @@ public final class RebalanceCommand implements Callable<Integer> {
               .formatted(plan.splits(), console.command(), plan.epoch()));
       return;
     }
-    if (plan.moves().isEmpty()) {
+    if (plan.moves().isEmpty() && plan.leaders() == 0) {
       console.line(
           "nothing to move: the replicas are spread evenly (epoch %d)".formatted(plan.epoch()));
       return;
     }
     plan.moves().forEach(move -> console.line(MoveForm.way(move)));
+    String changes =
+        plan.moves().size()
+            + " moves"
+            + (plan.leaders() == 0 ? "" : " and %d changes of leaders".formatted(plan.leaders()));
     console.line(
         instead.dryRun
-            ? "%d moves would spread the replicas evenly. Start them with: %s rebalance --epoch %d"
-                .formatted(plan.moves().size(), console.command(), plan.epoch())
-            : "%d moves planned (epoch %d). See: %s moves --watch"
-                .formatted(plan.moves().size(), plan.epoch(), console.command()));
+            ? "%s would spread the %s evenly. Start them with: %s rebalance --epoch %d"
+                .formatted(changes, plan.note().isEmpty() ? "replicas" : "bytes and load more", console.command(), plan.epoch())
+            : "%s planned (epoch %d). See: %s moves --watch"
+                .formatted(changes, plan.epoch(), console.command()));
   }
 
   private void said(String what, long made) {

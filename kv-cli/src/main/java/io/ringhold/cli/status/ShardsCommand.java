@@ -2,7 +2,11 @@ package io.ringhold.cli.status;
 
 import io.ringhold.cli.display.Table;
 import io.ringhold.cli.options.Connection;
+import io.ringhold.client.Answer;
+import io.ringhold.client.ClusterHealth;
 import io.ringhold.client.ClusterMap.Shard;
+import io.ringhold.client.KvClient;
+import io.ringhold.client.NodeStatus;
 import io.ringhold.client.NodeStatus.Replica;
 import io.ringhold.tooling.console.Console;
 import io.ringhold.tooling.console.ExitCode;
@@ -15,6 +19,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -23,6 +28,7 @@ import picocli.CommandLine.Mixin;
     header = "Shows the shards and their replicas, as their nodes report them.",
     description = {
       "LAG is how many log entries the slowest replica has not applied yet.",
+      "REQ/S is an estimate for the last minute. Lines below the table say which shards are hot, and what follows.",
       "node? means that the node does not answer."
     })
 public final class ShardsCommand implements Callable<Integer> {
@@ -38,16 +44,28 @@ public final class ShardsCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     try (var client = connection.open()) {
       ClusterView view = ClusterView.ask(client);
+      Map<Integer, ClusterHealth.Shard> loads = loads(client, view);
       if (connection.json()) {
-        view.map().shards().forEach(shard -> console.line(json(shard, view)));
+        view.map().shards().forEach(shard -> console.line(json(shard, view, loads.get(shard.shard()))));
       } else {
-        print(view);
+        print(view, loads);
       }
     }
     return ExitCode.OK;
   }
 
-  private void print(ClusterView view) {
+  /// Empty unless all nodes are ready: the figures would be too low, and the command would wait for
+  /// the silent node a second time.
+  private static Map<Integer, ClusterHealth.Shard> loads(KvClient client, ClusterView view) {
+    var loads = new TreeMap<Integer, ClusterHealth.Shard>();
+    if (view.statuses().stream().filter(NodeStatus::ready).count() == view.answers().size()
+        && client.admin().health() instanceof Answer.Known<ClusterHealth>(var health)) {
+      health.shards().forEach(shard -> loads.put(shard.shard(), shard));
+    }
+    return loads;
+  }
+
+  private void print(ClusterView view, Map<Integer, ClusterHealth.Shard> loads) {
     var table =
         new Table(
             "SHARD",
@@ -60,6 +78,7 @@ public final class ShardsCommand implements Callable<Integer> {
             "LOG",
             "TABLES",
             "DATA",
+            "REQ/S",
             "PROBLEM");
     for (Shard shard : view.map().shards()) {
       Map<String, Replica> replicas = view.replicas(shard.shard());
@@ -70,9 +89,10 @@ public final class ShardsCommand implements Callable<Integer> {
               .collect(Collectors.joining(" "));
       String problems = problems(replicas);
       if (leader.isEmpty()) {
-        table.line(shard.shard(), "none", "", names, "", "", "", "", "", "", problems);
+        table.line(shard.shard(), "none", "", names, "", "", "", "", "", "", "", problems);
         continue;
       }
+      ClusterHealth.Shard load = loads.get(shard.shard());
       Replica leading = leader.get().getValue();
       table.line(
           shard.shard(),
@@ -85,9 +105,13 @@ public final class ShardsCommand implements Callable<Integer> {
           Units.bytes(leading.logBytes()),
           leading.tables(),
           Units.bytes(leading.tableBytes() + leading.memtableBytes()),
+          load == null ? "?" : load.requestsPerSecond() + (load.hot() ? " hot" : ""),
           problems);
     }
     table.printTo(console);
+    loads.values().stream()
+        .filter(ClusterHealth.Shard::hot)
+        .forEach(hot -> console.line("shard %d: %s".formatted(hot.shard(), hot.why())));
   }
 
   /// Each problem once, behind the nodes that have it.
@@ -110,7 +134,7 @@ public final class ShardsCommand implements Callable<Integer> {
     return Math.max(0, leading.committedIndex() - slowest);
   }
 
-  private static Json json(Shard shard, ClusterView view) {
+  private static Json json(Shard shard, ClusterView view, ClusterHealth.@Nullable Shard load) {
     List<Json> replicas =
         view.replicas(shard.shard()).entrySet().stream()
             .<Json>map(replica -> json(replica.getKey(), replica.getValue()))
@@ -123,7 +147,15 @@ public final class ShardsCommand implements Callable<Integer> {
                 .<Json>map(leader -> new Json.Text(leader.getKey()))
                 .orElseGet(Json.Null::new))
         .with("placed_on", Json.texts(shard.replicas()))
-        .with("replicas", new Json.Array(replicas));
+        .with("replicas", new Json.Array(replicas))
+        .with("load", load == null ? new Json.Null() : json(load));
+  }
+
+  private static Json json(ClusterHealth.Shard load) {
+    return Json.object()
+        .with("requests_per_second", load.requestsPerSecond())
+        .with("hot", load.hot())
+        .with("why", load.hot() ? load.why() : "");
   }
 
   private static Json json(String node, Replica replica) {

@@ -59,7 +59,7 @@ final class ClusterReader {
                       .setEpoch(cluster.getEpoch())
                       .setDryRun(true)
                       .build()));
-      return plan.getSplits() + plan.getMovesCount();
+      return plan.getSplits() + plan.getMovesCount() + plan.getLeaders();
     } catch (AdminRefusal _) {
       return 0;
     }

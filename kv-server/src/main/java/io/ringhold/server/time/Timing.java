@@ -100,6 +100,11 @@ public record Timing(double scale) {
     return millis(10_000);
   }
 
+  /// A replica counts its requests in periods of this length.
+  public Duration loadPeriod() {
+    return millis(60_000);
+  }
+
   public Duration quotaPeriod() {
     return millis(2_000);
   }

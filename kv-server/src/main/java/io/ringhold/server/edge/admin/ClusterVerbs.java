@@ -14,10 +14,12 @@ import io.ringhold.api.admin.v1.TransferLeaderRequest;
 import io.ringhold.api.admin.v1.TransferLeaderResponse;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Decision;
+import io.ringhold.server.cluster.Loads;
 import io.ringhold.server.cluster.Member;
 import io.ringhold.server.cluster.Move;
 import io.ringhold.server.cluster.NextStep;
 import io.ringhold.server.cluster.Verbs;
+import io.ringhold.server.cluster.Weighing;
 import io.ringhold.server.edge.calls.MetaLeader;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.membership.Groups;
@@ -111,16 +113,30 @@ public final class ClusterVerbs {
 
   static RebalanceResponse rebalance(ServingNode node, RebalanceRequest request)
       throws InterruptedException {
-    return planned(node, request.getEpoch(), request.getDryRun(), Verbs::rebalance);
+    ClusterState before = ClusterAnswers.confirmed(node);
+    long epoch = request.getEpoch();
+    if (epoch != before.epoch() || !Loads.matter(before)) {
+      return planned(node, before, epoch, request.getDryRun(), Verbs::rebalance).build();
+    }
+    // If the document changes during the survey, the epoch refuses what was decided on it.
+    Survey survey = new Survey(before, Survey.of(node).byStore());
+    Loads loads = LoadReports.of(survey, HealthReports.judged(survey).level());
+    Weighing weighing = Weighing.of(loads, System.currentTimeMillis());
+    Decision decision = new Decision.Accepted(weighing.next());
+    return planned(node, before, epoch, request.getDryRun(), _ -> decision)
+        .setLeaders(weighing.leaders(before))
+        .setNote(weighing.note())
+        .build();
   }
 
   static RebalanceResponse moveShard(ServingNode node, MoveShardRequest request)
       throws InterruptedException {
     return planned(
         node,
+        ClusterAnswers.confirmed(node),
         request.getEpoch(),
         false,
-        verbs -> verbs.moveShard(request.getShard(), request.getFromNode(), request.getToNode()));
+        verbs -> verbs.moveShard(request.getShard(), request.getFromNode(), request.getToNode())).build();
   }
 
   static ChangeResponse split(ServingNode node, SplitShardRequest request)
@@ -128,10 +144,9 @@ public final class ClusterVerbs {
     return change(node, request.getEpoch(), verbs -> verbs.split(request.getShard()));
   }
 
-  private static RebalanceResponse planned(
-      ServingNode node, long epoch, boolean dryRun, Function<Verbs, Decision> verb)
+  private static RebalanceResponse.Builder planned(
+      ServingNode node, ClusterState before, long epoch, boolean dryRun, Function<Verbs, Decision> verb)
       throws InterruptedException {
-    ClusterState before = ClusterAnswers.confirmed(node);
     ClusterState after = dryRun ? tried(before, epoch, verb) : changed(node, epoch, verb);
     List<Long> known = before.moves().open().stream().map(Move::id).toList();
     RebalanceResponse.Builder response =
@@ -142,7 +157,7 @@ public final class ClusterVerbs {
         .filter(move -> !known.contains(move.id()))
         .forEach(move ->
             response.addMoves(ClusterAnswers.move(after, move, "").setId(dryRun ? 0 : move.id())));
-    return response.build();
+    return response;
   }
 
   private static ClusterState tried(

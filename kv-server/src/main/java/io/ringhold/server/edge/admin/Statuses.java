@@ -45,6 +45,7 @@ final class Statuses {
     for (Replica replica : node.raft().replicas()) {
       ReplicaStatus.Builder one = replica(replica.report());
       replica.bytes().ifPresent(one::setOwnBytes);
+      LoadReports.add(replica.demand(), one);
       status.addReplicas(one);
     }
     for (Map.Entry<Integer, String> shard : node.raft().quarantined().entrySet()) {

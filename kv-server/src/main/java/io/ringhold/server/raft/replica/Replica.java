@@ -2,6 +2,7 @@ package io.ringhold.server.raft.replica;
 
 import io.ringhold.bytes.Bytes;
 import io.ringhold.ring.Arc;
+import io.ringhold.server.cluster.Demand;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.raft.clock.EntryStopwatch;
 import io.ringhold.server.raft.clock.LeaderClock;
@@ -46,6 +47,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
@@ -67,6 +69,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader {
   private final LeaderClock clock;
   private final TermConfirmation confirmation;
   private final Freshness freshness;
+  private final DemandMeter meter;
   private final LeaseHandover handover;
   private final CommandLane lane;
   private final RefusedWrites refusedWrites;
@@ -100,6 +103,8 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader {
     this.seat = new Seat(group, common.self(), common.timing(), incarnation::problem);
     this.refusedWrites = new RefusedWrites(common.timing().handover());
     this.logs = common.logs();
+    this.meter =
+        new DemandMeter(common.timing().loadPeriod(), System::nanoTime, ThreadLocalRandom::current);
     this.clock =
         new LeaderClock(
             seat.peerId(),
@@ -141,7 +146,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader {
                   .formatted(shard(), seat.node())));
     }
     try {
-      return lane.submit(command, deadline).get();
+      return submit(command, deadline).get();
     } catch (ExecutionException e) {
       throw new IllegalStateException("a lane failed instead of answering", e.getCause());
     }
@@ -150,8 +155,13 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader {
   @Override
   public Optional<CompletableFuture<Outcome>> offer(Command command, Deadline deadline) {
     return seat.standing() instanceof Standing.Claim claim && clock.isKnown(claim) && pressure() < 1
-        ? Optional.of(lane.submit(command, deadline))
+        ? Optional.of(submit(command, deadline))
         : Optional.empty();
+  }
+
+  private CompletableFuture<Outcome> submit(Command command, Deadline deadline) {
+    meter.count(command);
+    return lane.submit(command, deadline);
   }
 
   /// Only a leader knows the time. Returns why this replica does not, or null.
@@ -173,6 +183,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader {
     if (refusal != null) {
       return new Answer.Refused(refusal);
     }
+    meter.count(query);
     Answer answer = answer(query);
     return level instanceof ReadLevel.Linearizable && answer.expiresAtMs() != Versioned.NEVER
         ? atThisTime(query, answer, deadline)
@@ -347,6 +358,10 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader {
   /// From 1 on, the store is written faster than it flushes.
   public double pressure() {
     return store.pressure();
+  }
+
+  public Demand demand() {
+    return meter.demand();
   }
 
   public int leases() {

@@ -1,0 +1,39 @@
+package io.ringhold.ring;
+
+import java.util.List;
+
+/// What a node carries, or hands to another one. Then a negative number is what it gets back.
+///
+/// @param load see [Weight#loadOn]
+public record Burden(long bytes, long load, int replicas, int leaders) {
+  static final Burden NONE = new Burden(0, 0, 0, 0);
+
+  /// Of all shards.
+  ///
+  /// @param placement see [Placement#replicas]
+  /// @param weights by shard
+  public static Burden on(String node, List<List<String>> placement, List<Weight> weights) {
+    Burden all = NONE;
+    for (int shard = 0; shard < placement.size(); shard++) {
+      all = all.plus(ofShard(node, placement.get(shard), weights.get(shard)));
+    }
+    return all;
+  }
+
+  static Burden ofShard(String node, List<String> replicas, Weight weight) {
+    int place = replicas.indexOf(node);
+    return place < 0
+        ? NONE
+        : new Burden(weight.bytes(), weight.loadOn(node, replicas), 1, place == 0 ? 1 : 0);
+  }
+
+  Burden plus(Burden more) {
+    return new Burden(
+        bytes + more.bytes, load + more.load, replicas + more.replicas, leaders + more.leaders);
+  }
+
+  Burden minus(Burden less) {
+    return new Burden(
+        bytes - less.bytes, load - less.load, replicas - less.replicas, leaders - less.leaders);
+  }
+}

@@ -1,0 +1,215 @@
+package io.ringhold.ring;
+
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.ToLongFunction;
+
+/// Evens out bytes and load. It chooses only among the placements that [PlacementPlanner] leaves as
+/// they are, so the two never undo each other's work.
+///
+/// In each step a node that is over its limit in one measure trades places with a lighter node, in
+/// one shard or two. That lowers the sum of the squared excesses in this measure, and adds no
+/// excess in the other one. So the steps end, and no change of the load makes bytes uneven again.
+public final class WeightPlanner {
+  /// Less than these above the mean is not worth a copy, however small the mean is.
+  private static final long BYTES_SLACK_MIN = 1L << 30;
+
+  private static final long LOAD_SLACK_MIN = 1_000;
+
+  private final List<Node> nodes;
+  private final List<Weight> weights;
+  private final Map<String, Long> room;
+  private final Map<Node, Burden> burdens = new HashMap<>();
+  private final BitSet traded = new BitSet();
+  private List<List<String>> replicas;
+
+  private WeightPlanner(
+      List<List<String>> replicas, List<Node> nodes, List<Weight> weights, Map<String, Long> room) {
+    this.replicas = replicas;
+    this.nodes = nodes.stream().sorted(Comparator.comparing(Node::name)).toList();
+    this.weights = weights;
+    this.room = new HashMap<>(room);
+    nodes.forEach(node -> burdens.put(node, Burden.on(node.name(), replicas, weights)));
+  }
+
+  /// A more even placement, or the same one. A shard changes at most once: either another node
+  /// stands in the place of one replica, or another replica is first.
+  ///
+  /// @param replicas as [PlacementPlanner] has placed them on these nodes
+  /// @param weights by shard
+  /// @param room the bytes that each node can take
+  public static List<List<String>> even(
+      List<List<String>> replicas, List<Node> nodes, List<Weight> weights, Map<String, Long> room) {
+    var planner = new WeightPlanner(replicas, nodes, weights, room);
+    Measure bytes = planner.measure(Burden::bytes, BYTES_SLACK_MIN);
+    Measure load = planner.measure(Burden::load, LOAD_SLACK_MIN);
+    boolean stepped;
+    do {
+      stepped = planner.step(bytes, load) || planner.step(load, bytes);
+    } while (stepped);
+    return planner.replicas;
+  }
+
+  private record Measure(ToLongFunction<Burden> amount, long mean, long slack) {
+    long of(Burden burden) {
+      return amount.applyAsLong(burden);
+    }
+
+    boolean isOverLimit(Burden burden) {
+      return of(burden) > mean + slack;
+    }
+
+    /// Stays short of the limit, so that the next measurement does not call for the way back.
+    boolean allows(Burden before, Burden after) {
+      return of(after) <= Math.max(of(before), mean + slack * 3 / 4);
+    }
+  }
+
+  /// Two nodes change places in a shard. If only one holds it, its replica moves to the other.
+  private record Trade(int shard, List<String> after, Burden given) {}
+
+  private record Step(Node heavy, Node light, List<Trade> trades, Burden given) {
+    int copies() {
+      return trades.stream().mapToInt(trade -> Math.abs(trade.given().replicas())).sum();
+    }
+  }
+
+  private Measure measure(ToLongFunction<Burden> amount, long slackMin) {
+    long mean = burdens.values().stream().mapToLong(amount).sum() / nodes.size();
+    return new Measure(amount, mean, Math.max(slackMin, mean / 4));
+  }
+
+  private boolean step(Measure uneven, Measure other) {
+    Optional<Step> step =
+        nodes.stream()
+            .filter(node -> uneven.isOverLimit(on(node)))
+            .sorted(Comparator.comparingLong(node -> -uneven.of(on(node))))
+            .flatMap(heavy -> best(heavy, uneven, other).stream())
+            .findFirst();
+    step.ifPresent(this::take);
+    return step.isPresent();
+  }
+
+  /// The step with the fewest copies, and of those the one that leaves the two nodes most even.
+  private Optional<Step> best(Node heavy, Measure uneven, Measure other) {
+    Comparator<Step> order =
+        Comparator.comparingInt(Step::copies)
+            .thenComparingLong(step ->
+                Math.max(uneven.of(heavyAfter(step)), uneven.of(lightAfter(step))));
+    Step best = null;
+    for (Node light : nodes) {
+      List<Trade> trades = trades(heavy, light);
+      for (Trade away : trades.stream().filter(one -> uneven.of(one.given()) > 0).toList()) {
+        for (Trade back : trades) {
+          Step step =
+              away.shard() == back.shard()
+                  ? new Step(heavy, light, List.of(away), away.given())
+                  : new Step(heavy, light, List.of(away, back), away.given().plus(back.given()));
+          if (keepsCounts(step)
+              && pays(step, uneven)
+              && other.allows(on(heavy), heavyAfter(step))
+              && other.allows(on(light), lightAfter(step))
+              && (best == null || order.compare(step, best) < 0)
+              && isLeftAlone(after(step))) {
+            best = step;
+          }
+        }
+      }
+    }
+    return Optional.ofNullable(best);
+  }
+
+  private List<Trade> trades(Node heavy, Node light) {
+    List<Trade> trades = new ArrayList<>();
+    var partners = new HashMap<String, String>();
+    partners.put(heavy.name(), light.name());
+    partners.put(light.name(), heavy.name());
+    for (int shard = 0; shard < replicas.size(); shard++) {
+      List<String> before = replicas.get(shard);
+      Burden given =
+          Burden.ofShard(heavy.name(), before, weights.get(shard))
+              .minus(Burden.ofShard(light.name(), before, weights.get(shard)));
+      boolean isPossible =
+          switch (given.replicas()) {
+            case 1 -> canMove(shard, heavy, light);
+            case -1 -> canMove(shard, light, heavy);
+            default -> given.leaders() != 0;
+          };
+      if (isPossible && !traded.get(shard)) {
+        var after = before.stream().map(name -> partners.getOrDefault(name, name)).toList();
+        trades.add(new Trade(shard, after, given));
+      }
+    }
+    return trades;
+  }
+
+  private boolean canMove(int shard, Node from, Node to) {
+    return weights.get(shard).bytes() <= room.getOrDefault(to.name(), 0L)
+        && Zones.staySpread(replicas.get(shard), from, to, nodes);
+  }
+
+  /// Each of the two keeps its counts, or hands over the one that it has more.
+  private boolean keepsCounts(Step step) {
+    Burden more = on(step.heavy()).minus(on(step.light()));
+    return keeps(step.given().replicas(), more.replicas())
+        && keeps(step.given().leaders(), more.leaders());
+  }
+
+  private static boolean keeps(int given, int more) {
+    return given == 0 || (given == more && Math.abs(given) == 1);
+  }
+
+  /// Measurements waver, so each margin is one that chance does not explain: the step relieves the
+  /// node noticeably, does not only shift the excess, and exchanges no shards that are much alike.
+  private boolean pays(Step step, Measure uneven) {
+    long before = uneven.of(on(step.heavy()));
+    long given = uneven.of(step.given());
+    return given >= before / 32
+        && uneven.of(lightAfter(step)) <= before - before / 10
+        && given * 4
+            >= step.trades().stream().mapToLong(trade -> Math.abs(uneven.of(trade.given()))).sum();
+  }
+
+  /// With unequal zones a step can open a way to even out counts that was closed before.
+  private boolean isLeftAlone(List<List<String>> next) {
+    return PlacementPlanner.replan(new Placement(0, next), nodes, next.get(0).size())
+        .replicas()
+        .equals(next);
+  }
+
+  private void take(Step step) {
+    replicas = after(step);
+    burdens.put(step.heavy(), heavyAfter(step));
+    burdens.put(step.light(), lightAfter(step));
+    for (Trade trade : step.trades()) {
+      traded.set(trade.shard());
+      // What a node gives away makes no room: it may leave only after the others have come.
+      Node taker = trade.given().replicas() > 0 ? step.light() : step.heavy();
+      room.merge(taker.name(), -Math.abs(trade.given().bytes()), Long::sum);
+    }
+  }
+
+  private List<List<String>> after(Step step) {
+    List<List<String>> next = new ArrayList<>(replicas);
+    step.trades().forEach(trade -> next.set(trade.shard(), trade.after()));
+    return next;
+  }
+
+  private Burden heavyAfter(Step step) {
+    return on(step.heavy()).minus(step.given());
+  }
+
+  private Burden lightAfter(Step step) {
+    return on(step.light()).plus(step.given());
+  }
+
+  private Burden on(Node node) {
+    return Objects.requireNonNull(burdens.get(node));
+  }
+}

@@ -1,0 +1,188 @@
+package io.ringhold.ring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class WeightPlannerTest {
+  private static final long GIB = 1L << 30;
+  private static final int SEEDS = Boolean.getBoolean("ringhold.soak") ? 3_000 : 60;
+
+  @Test
+  void aLargeShardIsExchangedForASmallOne() {
+    assertThat(even("a a b b", sizes(16, 16, 2, 2), 16)).isEqualTo("b a a b");
+  }
+
+  @Test
+  void aDiskWithoutRoomGetsNothing() {
+    assertThat(even("a a b b", sizes(16, 16, 2, 2), 15)).isEqualTo("a a b b");
+  }
+
+  @Test
+  void aNodeWithOneReplicaMoreOnlyGives() {
+    assertThat(even("a a b", sizes(8, 8, 1), 99)).isEqualTo("b a b");
+  }
+
+  @Test
+  void leadersAreExchangedWhereEveryNodeHoldsEverything() {
+    assertThat(even("ab ab ba ba", reads(5_000, 5_000, 0, 0), 0)).isEqualTo("ba ab ab ba");
+  }
+
+  @Test
+  void littleDataAndLittleLoadStayWhereTheyAre() {
+    assertThat(even("a a b b", sizes(1, 1, 0, 0), 99)).isEqualTo("a a b b");
+    assertThat(even("a a b b", reads(1_000, 1_000, 0, 0), 99)).isEqualTo("a a b b");
+  }
+
+  @Test
+  void anExcessIsNotHandedAround() {
+    assertThat(even("a a b b", reads(50_000, 900, 0, 0), 99)).isEqualTo("a a b b");
+    assertThat(even("a a b", reads(9_000, 9_000, 8_000), 99)).isEqualTo("a a b");
+  }
+
+  @Test
+  void theLoadIsNotEvenedOutAtTheCostOfTheBytes() {
+    var busy = new Weight(8 * GIB, 5_000, 0);
+    var weights = List.of(busy, busy, new Weight(16 * GIB, 0, 0));
+    assertThat(even("a a b", weights, 99)).isEqualTo("a a b");
+    assertThat(even("a a b", reads(5_000, 5_000, 0), 99)).isEqualTo("b a b");
+  }
+
+  /// Each round measures anew, and is off by up to 3 %.
+  @Test
+  void plansComeToRestNeverGoBackAndKeepZonesAndCounts() {
+    int improved = 0;
+    for (int seed = 0; seed < SEEDS; seed++) {
+      var random = new Random(seed * 7_919L);
+      int zones = 1 + random.nextInt(5);
+      List<Node> nodes =
+          IntStream.range(0, 4 + random.nextInt(5))
+              .mapToObj(node -> new Node("n" + node, "z" + random.nextInt(zones)))
+              .toList();
+      int shards = nodes.size() + random.nextInt(12);
+      List<Weight> weights =
+          Stream.generate(() ->
+                  new Weight(skewed(random, 16 * GIB), skewed(random, 9_000), skewed(random, 9_000)))
+              .limit(shards)
+              .toList();
+      var now = PlacementPlanner.plan(nodes, shards, 1 + random.nextInt(4)).replicas();
+      Set<List<List<String>>> seen = new HashSet<>(Set.of(now));
+      for (int quiet = 0; quiet < 4; quiet++) {
+        var measured = weights.stream().map(weight -> wavering(weight, random)).toList();
+        var next = WeightPlanner.even(now, nodes, measured, room(nodes, 999));
+        if (!next.equals(now)) {
+          assertThat(seen.add(next)).as("seed %d reaches a new placement", seed).isTrue();
+          assertThat(seen).as("seed %d", seed).hasSizeLessThan(10);
+          check("seed " + seed, now, next, nodes, measured);
+          now = next;
+          quiet = 0;
+        }
+      }
+      improved += seen.size() > 1 ? 1 : 0;
+    }
+    assertThat(improved).isGreaterThan(SEEDS / 2);
+  }
+
+  private static void check(
+      String seed,
+      List<List<String>> before,
+      List<List<String>> after,
+      List<Node> nodes,
+      List<Weight> weights) {
+    var placed = new Placement(1, after);
+    assertThat(PlacementPlanner.replan(placed, nodes, before.get(0).size()))
+        .as(seed)
+        .isEqualTo(placed);
+    assertThat(MovePlanner.moves(new Placement(0, before), placed, nodes))
+        .as(seed)
+        .extracting(Move::shard)
+        .doesNotHaveDuplicates();
+    for (int shard = 0; shard < before.size(); shard++) {
+      assertThat(zones(after.get(shard), nodes))
+          .as(seed)
+          .isGreaterThanOrEqualTo(zones(before.get(shard), nodes));
+    }
+    List<Integer> trends = new ArrayList<>();
+    for (var measure : List.<ToLongFunction<Burden>>of(Burden::bytes, Burden::load)) {
+      long slackMin = trends.isEmpty() ? GIB : 1_000;
+      trends.add(
+          Double.compare(
+              excess(burdens(after, nodes, weights).mapToLong(measure).toArray(), slackMin),
+              excess(burdens(before, nodes, weights).mapToLong(measure).toArray(), slackMin)));
+    }
+    assertThat(trends).as(seed).contains(-1).doesNotContain(1);
+    var reversed = new ArrayList<>(nodes);
+    Collections.reverse(reversed);
+    assertThat(WeightPlanner.even(before, reversed, weights, room(nodes, 999)))
+        .as(seed)
+        .isEqualTo(after);
+  }
+
+  private static Stream<Burden> burdens(
+      List<List<String>> placement, List<Node> nodes, List<Weight> weights) {
+    return nodes.stream().map(node -> Burden.on(node.name(), placement, weights));
+  }
+
+  private static double excess(long[] amounts, long slackMin) {
+    long mean = LongStream.of(amounts).sum() / amounts.length;
+    long limit = mean + Math.max(slackMin, mean / 4);
+    return LongStream.of(amounts)
+        .mapToDouble(amount -> Math.pow((double) Math.max(0, amount - limit), 2))
+        .sum();
+  }
+
+  private static long zones(List<String> replicas, List<Node> nodes) {
+    return nodes.stream()
+        .filter(node -> replicas.contains(node.name()))
+        .map(Node::zone)
+        .distinct()
+        .count();
+  }
+
+  private static long skewed(Random random, long most) {
+    return (long) (most * Math.pow(random.nextDouble(), 3));
+  }
+
+  private static Weight wavering(Weight weight, Random random) {
+    return new Weight(
+        weight.bytes() * random.nextInt(97, 104) / 100,
+        weight.reads() * random.nextInt(97, 104) / 100,
+        weight.writes() * random.nextInt(97, 104) / 100);
+  }
+
+  /// @param placement a word for each shard, with a letter for each replica
+  private static String even(String placement, List<Weight> weights, long roomGib) {
+    List<Node> nodes = List.of(new Node("a", ""), new Node("b", ""));
+    var replicas =
+        Stream.of(placement.split(" ", -1))
+            .map(word -> word.chars().mapToObj(Character::toString).toList())
+            .toList();
+    return WeightPlanner.even(replicas, nodes, weights, room(nodes, roomGib)).stream()
+        .map(shard -> String.join("", shard))
+        .collect(Collectors.joining(" "));
+  }
+
+  private static Map<String, Long> room(List<Node> nodes, long gib) {
+    return nodes.stream().collect(Collectors.toMap(Node::name, node -> gib * GIB));
+  }
+
+  private static List<Weight> sizes(long... gib) {
+    return LongStream.of(gib).mapToObj(size -> new Weight(size * GIB, 0, 0)).toList();
+  }
+
+  private static List<Weight> reads(long... perSecond) {
+    return LongStream.of(perSecond).mapToObj(reads -> new Weight(0, reads, 0)).toList();
+  }
+}

@@ -1,0 +1,171 @@
+package io.ringhold.server.cluster;
+
+import io.ringhold.ring.Arc;
+import io.ringhold.ring.Burden;
+import io.ringhold.ring.Node;
+import io.ringhold.ring.Weight;
+import io.ringhold.ring.Zones;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Decides whether a shard is split for its load. That cannot be undone, and two shards on the same
+/// nodes are slower than one. So it is split only together with moves that take one half to idle
+/// nodes (ADR 34).
+public final class HotShards {
+  /// Requests a second.
+  private static final long HOT = 2_000;
+
+  /// A node is idle beside a shard that has so many times its load.
+  private static final int IDLE = 3;
+
+  /// @param words for people, to follow "shard 2 is" or "it is"
+  /// @param splitting the document in which it is being split; null if it stays as it is
+  public record Verdict(int shard, String words, @Nullable ClusterState splitting) {}
+
+  private record Disk(Node node, Burden burden) {}
+
+  private final Loads loads;
+  private final ClusterState state;
+  private final long nowMs;
+  private final List<Weight> weights;
+  private final List<Disk> disks;
+  private final @Nullable String obstacle;
+
+  private HotShards(Loads loads, long nowMs) {
+    this.loads = loads;
+    this.state = loads.state();
+    this.nowMs = nowMs;
+    this.weights = loads.weights();
+    this.disks =
+        loads.disks().stream()
+            .map(node -> new Disk(node, Burden.on(node.name(), state.placement(), weights)))
+            .toList();
+    this.obstacle = loads.obstacle().orElse(null);
+  }
+
+  /// Of each shard that was hot in the last minute, the hottest first.
+  public static List<Verdict> of(Loads loads, long nowMs) {
+    List<Integer> hot =
+        IntStream.range(0, loads.shards().size())
+            .boxed()
+            .filter(shard -> loads.shards().get(shard).demand().latest() >= HOT)
+            .sorted(Comparator.comparingLong(shard -> -loads.shards().get(shard).demand().latest()))
+            .toList();
+    return hot.isEmpty() ? List.of() : hot.stream().map(new HotShards(loads, nowMs)::judge).toList();
+  }
+
+  private Verdict judge(int shard) {
+    Demand demand = loads.shards().get(shard).demand();
+    String hot = String.format(Locale.ROOT, "hot, with %,d requests a second", demand.latest());
+    List<Move> moves = toIdleNodes(shard);
+    String against = against(shard, demand, moves);
+    if (against != null) {
+      return new Verdict(shard, hot + ", but is not split because " + against, null);
+    }
+    // The moves wait for the split, and so take only the half that keeps the shard's number.
+    return new Verdict(
+        shard,
+        hot + ": a rebalance splits it, and moves one half to idle nodes",
+        state
+            .splitting(new Split(shard, demand.border().orElseThrow(), false))
+            .withPlanned(moves)
+            .asOneChangeOf(state));
+  }
+
+  private @Nullable String against(int shard, Demand demand, List<Move> moves) {
+    if (demand.border().isEmpty()) {
+      return "most of them go to one key or {tag}; use more keys or tags";
+    }
+    if (disks.size() <= state.replication()) {
+      return "every node holds it already, and more shards on the same nodes are slower";
+    }
+    if (obstacle != null) {
+      return obstacle;
+    }
+    if (Verbs.on(state, nowMs).split(shard) instanceof Decision.Refused(_, var why)) {
+      return why;
+    }
+    if (demand.minutes().stream().anyMatch(minute -> minute.requests() < HOT)
+        || !divides(state.sharding().arcOf(shard), demand.border().orElseThrow())) {
+      return "this load has not lasted for %d minutes".formatted(Demand.MINUTES);
+    }
+    // A shard that a node of about the mean load could lead needs moves at most.
+    long mean = disks.stream().mapToLong(disk -> disk.burden().load()).sum() / disks.size();
+    if (requests(shard) <= mean * 3 / 2 || idle(shard).isEmpty()) {
+      return "the other nodes are busy too";
+    }
+    if (state.shards() >= shardsMax()) {
+      return "%d shards are enough for %d nodes; more would be slower"
+          .formatted(state.shards(), disks.size());
+    }
+    for (String store : state.storesOf(shard)) {
+      if (room(store) < weights.get(shard).bytes() / 2) {
+        return "the disk of node %s is too full".formatted(state.nameOf(store));
+      }
+    }
+    return moves.stream().anyMatch(move -> state.storesOf(shard).getFirst().equals(move.from()))
+        ? null
+        : "no idle node could lead one half: each is in the wrong zone, or its disk is too full";
+  }
+
+  private static boolean divides(Arc arc, long border) {
+    return arc.contains(border) && border != arc.start();
+  }
+
+  /// Two for each node, and those that the data needs. Else a load that wanders would add shards
+  /// for ever.
+  private long shardsMax() {
+    return 2L * disks.size() + weights.stream().mapToLong(Weight::bytes).sum() / (Sizes.MAX / 2);
+  }
+
+  /// As many replicas as idle nodes can take, the leader's first.
+  private List<Move> toIdleNodes(int shard) {
+    List<Node> nodes = loads.disks();
+    List<Node> idle = idle(shard);
+    List<String> stores = new ArrayList<>(state.storesOf(shard));
+    List<Move> moves = new ArrayList<>();
+    for (String from : state.storesOf(shard)) {
+      Optional<Node> giver = state.store(from).map(Member::asDisk);
+      idle.stream()
+          .filter(to -> giver.isPresent() && Zones.staySpread(stores, giver.get(), to, nodes))
+          .map(Node::name)
+          // The copy may begin while the half still has the tables of the whole shard.
+          .filter(to -> !stores.contains(to) && room(to) >= weights.get(shard).bytes() * 3 / 2)
+          .findFirst()
+          .ifPresent(to -> {
+            stores.set(stores.indexOf(from), to);
+            moves.add(
+                Plans.planned(state.nextId() + moves.size(), shard, from, to, "hot shard", nowMs));
+          });
+    }
+    return moves;
+  }
+
+  /// Those with the fewest shards first, so that the counts stay even if they can.
+  private List<Node> idle(int shard) {
+    return disks.stream()
+        .filter(disk -> !state.isPlaced(shard, disk.node().name()))
+        .filter(disk -> disk.burden().load() * IDLE <= requests(shard))
+        .sorted(
+            Comparator.comparing(
+                Disk::burden,
+                Comparator.comparingInt(Burden::replicas)
+                    .thenComparingInt(Burden::leaders)
+                    .thenComparingLong(Burden::load)))
+        .map(Disk::node)
+        .toList();
+  }
+
+  private long requests(int shard) {
+    return weights.get(shard).reads() + weights.get(shard).writes();
+  }
+
+  private long room(String store) {
+    return loads.room().getOrDefault(store, 0L);
+  }
+}

@@ -1,0 +1,83 @@
+package io.ringhold.server.cluster;
+
+import io.ringhold.ring.Node;
+import io.ringhold.ring.Weight;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.IntStream;
+
+/// How large and how busy the shards of a document are, as the nodes say just now.
+///
+/// @param room the bytes that each disk can take; only of nodes that are ready
+/// @param whole whether all shards are
+public record Loads(ClusterState state, List<Shard> shards, Map<String, Long> room, boolean whole) {
+  /// @param bytes empty while it has keys that a split gave away
+  public record Shard(OptionalLong bytes, Demand demand) {
+    Weight weight() {
+      return new Weight(
+          bytes.orElse(0),
+          demand.median(Demand.Minute::reads),
+          demand.median(Demand.Minute::writes));
+    }
+  }
+
+  /// Whether a rebalance has to ask for them. It evens out the numbers of shards and replicas
+  /// first, and a single shard weighs the same wherever it is.
+  public static boolean matter(ClusterState state) {
+    return state.shards() > 1
+        && !isChanging(state)
+        && Split.missing(state) == 0
+        && Plans.even(state, "", 0).isEmpty();
+  }
+
+  private static boolean isChanging(ClusterState state) {
+    return state.split() != null || !state.moves().open().isEmpty();
+  }
+
+  /// Why nothing may be decided by them now. Each split and each move makes a new replica, so the
+  /// next decision waits until the effect of the last one has been measured.
+  Optional<String> obstacle() {
+    if (state.moves().paused()) {
+      return Optional.of("moves are paused: kv rebalance --resume");
+    }
+    if (isChanging(state)) {
+      return Optional.of("shards are being split or moved: kv moves");
+    }
+    if (!whole || !state.active().stream().allMatch(this::serves)) {
+      return Optional.of("a node or a replica is not in service: kv health");
+    }
+    if (!matter(state)) {
+      return Optional.of("the shards are not spread over the nodes yet: kv rebalance");
+    }
+    return IntStream.range(0, shards.size())
+        .mapToObj(this::unmeasured)
+        .flatMap(Optional::stream)
+        .findFirst();
+  }
+
+  private boolean serves(Member member) {
+    return member.state() == Member.State.ACTIVE && room.containsKey(member.storeId());
+  }
+
+  private Optional<String> unmeasured(int shard) {
+    int minutes = shards.get(shard).demand().minutes().size();
+    if (minutes < Demand.MINUTES) {
+      return Optional.of(
+          "the load of shard %d has been measured for only %d of %d minutes"
+              .formatted(shard, minutes, Demand.MINUTES));
+    }
+    return shards.get(shard).bytes().isPresent()
+        ? Optional.empty()
+        : Optional.of("shard %d is still being compacted after a split".formatted(shard));
+  }
+
+  List<Weight> weights() {
+    return shards.stream().map(Shard::weight).toList();
+  }
+
+  List<Node> disks() {
+    return state.active().stream().map(Member::asDisk).toList();
+  }
+}

@@ -1,0 +1,61 @@
+package io.ringhold.server.edge.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringhold.api.admin.v1.HealthResponse;
+import io.ringhold.api.admin.v1.StatusResponse;
+import io.ringhold.server.cluster.Demand;
+import io.ringhold.server.cluster.Demand.Minute;
+import io.ringhold.server.cluster.Health;
+import io.ringhold.server.cluster.Loads;
+import io.ringhold.server.cluster.States;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+
+class LoadReportsTest {
+  private static final Demand LEADER =
+      new Demand(List.of(new Minute(100, 4_000), new Minute(0, 0)), OptionalLong.of(-7));
+
+  @Test
+  void aShardKeepsItsLoadWhenItsLeaderChanges() {
+    var former = new Demand(List.of(new Minute(50, 0), new Minute(0, 3_000)), OptionalLong.empty());
+    Loads loads = loads(former);
+    var both = new Demand(List.of(new Minute(150, 4_000), new Minute(0, 3_000)), LEADER.border());
+    assertThat(loads.shards()).containsExactly(new Loads.Shard(OptionalLong.of(8), both));
+    assertThat(loads.room()).containsEntry("disk-a", 30L);
+  }
+
+  @Test
+  void aReplicaOfAnOlderBuildMakesTheLoadUnknown() {
+    Loads loads = loads(new Demand(List.of(), OptionalLong.empty()));
+    assertThat(loads.shards().getFirst().demand().minutes()).isEmpty();
+  }
+
+  @Test
+  void theHealthNamesAHotShard() {
+    var health = HealthResponse.newBuilder();
+    health.addShardsBuilder().setShard(-1);
+    health.addShardsBuilder().setShard(0);
+    HealthReports.addLoads(loads(LEADER), health);
+    assertThat(health.getShards(0).getHot()).isFalse();
+    assertThat(health.getShards(1).getHot()).isTrue();
+    assertThat(health.getShards(1).getRequestsPerSecond()).isEqualTo(8_200);
+    assertThat(health.getShards(1).getWhy())
+        .startsWith("it is hot, with 8,200 requests a second, but is not split because every node");
+  }
+
+  private static Loads loads(Demand follower) {
+    var state = States.of(2, List.of("a", "b"), List.of(List.of("a", "b")));
+    var answers = Map.of("disk-a", status(LEADER, 9), "disk-b", status(follower, 8));
+    return LoadReports.of(new Survey(state, answers), Health.Level.WHOLE);
+  }
+
+  private static StatusResponse status(Demand demand, long bytes) {
+    var status =
+        StatusResponse.newBuilder().setReady(true).setDiskTotalBytes(100).setDiskFreeBytes(50);
+    LoadReports.add(demand, status.addReplicasBuilder().setOwnBytes(bytes));
+    return status.build();
+  }
+}
