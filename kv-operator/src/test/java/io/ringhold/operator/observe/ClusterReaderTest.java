@@ -13,6 +13,8 @@ import io.ringhold.api.admin.v1.ClusterResponse;
 import io.ringhold.api.admin.v1.HealthRequest;
 import io.ringhold.api.admin.v1.HealthResponse;
 import io.ringhold.api.admin.v1.Member;
+import io.ringhold.api.admin.v1.RebalanceRequest;
+import io.ringhold.api.admin.v1.RebalanceResponse;
 import io.ringhold.operator.admin.AdminClient;
 import io.ringhold.operator.admin.Credentials;
 import java.net.InetAddress;
@@ -52,6 +54,7 @@ final class ClusterReaderTest {
   private static final class Answers extends AdminGrpc.AdminImplBase {
     @Nullable ClusterResponse cluster = CLUSTER;
     @Nullable HealthResponse health = HEALTH;
+    @Nullable RebalanceResponse plan;
     Status failure = Status.UNAVAILABLE.withDescription("no majority");
 
     @Override
@@ -62,6 +65,11 @@ final class ClusterReaderTest {
     @Override
     public void health(HealthRequest request, StreamObserver<HealthResponse> out) {
       answer(health, out);
+    }
+
+    @Override
+    public void rebalance(RebalanceRequest request, StreamObserver<RebalanceResponse> out) {
+      answer(plan, out);
     }
 
     private <T> void answer(@Nullable T answer, StreamObserver<T> out) {
@@ -98,6 +106,15 @@ final class ClusterReaderTest {
   void whatIsProvenIsKnown() {
     assertThat(read()).isInstanceOf(KvView.Known.class);
     assertThat(((KvView.Known) read()).epoch()).isEqualTo(7);
+  }
+
+  @Test
+  void otherLeadersCallForARebalanceAndANoteDoesNot() {
+    answers.health = HEALTH.toBuilder().setLevel(HealthResponse.Level.WHOLE).build();
+    answers.plan = RebalanceResponse.newBuilder().setNote("not measured yet").build();
+    assertThat(((KvView.Known) read()).imbalance()).isZero();
+    answers.plan = RebalanceResponse.newBuilder().setLeaders(2).build();
+    assertThat(((KvView.Known) read()).imbalance()).isEqualTo(2);
   }
 
   @Test
