@@ -102,7 +102,8 @@ final class AdminWire {
   static Move.Plan plan(RebalanceResponse wire) {
     return new Move.Plan(
         wire.getEpoch(),
-        wire.getMovesList().stream().map(AdminWire::move).toList(), wire.getSplits(), wire.getLeaders(), wire.getNote());
+        wire.getMovesList().stream().map(AdminWire::move).toList(),
+        wire.getSplits());
   }
 
   private static Move move(io.ringhold.api.admin.v1.Move wire) {
@@ -187,12 +188,18 @@ final class AdminWire {
         wire.getVersion());
   }
 
+  static ShardLoad load(ShardHealth wire) {
+    ShardHealth.Load load = wire.getLoad();
+    return new ShardLoad(wire.getShard(), load.getRequestsPerSecond(), load.getHot(), load.getWhy());
+  }
+
   private static ClusterHealth.Shard shard(ShardHealth wire) {
     return new ClusterHealth.Shard(
         wire.getShard(),
         level(wire.getLevel()),
         wire.getLeader(),
-        wire.getReplicasList().stream().map(AdminWire::replica).toList(), wire.getWhy(), wire.getRequestsPerSecond(), wire.getHot());
+        wire.getReplicasList().stream().map(AdminWire::replica).toList(),
+        wire.getWhy());
   }
 
   private static ClusterHealth.Replica replica(ReplicaHealth wire) {

@@ -51,16 +51,9 @@ public record ClusterHealth(
   /// @param shard [ClusterState#META] for the meta group
   /// @param leader empty when none is known
   /// @param why what is the matter; empty if nothing is
-  /// @param requestsPerSecond in the last whole minute, estimated from a sample
-  /// @param hot whether it has enough requests to be split for them
-  public record Shard(int shard, Level level, String leader, List<Replica> replicas, String why, long requestsPerSecond, boolean hot) {
+  public record Shard(int shard, Level level, String leader, List<Replica> replicas, String why) {
     public Shard {
       replicas = List.copyOf(replicas);
-    }
-
-    /// A shard without requests.
-    public Shard(int shard, Level level, String leader, List<Replica> replicas, String why) {
-      this(shard, level, leader, replicas, why, 0, false);
     }
   }
 

@@ -29,6 +29,7 @@ import io.ringhold.client.Failure.Verdict;
 import io.ringhold.client.KvException.Kind;
 import java.time.Duration;
 import java.util.Map;
+import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -77,6 +78,13 @@ public final class KvAdmin {
     return answer(() ->
         AdminWire.health(
             meta.read(AdminGrpc.getHealthMethod(), HealthRequest.getDefaultInstance())));
+  }
+
+  /// How busy the shards are. Those whose load has not been measured yet are left out.
+  public Answer<List<ShardLoad>> loads() {
+    return answer(() ->
+        meta.read(AdminGrpc.getHealthMethod(), HealthRequest.getDefaultInstance())
+            .getShardsList().stream().filter(shard -> shard.hasLoad()).map(AdminWire::load).toList());
   }
 
   private static <T> Answer<T> answer(Supplier<T> question) {
@@ -139,14 +147,20 @@ public final class KvAdmin {
 
   /// The fewest moves that would even out the load. Changes nothing.
   public Move.Plan planRebalance(long epoch) {
-    var request = RebalanceRequest.newBuilder().setEpoch(epoch).setDryRun(true).build();
-    return AdminWire.plan(meta.read(AdminGrpc.getRebalanceMethod(), request));
+    return rebalanceWithReport(epoch, true).plan();
   }
 
   /// Plans and begins them.
   public Move.Plan rebalance(long epoch) {
-    var request = RebalanceRequest.newBuilder().setEpoch(epoch).build();
-    return AdminWire.plan(meta.change(AdminGrpc.getRebalanceMethod(), request));
+    return rebalanceWithReport(epoch, false).plan();
+  }
+
+  /// Like [#rebalance], or like [#planRebalance] for a dry run.
+  public RebalanceReport rebalanceWithReport(long epoch, boolean dryRun) {
+    var request = RebalanceRequest.newBuilder().setEpoch(epoch).setDryRun(dryRun).build();
+    var method = AdminGrpc.getRebalanceMethod();
+    var answer = dryRun ? meta.read(method, request) : meta.change(method, request);
+    return new RebalanceReport(AdminWire.plan(answer), answer.getLeaders(), answer.getNote());
   }
 
   /// No move begins, and none goes further than copying.

@@ -50,18 +50,10 @@ public record Move(
   ///
   /// @param epoch that the plan has made; of a dry run, that it was made on
   /// @param splits how many new shards are made first, by splitting; the moves that follow are not
-  ///   known yet, except those of a hot shard
-  /// @param leaders how many shards get another preferred leader, which needs no move
-  /// @param note for people: what the sizes and loads of the shards call for, or why they were not
-  ///   compared; may be empty
-  public record Plan(long epoch, List<Move> moves, int splits, int leaders, String note) {
+  ///   known yet
+  public record Plan(long epoch, List<Move> moves, int splits) {
     public Plan {
       moves = List.copyOf(moves);
-    }
-
-    /// A plan that goes by the numbers of replicas alone.
-    public Plan(long epoch, List<Move> moves, int splits) {
-      this(epoch, moves, splits, 0, "");
     }
 
     /// A plan without splits.

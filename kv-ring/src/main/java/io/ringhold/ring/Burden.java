@@ -4,7 +4,7 @@ import java.util.List;
 
 /// What a node carries, or hands to another one. Then a negative number is what it gets back.
 ///
-/// @param load see [Weight#loadOn]
+/// @param load in requests a second
 public record Burden(long bytes, long load, int replicas, int leaders) {
   static final Burden NONE = new Burden(0, 0, 0, 0);
 
@@ -21,10 +21,11 @@ public record Burden(long bytes, long load, int replicas, int leaders) {
   }
 
   static Burden ofShard(String node, List<String> replicas, Weight weight) {
-    int place = replicas.indexOf(node);
-    return place < 0
-        ? NONE
-        : new Burden(weight.bytes(), weight.loadOn(node, replicas), 1, place == 0 ? 1 : 0);
+    return switch (replicas.indexOf(node)) {
+      case -1 -> NONE;
+      case 0 -> new Burden(weight.bytes(), weight.leading(), 1, 1);
+      default -> new Burden(weight.bytes(), weight.following(), 1, 0);
+    };
   }
 
   Burden plus(Burden more) {

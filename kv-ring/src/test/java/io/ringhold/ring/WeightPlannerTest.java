@@ -74,7 +74,7 @@ class WeightPlannerTest {
       int shards = nodes.size() + random.nextInt(12);
       List<Weight> weights =
           Stream.generate(() ->
-                  new Weight(skewed(random, 16 * GIB), skewed(random, 9_000), skewed(random, 9_000)))
+                  new Weight(skewed(random, 16 * GIB), skewed(random, 18_000), skewed(random, 4_000)))
               .limit(shards)
               .toList();
       var now = PlacementPlanner.plan(nodes, shards, 1 + random.nextInt(4)).replicas();
@@ -158,8 +158,8 @@ class WeightPlannerTest {
   private static Weight wavering(Weight weight, Random random) {
     return new Weight(
         weight.bytes() * random.nextInt(97, 104) / 100,
-        weight.reads() * random.nextInt(97, 104) / 100,
-        weight.writes() * random.nextInt(97, 104) / 100);
+        weight.leading() * random.nextInt(97, 104) / 100,
+        weight.following() * random.nextInt(97, 104) / 100);
   }
 
   /// @param placement a word for each shard, with a letter for each replica

@@ -4,6 +4,7 @@ import io.ringhold.cli.moves.MoveForm;
 import io.ringhold.cli.options.Connection;
 import io.ringhold.client.KvAdmin;
 import io.ringhold.client.Move;
+import io.ringhold.client.RebalanceReport;
 import io.ringhold.tooling.console.Console;
 import io.ringhold.tooling.console.ExitCode;
 import io.ringhold.tooling.json.Json;
@@ -64,14 +65,14 @@ public final class RebalanceCommand implements Callable<Integer> {
   }
 
   private void plan(KvAdmin admin) {
-    Move.Plan plan =
-        epoch.change(admin, on -> instead.dryRun ? admin.planRebalance(on) : admin.rebalance(on));
+    RebalanceReport report = epoch.change(admin, on -> admin.rebalanceWithReport(on, instead.dryRun));
+    Move.Plan plan = report.plan();
     if (connection.json()) {
-      console.line(MoveForm.json(plan).with("leaders", plan.leaders()).with("note", plan.note()).with("dry_run", instead.dryRun));
+      console.line(MoveForm.json(plan).with("leaders", report.leaders()).with("note", report.note()).with("dry_run", instead.dryRun));
       return;
     }
-    if (!plan.note().isEmpty()) {
-      console.line(plan.note());
+    if (!report.note().isEmpty()) {
+      console.line(report.note());
     } else if (plan.splits() > 0) {
       console.line(
           (instead.dryRun
@@ -80,7 +81,7 @@ public final class RebalanceCommand implements Callable<Integer> {
               .formatted(plan.splits(), console.command(), plan.epoch()));
       return;
     }
-    if (plan.moves().isEmpty() && plan.leaders() == 0) {
+    if (plan.moves().isEmpty() && report.leaders() == 0) {
       console.line(
           "nothing to move: the replicas are spread evenly (epoch %d)".formatted(plan.epoch()));
       return;
@@ -89,11 +90,11 @@ public final class RebalanceCommand implements Callable<Integer> {
     String changes =
         plan.moves().size()
             + " moves"
-            + (plan.leaders() == 0 ? "" : " and %d changes of leaders".formatted(plan.leaders()));
+            + (report.leaders() == 0 ? "" : " and %d changes of leaders".formatted(report.leaders()));
     console.line(
         instead.dryRun
             ? "%s would spread the %s evenly. Start them with: %s rebalance --epoch %d"
-                .formatted(changes, plan.note().isEmpty() ? "replicas" : "bytes and load more", console.command(), plan.epoch())
+                .formatted(changes, report.note().isEmpty() ? "replicas" : "bytes and load more", console.command(), plan.epoch())
             : "%s planned (epoch %d). See: %s moves --watch"
                 .formatted(changes, plan.epoch(), console.command()));
   }

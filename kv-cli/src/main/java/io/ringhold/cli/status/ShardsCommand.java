@@ -3,7 +3,7 @@ package io.ringhold.cli.status;
 import io.ringhold.cli.display.Table;
 import io.ringhold.cli.options.Connection;
 import io.ringhold.client.Answer;
-import io.ringhold.client.ClusterHealth;
+import io.ringhold.client.ShardLoad;
 import io.ringhold.client.ClusterMap.Shard;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.NodeStatus;
@@ -44,7 +44,7 @@ public final class ShardsCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     try (var client = connection.open()) {
       ClusterView view = ClusterView.ask(client);
-      Map<Integer, ClusterHealth.Shard> loads = loads(client, view);
+      Map<Integer, ShardLoad> loads = loads(client, view);
       if (connection.json()) {
         view.map().shards().forEach(shard -> console.line(json(shard, view, loads.get(shard.shard()))));
       } else {
@@ -56,16 +56,16 @@ public final class ShardsCommand implements Callable<Integer> {
 
   /// Empty unless all nodes are ready: the figures would be too low, and the command would wait for
   /// the silent node a second time.
-  private static Map<Integer, ClusterHealth.Shard> loads(KvClient client, ClusterView view) {
-    var loads = new TreeMap<Integer, ClusterHealth.Shard>();
+  private static Map<Integer, ShardLoad> loads(KvClient client, ClusterView view) {
+    var loads = new TreeMap<Integer, ShardLoad>();
     if (view.statuses().stream().filter(NodeStatus::ready).count() == view.answers().size()
-        && client.admin().health() instanceof Answer.Known<ClusterHealth>(var health)) {
-      health.shards().forEach(shard -> loads.put(shard.shard(), shard));
+        && client.admin().loads() instanceof Answer.Known<List<ShardLoad>>(var all)) {
+      all.forEach(shard -> loads.put(shard.shard(), shard));
     }
     return loads;
   }
 
-  private void print(ClusterView view, Map<Integer, ClusterHealth.Shard> loads) {
+  private void print(ClusterView view, Map<Integer, ShardLoad> loads) {
     var table =
         new Table(
             "SHARD",
@@ -92,7 +92,7 @@ public final class ShardsCommand implements Callable<Integer> {
         table.line(shard.shard(), "none", "", names, "", "", "", "", "", "", "", problems);
         continue;
       }
-      ClusterHealth.Shard load = loads.get(shard.shard());
+      ShardLoad load = loads.get(shard.shard());
       Replica leading = leader.get().getValue();
       table.line(
           shard.shard(),
@@ -110,7 +110,7 @@ public final class ShardsCommand implements Callable<Integer> {
     }
     table.printTo(console);
     loads.values().stream()
-        .filter(ClusterHealth.Shard::hot)
+        .filter(ShardLoad::hot)
         .forEach(hot -> console.line("shard %d: %s".formatted(hot.shard(), hot.why())));
   }
 
@@ -134,7 +134,7 @@ public final class ShardsCommand implements Callable<Integer> {
     return Math.max(0, leading.committedIndex() - slowest);
   }
 
-  private static Json json(Shard shard, ClusterView view, ClusterHealth.@Nullable Shard load) {
+  private static Json json(Shard shard, ClusterView view, @Nullable ShardLoad load) {
     List<Json> replicas =
         view.replicas(shard.shard()).entrySet().stream()
             .<Json>map(replica -> json(replica.getKey(), replica.getValue()))
@@ -151,11 +151,11 @@ public final class ShardsCommand implements Callable<Integer> {
         .with("load", load == null ? new Json.Null() : json(load));
   }
 
-  private static Json json(ClusterHealth.Shard load) {
+  private static Json json(ShardLoad load) {
     return Json.object()
         .with("requests_per_second", load.requestsPerSecond())
         .with("hot", load.hot())
-        .with("why", load.hot() ? load.why() : "");
+        .with("why", load.why());
   }
 
   private static Json json(String node, Replica replica) {

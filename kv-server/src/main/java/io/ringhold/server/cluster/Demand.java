@@ -26,7 +26,7 @@ public record Demand(List<Minute> minutes, OptionalLong border) {
   }
 
   /// Added up minute by minute, so that a shard does not look idle when its leader has changed.
-  public static Demand of(List<Demand> replicas) {
+  static Demand of(List<Demand> replicas) {
     int known = replicas.stream().mapToInt(one -> one.minutes.size()).min().orElse(0);
     return new Demand(
         IntStream.range(0, known)

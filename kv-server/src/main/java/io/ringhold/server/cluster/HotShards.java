@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
 /// nodes are slower than one. So it is split only together with moves that take one half to idle
 /// nodes (ADR 34).
 public final class HotShards {
-  /// Requests a second.
-  private static final long HOT = 2_000;
+  /// Requests a second: about half of the puts that a shard takes in docs/performance.md.
+  private static final long HOT = 5_000;
 
-  /// A node is idle beside a shard that has so many times its load.
+  /// A node is idle beside a shard whose leader has so many times its load.
   private static final int IDLE = 3;
 
   /// @param words for people, to follow "shard 2 is" or "it is"
@@ -67,18 +67,24 @@ public final class HotShards {
     if (against != null) {
       return new Verdict(shard, hot + ", but is not split because " + against, null);
     }
-    // The moves wait for the split, and so take only the half that keeps the shard's number.
     return new Verdict(
         shard,
         hot + ": a rebalance splits it, and moves one half to idle nodes",
-        state
-            .splitting(new Split(shard, demand.border().orElseThrow(), false))
-            .withPlanned(moves)
-            .asOneChangeOf(state));
+        splitting(split(shard), moves));
+  }
+
+  private Split split(int shard) {
+    return new Split(shard, loads.shards().get(shard).demand().border().orElseThrow(), false);
+  }
+
+  /// The moves wait for the split, and so take only the half that keeps the shard's number.
+  private ClusterState splitting(Split split, List<Move> moves) {
+    return state.splitting(split).withPlanned(moves).asOneChangeOf(state);
   }
 
   private @Nullable String against(int shard, Demand demand, List<Move> moves) {
-    if (demand.border().isEmpty()) {
+    boolean lasts = demand.minutes().stream().allMatch(minute -> minute.requests() >= HOT);
+    if (lasts && demand.border().isEmpty()) {
       return "most of them go to one key or {tag}; use more keys or tags";
     }
     if (disks.size() <= state.replication()) {
@@ -90,7 +96,7 @@ public final class HotShards {
     if (Verbs.on(state, nowMs).split(shard) instanceof Decision.Refused(_, var why)) {
       return why;
     }
-    if (demand.minutes().stream().anyMatch(minute -> minute.requests() < HOT)
+    if (!lasts
         || !divides(state.sharding().arcOf(shard), demand.border().orElseThrow())) {
       return "this load has not lasted for %d minutes".formatted(Demand.MINUTES);
     }
@@ -103,14 +109,23 @@ public final class HotShards {
       return "%d shards are enough for %d nodes; more would be slower"
           .formatted(state.shards(), disks.size());
     }
+    return againstMoves(shard, moves);
+  }
+
+  private @Nullable String againstMoves(int shard, List<Move> moves) {
     for (String store : state.storesOf(shard)) {
       if (room(store) < weights.get(shard).bytes() / 2) {
         return "the disk of node %s is too full".formatted(state.nameOf(store));
       }
     }
-    return moves.stream().anyMatch(move -> state.storesOf(shard).getFirst().equals(move.from()))
-        ? null
-        : "no idle node could lead one half: each is in the wrong zone, or its disk is too full";
+    if (moves.stream().noneMatch(move -> state.storesOf(shard).getFirst().equals(move.from()))) {
+      return "no idle node could lead one half: each is in the wrong zone, or its disk is too full";
+    }
+    Split split = split(shard);
+    return Plans.even(split.done(splitting(split, moves), nowMs), "", nowMs).stream()
+            .anyMatch(move -> move.shard() == shard)
+        ? "the idle nodes hold too many replicas to keep one half"
+        : null;
   }
 
   private static boolean divides(Arc arc, long border) {
@@ -162,7 +177,7 @@ public final class HotShards {
   }
 
   private long requests(int shard) {
-    return weights.get(shard).reads() + weights.get(shard).writes();
+    return weights.get(shard).leading();
   }
 
   private long room(String store) {

@@ -14,12 +14,22 @@ import java.util.stream.IntStream;
 /// @param whole whether all shards are
 public record Loads(ClusterState state, List<Shard> shards, Map<String, Long> room, boolean whole) {
   /// @param bytes empty while it has keys that a split gave away
-  public record Shard(OptionalLong bytes, Demand demand) {
-    Weight weight() {
-      return new Weight(
-          bytes.orElse(0),
-          demand.median(Demand.Minute::reads),
-          demand.median(Demand.Minute::writes));
+  public record Shard(OptionalLong bytes, Demand demand, Weight weight) {
+    /// The replica with the most reads counts as the leader. A follower stores each write but talks
+    /// to no client for it, which counts as half.
+    public static Shard of(OptionalLong bytes, List<Demand> replicas) {
+      Demand all = Demand.of(replicas);
+      var reads =
+          replicas.stream().mapToLong(one -> one.median(Demand.Minute::reads)).summaryStatistics();
+      long ofFollowers = reads.getSum() - Math.max(0, reads.getMax());
+      long writes = all.median(Demand.Minute::writes);
+      return new Shard(
+          bytes,
+          all,
+          new Weight(
+              bytes.orElse(0),
+              writes + Math.max(0, all.median(Demand.Minute::reads) - ofFollowers),
+              writes / 2 + ofFollowers / Math.max(1, replicas.size() - 1)));
     }
   }
 

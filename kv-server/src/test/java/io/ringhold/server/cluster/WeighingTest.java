@@ -25,7 +25,7 @@ class WeighingTest {
   private static final long GIB = 1L << 30;
   private static final int SEEDS = Boolean.getBoolean("ringhold.soak") ? 1_000 : 15;
 
-  /// Hashes of tags, each with 3,000 writes a second. These two lie in shard 0.
+  /// Hashes of tags, each with 6,000 writes a second. These two lie in shard 0.
   private static final List<Long> TWO_TAGS = List.of(1L << 58, 1L << 59);
 
   private static final ClusterState SIX = cluster("xyzxyz", 6);
@@ -34,7 +34,7 @@ class WeighingTest {
   void aHotShardIsSplitBetweenItsTagsAndOneHalfGoesToIdleNodes() {
     Weighing weighing = Weighing.of(loads(SIX, TWO_TAGS), 0);
     ClusterState next = weighing.next();
-    assertThat(weighing.note()).startsWith("shard 0 is hot, with 6,000 requests a second: a rebal");
+    assertThat(weighing.note()).startsWith("shard 0 is hot, with 12,000 requests a second: a rebal");
     assertThat(next.epoch()).isEqualTo(SIX.epoch() + 1);
     assertThat(next.split()).isEqualTo(new Split(0, TWO_TAGS.getLast(), false));
     assertThat(NextStep.dueMoves(next, Set.of())).isEmpty();
@@ -42,7 +42,7 @@ class WeighingTest {
 
     ClusterState done = carriedOut(next);
     assertThat(done.storesOf(0)).doesNotContainAnyElementsOf(done.storesOf(6));
-    assertThat(mostLoad(done, TWO_TAGS)).isEqualTo(3_000);
+    assertThat(mostLoad(done, TWO_TAGS)).isEqualTo(6_000);
     assertThat(atRest(done, TWO_TAGS, "").shards()).isEqualTo(7);
   }
 
@@ -65,13 +65,38 @@ class WeighingTest {
   }
 
   @Test
+  void followersThatServeReadsAreNotIdle() {
+    var others = SIX.members().stream().map(Member::storeId).filter(at -> !SIX.isPlaced(0, at)).toList();
+    List<List<String>> placement = new ArrayList<>();
+    for (int shard = 0; shard < 6; shard++) {
+      var stores = new ArrayList<>(shard % 2 == 0 ? SIX.storesOf(0) : others);
+      Collections.rotate(stores, shard / 2);
+      placement.add(stores);
+    }
+    ClusterState state = SIX.withShards(placement, SIX.sharding());
+    assertNotSplit(readFrom(state, 3), "the other nodes are busy too");
+    assertThat(Weighing.of(readFrom(state, 1), 0).next().split()).isNotNull();
+  }
+
+  /// So many replicas of shards 0 and 1 share 9,000 reads a second.
+  private static Loads readFrom(ClusterState state, int replicas) {
+    Loads idle = loads(state, List.of());
+    var minutes = Collections.nCopies(Demand.MINUTES, new Demand.Minute(9_000L / replicas, 0));
+    var each = Collections.nCopies(replicas, new Demand(minutes, OptionalLong.of(5)));
+    var shards = new ArrayList<>(idle.shards());
+    Collections.fill(shards.subList(0, 2), Loads.Shard.of(OptionalLong.of(GIB), each));
+    return new Loads(state, shards, idle.room(), true);
+  }
+
+  @Test
   void aBurstOrAYoungMeasurementSplitsNothing() {
     Loads.Shard hot = loads(SIX, TWO_TAGS).shards().getFirst();
     var minutes = new ArrayList<>(hot.demand().minutes());
     minutes.removeLast();
     assertNotSplit(with(hot.bytes(), minutes, hot.demand().border()), "only 9 of 10 minutes");
-    minutes.add(new Demand.Minute(0, 1_999));
+    minutes.add(new Demand.Minute(0, 4_999));
     assertNotSplit(with(hot.bytes(), minutes, hot.demand().border()), "has not lasted");
+    assertNotSplit(with(hot.bytes(), minutes, OptionalLong.empty()), "has not lasted");
     var all = hot.demand().minutes();
     assertNotSplit(with(hot.bytes(), all, OptionalLong.of(-1)), "has not lasted");
     assertNotSplit(with(OptionalLong.empty(), all, hot.demand().border()), "being compacted");
@@ -160,6 +185,9 @@ class WeighingTest {
         return state;
       }
       state = carriedOut(next);
+      if (next.split() instanceof Split split) {
+        assertThat(Plans.even(state, "", 0)).as(seed).noneMatch(move -> move.shard() == split.shard());
+      }
     }
   }
 
@@ -206,7 +234,7 @@ class WeighingTest {
   private static Loads with(OptionalLong bytes, List<Demand.Minute> minutes, OptionalLong border) {
     Loads idle = loads(SIX, List.of());
     var shards = new ArrayList<>(idle.shards());
-    shards.set(0, new Loads.Shard(bytes, new Demand(minutes, border)));
+    shards.set(0, Loads.Shard.of(bytes, List.of(new Demand(minutes, border))));
     return new Loads(SIX, shards, idle.room(), true);
   }
 
@@ -223,10 +251,10 @@ class WeighingTest {
   /// Its part of 20 GiB, and of the tags.
   private static Loads.Shard shard(Arc arc, List<Long> tags) {
     List<Long> own = tags.stream().filter(arc::contains).sorted(Long::compareUnsigned).toList();
-    return new Loads.Shard(
+    return Loads.Shard.of(
         OptionalLong.of((long) (arc.share() * 20 * GIB)),
-        new Demand(
-            Collections.nCopies(Demand.MINUTES, new Demand.Minute(0, 3_000L * own.size())),
-            own.size() < 2 ? OptionalLong.empty() : OptionalLong.of(own.get(own.size() / 2))));
+List.of(new Demand(
+            Collections.nCopies(Demand.MINUTES, new Demand.Minute(0, 6_000L * own.size())),
+            own.size() < 2 ? OptionalLong.empty() : OptionalLong.of(own.get(own.size() / 2)))));
   }
 }

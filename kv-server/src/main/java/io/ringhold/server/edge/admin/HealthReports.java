@@ -8,8 +8,6 @@ import io.ringhold.api.admin.v1.StatusResponse;
 import io.ringhold.server.cluster.AvailableHealth;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Health;
-import io.ringhold.server.cluster.HotShards;
-import io.ringhold.server.cluster.Loads;
 import io.ringhold.server.cluster.Member;
 import io.ringhold.server.cluster.Sizes;
 import io.ringhold.server.edge.calls.Calls;
@@ -51,7 +49,7 @@ public final class HealthReports {
       }
     }
     health.shards().forEach(shard -> answer.addShards(shard(survey.state(), shard, sizes)));
-    addLoads(LoadReports.of(survey, health.level()), answer);
+    LoadReports.add(LoadReports.of(survey, health.level()), answer);
     for (AvailableHealth.Shard shard : available.shards()) {
       answer
           .addAvailableBuilder()
@@ -67,22 +65,6 @@ public final class HealthReports {
     Map<String, List<Health.Replica>> reports = new HashMap<>();
     survey.byStore().forEach((store, status) -> reports.put(store, replicas(store, status)));
     return Health.of(survey.state(), reports);
-  }
-
-  /// @param answer has the meta group, and then all shards
-  static void addLoads(Loads loads, HealthResponse.Builder answer) {
-    for (int shard = 0; shard < loads.shards().size(); shard++) {
-      answer
-          .getShardsBuilder(shard - ClusterState.META)
-          .setRequestsPerSecond(loads.shards().get(shard).demand().latest());
-    }
-    for (HotShards.Verdict hot : HotShards.of(loads, 0)) {
-      ShardHealth.Builder shard = answer.getShardsBuilder(hot.shard() - ClusterState.META);
-      shard.setHot(true);
-      if (shard.getWhy().isEmpty()) {
-        shard.setWhy("it is " + hot.words());
-      }
-    }
   }
 
   private static List<AvailableHealth.Open> openReplicas(Survey survey) {

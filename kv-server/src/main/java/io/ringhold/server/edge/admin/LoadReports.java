@@ -1,9 +1,11 @@
 package io.ringhold.server.edge.admin;
 
+import io.ringhold.api.admin.v1.HealthResponse;
 import io.ringhold.api.admin.v1.ReplicaStatus;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Demand;
 import io.ringhold.server.cluster.Health;
+import io.ringhold.server.cluster.HotShards;
 import io.ringhold.server.cluster.Loads;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -12,7 +14,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.stream.IntStream;
 
-/// The way of a replica's load into its node's status, and from a survey into [Loads].
+/// The way of a replica's load into its node's status, from a survey into [Loads], and from there into the health.
 final class LoadReports {
   private LoadReports() {}
 
@@ -21,6 +23,19 @@ final class LoadReports {
       status.addLoadBuilder().setReads(minute.reads()).setWrites(minute.writes());
     }
     demand.border().ifPresent(status::setLoadBorder);
+  }
+
+  /// @param health has the meta group, and then all shards
+  static void add(Loads loads, HealthResponse.Builder health) {
+    for (int shard = 0; shard < loads.shards().size(); shard++) {
+      Demand demand = loads.shards().get(shard).demand();
+      if (!demand.minutes().isEmpty()) {
+        health.getShardsBuilder(shard - ClusterState.META).getLoadBuilder().setRequestsPerSecond(demand.latest());
+      }
+    }
+    for (HotShards.Verdict hot : HotShards.of(loads, 0)) {
+      health.getShardsBuilder(hot.shard() - ClusterState.META).getLoadBuilder().setHot(true).setWhy("it is " + hot.words());
+    }
   }
 
   static Loads of(Survey survey, Health.Level level) {
@@ -51,12 +66,12 @@ final class LoadReports {
 
   /// The smallest replica wavers least between compactions.
   private static Loads.Shard shard(List<ReplicaStatus> replicas) {
-    return new Loads.Shard(
+    return Loads.Shard.of(
         replicas.stream()
             .filter(ReplicaStatus::hasOwnBytes)
             .mapToLong(ReplicaStatus::getOwnBytes)
             .min(),
-        Demand.of(replicas.stream().map(LoadReports::demand).toList()));
+        replicas.stream().map(LoadReports::demand).toList());
   }
 
   private static Demand demand(ReplicaStatus replica) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringhold.api.admin.v1.HealthResponse;
 import io.ringhold.api.admin.v1.StatusResponse;
+import io.ringhold.ring.Weight;
 import io.ringhold.server.cluster.Demand;
 import io.ringhold.server.cluster.Demand.Minute;
 import io.ringhold.server.cluster.Health;
@@ -23,7 +24,8 @@ class LoadReportsTest {
     var former = new Demand(List.of(new Minute(50, 0), new Minute(0, 3_000)), OptionalLong.empty());
     Loads loads = loads(former);
     var both = new Demand(List.of(new Minute(150, 4_000), new Minute(0, 3_000)), LEADER.border());
-    assertThat(loads.shards()).containsExactly(new Loads.Shard(OptionalLong.of(8), both));
+    assertThat(loads.shards().getFirst().demand()).isEqualTo(both);
+    assertThat(loads.shards().getFirst().weight()).isEqualTo(new Weight(8, 3_000, 1_500));
     assertThat(loads.room()).containsEntry("disk-a", 30L);
   }
 
@@ -38,11 +40,13 @@ class LoadReportsTest {
     var health = HealthResponse.newBuilder();
     health.addShardsBuilder().setShard(-1);
     health.addShardsBuilder().setShard(0);
-    HealthReports.addLoads(loads(LEADER), health);
-    assertThat(health.getShards(0).getHot()).isFalse();
-    assertThat(health.getShards(1).getHot()).isTrue();
-    assertThat(health.getShards(1).getRequestsPerSecond()).isEqualTo(8_200);
-    assertThat(health.getShards(1).getWhy())
+    LoadReports.add(loads(new Demand(List.of(), OptionalLong.empty())), health);
+    assertThat(health.getShards(1).hasLoad()).isFalse();
+    LoadReports.add(loads(LEADER), health);
+    assertThat(health.getShards(0).hasLoad()).isFalse();
+    assertThat(health.getShards(1).getLoad().getHot()).isTrue();
+    assertThat(health.getShards(1).getLoad().getRequestsPerSecond()).isEqualTo(8_200);
+    assertThat(health.getShards(1).getLoad().getWhy())
         .startsWith("it is hot, with 8,200 requests a second, but is not split because every node");
   }
 
