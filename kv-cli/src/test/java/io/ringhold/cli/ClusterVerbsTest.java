@@ -203,7 +203,15 @@ class ClusterVerbsTest {
   @Test
   void hotShardsAreNamed() {
     server.meta.health.addShardsBuilder().setShard(0).getLoadBuilder().setRequestsPerSecond(12);
-    server.meta.health.addShardsBuilder().setShard(1).getLoadBuilder().setRequestsPerSecond(8_400).setHot(true).setWhy("one tag");
+    server
+        .meta
+        .health
+        .addShardsBuilder()
+        .setShard(1)
+        .getLoadBuilder()
+        .setRequestsPerSecond(8_400)
+        .setHot(true)
+        .setWhy("one tag");
     assertThat(kv("shards").out())
         .contains(" 12", " 8400 hot")
         .doesNotContain("shard 0:")

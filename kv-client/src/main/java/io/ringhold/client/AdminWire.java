@@ -190,7 +190,8 @@ final class AdminWire {
 
   static ShardLoad load(ShardHealth wire) {
     ShardHealth.Load load = wire.getLoad();
-    return new ShardLoad(wire.getShard(), load.getRequestsPerSecond(), load.getHot(), load.getWhy());
+    return new ShardLoad(
+        wire.getShard(), load.getRequestsPerSecond(), load.getHot(), load.getWhy());
   }
 
   private static ClusterHealth.Shard shard(ShardHealth wire) {

@@ -28,8 +28,8 @@ import io.ringhold.api.admin.v1.TransferLeaderRequest;
 import io.ringhold.client.Failure.Verdict;
 import io.ringhold.client.KvException.Kind;
 import java.time.Duration;
-import java.util.Map;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -83,8 +83,13 @@ public final class KvAdmin {
   /// How busy the shards are. Those whose load has not been measured yet are left out.
   public Answer<List<ShardLoad>> loads() {
     return answer(() ->
-        meta.read(AdminGrpc.getHealthMethod(), HealthRequest.getDefaultInstance())
-            .getShardsList().stream().filter(shard -> shard.hasLoad()).map(AdminWire::load).toList());
+        meta
+            .read(AdminGrpc.getHealthMethod(), HealthRequest.getDefaultInstance())
+            .getShardsList()
+            .stream()
+            .filter(shard -> shard.hasLoad())
+            .map(AdminWire::load)
+            .toList());
   }
 
   private static <T> Answer<T> answer(Supplier<T> question) {

@@ -100,8 +100,8 @@ public final class WeightPlanner {
   private Optional<Step> best(Node heavy, Measure uneven, Measure other) {
     Comparator<Step> order =
         Comparator.comparingInt(Step::copies)
-            .thenComparingLong(step ->
-                Math.max(uneven.of(heavyAfter(step)), uneven.of(lightAfter(step))));
+            .thenComparingLong(
+                step -> Math.max(uneven.of(heavyAfter(step)), uneven.of(lightAfter(step))));
     Step best = null;
     for (Node light : nodes) {
       List<Trade> trades = trades(heavy, light);

@@ -74,7 +74,8 @@ class WeightPlannerTest {
       int shards = nodes.size() + random.nextInt(12);
       List<Weight> weights =
           Stream.generate(() ->
-                  new Weight(skewed(random, 16 * GIB), skewed(random, 18_000), skewed(random, 4_000)))
+                  new Weight(
+                      skewed(random, 16 * GIB), skewed(random, 18_000), skewed(random, 4_000)))
               .limit(shards)
               .toList();
       var now = PlacementPlanner.plan(nodes, shards, 1 + random.nextInt(4)).replicas();

@@ -65,10 +65,15 @@ public final class RebalanceCommand implements Callable<Integer> {
   }
 
   private void plan(KvAdmin admin) {
-    RebalanceReport report = epoch.change(admin, on -> admin.rebalanceWithReport(on, instead.dryRun));
+    RebalanceReport report =
+        epoch.change(admin, on -> admin.rebalanceWithReport(on, instead.dryRun));
     Move.Plan plan = report.plan();
     if (connection.json()) {
-      console.line(MoveForm.json(plan).with("leaders", report.leaders()).with("note", report.note()).with("dry_run", instead.dryRun));
+      console.line(
+          MoveForm.json(plan)
+              .with("leaders", report.leaders())
+              .with("note", report.note())
+              .with("dry_run", instead.dryRun));
       return;
     }
     if (!report.note().isEmpty()) {
@@ -90,11 +95,17 @@ public final class RebalanceCommand implements Callable<Integer> {
     String changes =
         plan.moves().size()
             + " moves"
-            + (report.leaders() == 0 ? "" : " and %d changes of leaders".formatted(report.leaders()));
+            + (report.leaders() == 0
+                ? ""
+                : " and %d changes of leaders".formatted(report.leaders()));
     console.line(
         instead.dryRun
             ? "%s would spread the %s evenly. Start them with: %s rebalance --epoch %d"
-                .formatted(changes, report.note().isEmpty() ? "replicas" : "bytes and load more", console.command(), plan.epoch())
+                .formatted(
+                    changes,
+                    report.note().isEmpty() ? "replicas" : "bytes and load more",
+                    console.command(),
+                    plan.epoch())
             : "%s planned (epoch %d). See: %s moves --watch"
                 .formatted(changes, plan.epoch(), console.command()));
   }

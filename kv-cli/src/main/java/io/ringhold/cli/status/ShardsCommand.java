@@ -3,11 +3,11 @@ package io.ringhold.cli.status;
 import io.ringhold.cli.display.Table;
 import io.ringhold.cli.options.Connection;
 import io.ringhold.client.Answer;
-import io.ringhold.client.ShardLoad;
 import io.ringhold.client.ClusterMap.Shard;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.NodeStatus;
 import io.ringhold.client.NodeStatus.Replica;
+import io.ringhold.client.ShardLoad;
 import io.ringhold.tooling.console.Console;
 import io.ringhold.tooling.console.ExitCode;
 import io.ringhold.tooling.console.Units;
@@ -46,7 +46,9 @@ public final class ShardsCommand implements Callable<Integer> {
       ClusterView view = ClusterView.ask(client);
       Map<Integer, ShardLoad> loads = loads(client, view);
       if (connection.json()) {
-        view.map().shards().forEach(shard -> console.line(json(shard, view, loads.get(shard.shard()))));
+        view.map()
+            .shards()
+            .forEach(shard -> console.line(json(shard, view, loads.get(shard.shard()))));
       } else {
         print(view, loads);
       }

@@ -47,7 +47,12 @@ public record Demand(List<Minute> minutes, OptionalLong border) {
   }
 
   long median(ToLongFunction<Minute> of) {
-    return minutes.stream().mapToLong(of).sorted().skip((minutes.size() - 1) / 2).findFirst().orElse(0);
+    return minutes.stream()
+        .mapToLong(of)
+        .sorted()
+        .skip((minutes.size() - 1) / 2)
+        .findFirst()
+        .orElse(0);
   }
 
   private long total() {

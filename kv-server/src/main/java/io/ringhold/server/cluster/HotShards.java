@@ -56,7 +56,9 @@ public final class HotShards {
             .filter(shard -> loads.shards().get(shard).demand().latest() >= HOT)
             .sorted(Comparator.comparingLong(shard -> -loads.shards().get(shard).demand().latest()))
             .toList();
-    return hot.isEmpty() ? List.of() : hot.stream().map(new HotShards(loads, nowMs)::judge).toList();
+    return hot.isEmpty()
+        ? List.of()
+        : hot.stream().map(new HotShards(loads, nowMs)::judge).toList();
   }
 
   private Verdict judge(int shard) {
@@ -96,8 +98,7 @@ public final class HotShards {
     if (Verbs.on(state, nowMs).split(shard) instanceof Decision.Refused(_, var why)) {
       return why;
     }
-    if (!lasts
-        || !divides(state.sharding().arcOf(shard), demand.border().orElseThrow())) {
+    if (!lasts || !divides(state.sharding().arcOf(shard), demand.border().orElseThrow())) {
       return "this load has not lasted for %d minutes".formatted(Demand.MINUTES);
     }
     // A shard that a node of about the mean load could lead needs moves at most.

@@ -34,7 +34,8 @@ class WeighingTest {
   void aHotShardIsSplitBetweenItsTagsAndOneHalfGoesToIdleNodes() {
     Weighing weighing = Weighing.of(loads(SIX, TWO_TAGS), 0);
     ClusterState next = weighing.next();
-    assertThat(weighing.note()).startsWith("shard 0 is hot, with 12,000 requests a second: a rebal");
+    assertThat(weighing.note())
+        .startsWith("shard 0 is hot, with 12,000 requests a second: a rebal");
     assertThat(next.epoch()).isEqualTo(SIX.epoch() + 1);
     assertThat(next.split()).isEqualTo(new Split(0, TWO_TAGS.getLast(), false));
     assertThat(NextStep.dueMoves(next, Set.of())).isEmpty();
@@ -66,7 +67,8 @@ class WeighingTest {
 
   @Test
   void followersThatServeReadsAreNotIdle() {
-    var others = SIX.members().stream().map(Member::storeId).filter(at -> !SIX.isPlaced(0, at)).toList();
+    var others =
+        SIX.members().stream().map(Member::storeId).filter(at -> !SIX.isPlaced(0, at)).toList();
     List<List<String>> placement = new ArrayList<>();
     for (int shard = 0; shard < 6; shard++) {
       var stores = new ArrayList<>(shard % 2 == 0 ? SIX.storesOf(0) : others);
@@ -186,7 +188,9 @@ class WeighingTest {
       }
       state = carriedOut(next);
       if (next.split() instanceof Split split) {
-        assertThat(Plans.even(state, "", 0)).as(seed).noneMatch(move -> move.shard() == split.shard());
+        assertThat(Plans.even(state, "", 0))
+            .as(seed)
+            .noneMatch(move -> move.shard() == split.shard());
       }
     }
   }
@@ -253,8 +257,9 @@ class WeighingTest {
     List<Long> own = tags.stream().filter(arc::contains).sorted(Long::compareUnsigned).toList();
     return Loads.Shard.of(
         OptionalLong.of((long) (arc.share() * 20 * GIB)),
-List.of(new Demand(
-            Collections.nCopies(Demand.MINUTES, new Demand.Minute(0, 6_000L * own.size())),
-            own.size() < 2 ? OptionalLong.empty() : OptionalLong.of(own.get(own.size() / 2)))));
+        List.of(
+            new Demand(
+                Collections.nCopies(Demand.MINUTES, new Demand.Minute(0, 6_000L * own.size())),
+                own.size() < 2 ? OptionalLong.empty() : OptionalLong.of(own.get(own.size() / 2)))));
   }
 }

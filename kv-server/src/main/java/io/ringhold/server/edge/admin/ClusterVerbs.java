@@ -132,11 +132,13 @@ public final class ClusterVerbs {
   static RebalanceResponse moveShard(ServingNode node, MoveShardRequest request)
       throws InterruptedException {
     return planned(
-        node,
-        ClusterAnswers.confirmed(node),
-        request.getEpoch(),
-        false,
-        verbs -> verbs.moveShard(request.getShard(), request.getFromNode(), request.getToNode())).build();
+            node,
+            ClusterAnswers.confirmed(node),
+            request.getEpoch(),
+            false,
+            verbs ->
+                verbs.moveShard(request.getShard(), request.getFromNode(), request.getToNode()))
+        .build();
   }
 
   static ChangeResponse split(ServingNode node, SplitShardRequest request)
@@ -145,7 +147,11 @@ public final class ClusterVerbs {
   }
 
   private static RebalanceResponse.Builder planned(
-      ServingNode node, ClusterState before, long epoch, boolean dryRun, Function<Verbs, Decision> verb)
+      ServingNode node,
+      ClusterState before,
+      long epoch,
+      boolean dryRun,
+      Function<Verbs, Decision> verb)
       throws InterruptedException {
     ClusterState after = dryRun ? tried(before, epoch, verb) : changed(node, epoch, verb);
     List<Long> known = before.moves().open().stream().map(Move::id).toList();

@@ -14,7 +14,8 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.stream.IntStream;
 
-/// The way of a replica's load into its node's status, from a survey into [Loads], and from there into the health.
+/// The way of a replica's load into its node's status, from a survey into [Loads], and from there
+/// into the health.
 final class LoadReports {
   private LoadReports() {}
 
@@ -30,11 +31,18 @@ final class LoadReports {
     for (int shard = 0; shard < loads.shards().size(); shard++) {
       Demand demand = loads.shards().get(shard).demand();
       if (!demand.minutes().isEmpty()) {
-        health.getShardsBuilder(shard - ClusterState.META).getLoadBuilder().setRequestsPerSecond(demand.latest());
+        health
+            .getShardsBuilder(shard - ClusterState.META)
+            .getLoadBuilder()
+            .setRequestsPerSecond(demand.latest());
       }
     }
     for (HotShards.Verdict hot : HotShards.of(loads, 0)) {
-      health.getShardsBuilder(hot.shard() - ClusterState.META).getLoadBuilder().setHot(true).setWhy("it is " + hot.words());
+      health
+          .getShardsBuilder(hot.shard() - ClusterState.META)
+          .getLoadBuilder()
+          .setHot(true)
+          .setWhy("it is " + hot.words());
     }
   }
 

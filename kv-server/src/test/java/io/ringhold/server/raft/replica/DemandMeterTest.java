@@ -29,7 +29,8 @@ class DemandMeterTest {
 
   @Test
   void itEstimatesWholeMinutesFromFewRequestsAndForgetsThem() {
-    var delete = new Command.Write(null, List.of(new Operation.Delete(key("k"), new Condition.None())));
+    var delete =
+        new Command.Write(null, List.of(new Operation.Delete(key("k"), new Condition.None())));
     assertThat(meter.demand().minutes()).isEmpty();
     gets(_ -> "k");
     minute(_ -> meter.count(delete));
@@ -58,7 +59,8 @@ class DemandMeterTest {
   void theBorderPartsTwoTags() {
     gets(i -> (i % 2 == 0 ? "{a}" : "{b}") + i);
     Arc first = Arc.ALL.before(meter.demand().border().orElseThrow());
-    assertThat(StorageKeys.isIn(first, key("{a}"))).isNotEqualTo(StorageKeys.isIn(first, key("{b}")));
+    assertThat(StorageKeys.isIn(first, key("{a}")))
+        .isNotEqualTo(StorageKeys.isIn(first, key("{b}")));
   }
 
   @Test
