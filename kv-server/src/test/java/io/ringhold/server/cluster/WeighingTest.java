@@ -176,7 +176,7 @@ class WeighingTest {
     Set<List<List<String>>> seen = new HashSet<>();
     ClusterState state = from;
     while (true) {
-      assertThat(seen.add(state.placement())).as("%s reaches a new placement", seed).isTrue();
+      assertThat(seen.add(Plans.projected(state))).as("%s never goes back", seed).isTrue();
       assertThat(seen).as(seed).hasSizeLessThan(20);
       Weighing weighing =
           Loads.matter(state)
