@@ -188,6 +188,12 @@ final class AdminWire {
         wire.getVersion());
   }
 
+  static ShardLoad load(ShardHealth wire) {
+    ShardHealth.Load load = wire.getLoad();
+    return new ShardLoad(
+        wire.getShard(), load.getRequestsPerSecond(), load.getHot(), load.getWhy());
+  }
+
   private static ClusterHealth.Shard shard(ShardHealth wire) {
     return new ClusterHealth.Shard(
         wire.getShard(),

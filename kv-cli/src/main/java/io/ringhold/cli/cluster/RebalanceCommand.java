@@ -4,6 +4,7 @@ import io.ringhold.cli.moves.MoveForm;
 import io.ringhold.cli.options.Connection;
 import io.ringhold.client.KvAdmin;
 import io.ringhold.client.Move;
+import io.ringhold.client.RebalanceReport;
 import io.ringhold.tooling.console.Console;
 import io.ringhold.tooling.console.ExitCode;
 import io.ringhold.tooling.json.Json;
@@ -16,7 +17,10 @@ import picocli.CommandLine.Option;
 @Command(
     name = "rebalance",
     header = "Spreads the replicas evenly over the nodes, with as few moves as possible.",
-    description = "Starts the moves and returns. To follow them, use moves --watch.")
+    description = {
+      "Once their numbers are even, it splits a hot shard, or evens out bytes and load.",
+      "Starts the moves and returns. To follow them, use moves --watch."
+    })
 public final class RebalanceCommand implements Callable<Integer> {
   private static final class Instead {
     @Option(names = "--dry-run", description = "Only show the moves.")
@@ -61,13 +65,20 @@ public final class RebalanceCommand implements Callable<Integer> {
   }
 
   private void plan(KvAdmin admin) {
-    Move.Plan plan =
-        epoch.change(admin, on -> instead.dryRun ? admin.planRebalance(on) : admin.rebalance(on));
+    RebalanceReport report =
+        epoch.change(admin, on -> admin.rebalanceWithReport(on, instead.dryRun));
+    Move.Plan plan = report.plan();
     if (connection.json()) {
-      console.line(MoveForm.json(plan).with("dry_run", instead.dryRun));
+      console.line(
+          MoveForm.json(plan)
+              .with("leaders", report.leaders())
+              .with("note", report.note())
+              .with("dry_run", instead.dryRun));
       return;
     }
-    if (plan.splits() > 0) {
+    if (!report.note().isEmpty()) {
+      console.line(report.note());
+    } else if (plan.splits() > 0) {
       console.line(
           (instead.dryRun
                   ? "%d new shards would be made by splitting, so that every node has one to lead. Then the replicas would be spread. Do it with: %s rebalance --epoch %d"
@@ -75,18 +86,28 @@ public final class RebalanceCommand implements Callable<Integer> {
               .formatted(plan.splits(), console.command(), plan.epoch()));
       return;
     }
-    if (plan.moves().isEmpty()) {
+    if (plan.moves().isEmpty() && report.leaders() == 0) {
       console.line(
           "nothing to move: the replicas are spread evenly (epoch %d)".formatted(plan.epoch()));
       return;
     }
     plan.moves().forEach(move -> console.line(MoveForm.way(move)));
+    String changes =
+        plan.moves().size()
+            + " moves"
+            + (report.leaders() == 0
+                ? ""
+                : " and %d changes of leaders".formatted(report.leaders()));
     console.line(
         instead.dryRun
-            ? "%d moves would spread the replicas evenly. Start them with: %s rebalance --epoch %d"
-                .formatted(plan.moves().size(), console.command(), plan.epoch())
-            : "%d moves planned (epoch %d). See: %s moves --watch"
-                .formatted(plan.moves().size(), plan.epoch(), console.command()));
+            ? "%s would spread the %s evenly. Start them with: %s rebalance --epoch %d"
+                .formatted(
+                    changes,
+                    report.note().isEmpty() ? "replicas" : "bytes and load more",
+                    console.command(),
+                    plan.epoch())
+            : "%s planned (epoch %d). See: %s moves --watch"
+                .formatted(changes, plan.epoch(), console.command()));
   }
 
   private void said(String what, long made) {

@@ -30,9 +30,7 @@ public final class HealthReports {
     boolean confirmed =
         new NewestState(node.meta(), node.view(), node.peerCalls()).fetch(Calls.deadline());
     Survey survey = Survey.of(node);
-    Map<String, List<Health.Replica>> reports = new HashMap<>();
-    survey.byStore().forEach((store, status) -> reports.put(store, replicas(store, status)));
-    Health health = Health.of(survey.state(), reports);
+    Health health = judged(survey);
     Sizes sizes = sizes(survey);
     AvailableHealth available = AvailableHealth.of(survey.state(), openReplicas(survey));
     Health.Level level = Collections.max(List.of(health.level(), available.level()));
@@ -51,6 +49,7 @@ public final class HealthReports {
       }
     }
     health.shards().forEach(shard -> answer.addShards(shard(survey.state(), shard, sizes)));
+    LoadReports.add(LoadReports.of(survey, health.level()), answer);
     for (AvailableHealth.Shard shard : available.shards()) {
       answer
           .addAvailableBuilder()
@@ -60,6 +59,12 @@ public final class HealthReports {
           .setCatchingUp(shard.catchingUp());
     }
     return answer.build();
+  }
+
+  static Health judged(Survey survey) {
+    Map<String, List<Health.Replica>> reports = new HashMap<>();
+    survey.byStore().forEach((store, status) -> reports.put(store, replicas(store, status)));
+    return Health.of(survey.state(), reports);
   }
 
   private static List<AvailableHealth.Open> openReplicas(Survey survey) {
