@@ -1,5 +1,6 @@
 package io.ringhold.operator;
 
+import jakarta.inject.Inject;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -49,6 +50,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Observe, plan, act, report. Changes in Kubernetes wake it; the cluster itself is looked at again
 /// after a while.
+///
+/// The caches only tell whether a round has anything to write. If it has, it reads everything from
+/// the API server and decides again. So an old cache can delay a write, but never cause one.
 @ControllerConfiguration(
     name = "kvcluster",
     maxReconciliationInterval =
@@ -58,7 +62,6 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
   private static final Logger LOG = System.getLogger(KvClusterReconciler.class.getName());
   private static final Duration AFTER_FAILURE = Duration.ofSeconds(5);
 
-  private final InstantSource clock = InstantSource.system();
   private final Observer observer;
   private final Actuator actuator;
   private final Events events;
@@ -66,22 +69,52 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
   private final OperatorMeters meters;
 
   /// What takes something away is done when two looks in a row lead to it. Forgetting this, in a
-  /// restart, costs one more look.
+  /// restart, costs one more look. A cluster is in here until a fresh look finds nothing to write.
   private final Map<ResourceID, Action> intended = new ConcurrentHashMap<>();
 
+  @Inject
   KvClusterReconciler(KubernetesClient client, MeterRegistry registry) {
-    UnchangedObjects unchanged = new UnchangedObjects();
-    observer = new Observer(client, clock, unchanged);
-    actuator = new Actuator(client, unchanged);
+    this(client, registry, new Observer(client, InstantSource.system(), new UnchangedObjects()));
+  }
+
+  KvClusterReconciler(KubernetesClient client, MeterRegistry registry, Observer observer) {
+    this.observer = observer;
+    actuator = new Actuator(client, observer.unchanged());
     restores = new Restores(client);
     events =
         new Events(client, Optional.ofNullable(System.getenv("HOSTNAME")).orElse(Names.OPERATOR));
-    meters = new OperatorMeters(registry, clock);
+    meters = new OperatorMeters(registry, InstantSource.system());
   }
 
   @Override
   public UpdateControl<KvCluster> reconcile(KvCluster resource, Context<KvCluster> context) {
     ResourceID id = ResourceID.fromResource(resource);
+    // The job of a restore is in no cache.
+    return intended.containsKey(id) || isRestoring(resource)
+        ? freshRound(id)
+        : cachedRound(resource).orElseGet(() -> freshRound(id));
+  }
+
+  private static boolean isRestoring(KvCluster cluster) {
+    return cluster.getSpec().restoreFrom != null
+        && (cluster.getStatus() == null || cluster.getStatus().restoreTime == null);
+  }
+
+  /// Empty when there seems to be something to write. The status counts as much as a step: later
+  /// steps rely on it, for example on the time since which a machine has been gone.
+  private Optional<UpdateControl<KvCluster>> cachedRound(KvCluster resource) {
+    Observed cached = observer.fromCaches(resource);
+    Plan next = Planner.next(cached);
+    KvClusterStatus expected = StatusReport.of(cached, next.operation(), null);
+    expected.restoreTime = cached.status().restoreTime;
+    if (!(next.action() instanceof Action.Nothing) || !same(cached.status(), expected)) {
+      return Optional.empty();
+    }
+    meters.cluster(cached, expected);
+    return Optional.of(UpdateControl.<KvCluster>noUpdate().rescheduleAfter(next.lookAgain()));
+  }
+
+  private UpdateControl<KvCluster> freshRound(ResourceID id) {
     Observed seen = observer.observe(id.getNamespace().orElseThrow(), id.getName()).orElse(null);
     if (seen == null) {
       intended.remove(id);
@@ -95,6 +128,7 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
     meters.cluster(seen, status);
     Duration lookAgain = error == null ? plan.lookAgain() : AFTER_FAILURE;
     if (same(seen.status(), status) || seen.cluster().isMarkedForDeletion()) {
+      intended.remove(id, new Action.Nothing());
       return UpdateControl.<KvCluster>noUpdate().rescheduleAfter(lookAgain);
     }
     events.tell(seen.cluster(), seen.status(), status, seen.now());
@@ -157,24 +191,6 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
   @Override
   public List<EventSource<?, KvCluster>> prepareEventSources(
       EventSourceContext<KvCluster> context) {
-    return List.of(
-        wokenBy(Pod.class, context),
-        wokenBy(PersistentVolumeClaim.class, context),
-        wokenBy(StatefulSet.class, context));
-  }
-
-  private static <R extends HasMetadata> EventSource<?, KvCluster> wokenBy(
-      Class<R> kind, EventSourceContext<KvCluster> context) {
-    return new InformerEventSource<>(
-        InformerEventSourceConfiguration.from(kind, KvCluster.class)
-            .withLabelSelector(Names.MANAGED_BY + "=" + Names.OPERATOR)
-            .withSecondaryToPrimaryMapper(object -> {
-              String cluster = object.getMetadata().getLabels().get(Names.INSTANCE);
-              return cluster == null
-                  ? Set.of()
-                  : Set.of(new ResourceID(cluster, object.getMetadata().getNamespace()));
-            })
-            .build(),
-        context);
+    return observer.informers(context);
   }
 }

@@ -1,5 +1,6 @@
 package io.ringhold.operator.backup;
 
+import io.ringhold.operator.observe.UnchangedObjects;
 import static java.util.Objects.requireNonNullElse;
 
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class KvBackupScheduleReconciler implements Reconciler<KvBackupSchedule> {
   private static final Duration PERIOD = Duration.ofSeconds(20);
 
+  private final UnchangedObjects unchanged = new UnchangedObjects();
   private final Workloads workloads;
   private final MeterRegistry registry;
 
@@ -62,19 +64,19 @@ public final class KvBackupScheduleReconciler implements Reconciler<KvBackupSche
     KvCluster cluster = workloads.cluster(schedule, spec.cluster);
     boolean hibernated = cluster.getSpec().hibernated;
     var objects = new BackupObjects(schedule, cluster, spec.repository);
-    var _ = workloads.apply(objects.logShipper(spec.continuous && !hibernated));
+    var _ = workloads.apply(objects.logShipper(spec.continuous && !hibernated), unchanged);
     CronJob create =
         workloads.apply(
             objects.cronJob(
                 "create",
                 BackupObjects.withRate(spec.mibPerSecond, "--keep=" + spec.keep),
                 spec.schedule,
-                hibernated));
+                hibernated), unchanged);
     lastSuccess(create).ifPresent(time -> status.lastBackup = time);
     CronJob verify =
         workloads.apply(
             new BackupObjects(schedule, cluster, spec.repository, spec.scratch)
-                .cronJob("verify", List.of(), spec.verifySchedule, status.lastBackup == null));
+                .cronJob("verify", List.of(), spec.verifySchedule, status.lastBackup == null), unchanged);
     lastSuccess(verify).ifPresent(time -> status.lastVerifiedRestore = time);
     requireNoFailure(create);
     requireNoFailure(verify);

@@ -1,5 +1,6 @@
 package io.ringhold.operator.backup;
 
+import io.ringhold.operator.observe.UnchangedObjects;
 import static java.util.Objects.requireNonNullElse;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -99,9 +100,17 @@ record Workloads(KubernetesClient client) {
             + job.getMetadata().getName());
   }
 
-  <T extends HasMetadata> T apply(T wanted) throws Unfinished {
-    var _ = existing(wanted);
-    return client.resource(wanted).fieldManager(Names.OPERATOR).forceConflicts().serverSideApply();
+  /// Writes only if the wish or the object has changed since the last write. A comparison of the
+  /// two would miss a field that is no longer wanted.
+  <T extends HasMetadata> T apply(T wanted, UnchangedObjects unchanged) throws Unfinished {
+    T found = existing(wanted);
+    if (found != null && unchanged.of(List.of(found)).contains(wanted)) {
+      return found;
+    }
+    T applied =
+        client.resource(wanted).fieldManager(Names.OPERATOR).forceConflicts().serverSideApply();
+    unchanged.add(wanted, applied);
+    return applied;
   }
 
   private <T extends HasMetadata> @Nullable T existing(T wanted) throws Unfinished {

@@ -1,5 +1,8 @@
 package io.ringhold.operator.observe;
 
+import java.util.function.BiFunction;
+import io.javaoperatorsdk.operator.api.reconciler.EventSourceContext;
+import io.javaoperatorsdk.operator.processing.event.source.EventSource;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.net.HostAndPort;
@@ -22,29 +25,54 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Looks at everything. Reads the API server and the cluster themselves each time: what is in an
-/// informer's cache may be older than what was done last.
+/// Looks at everything: at Kubernetes, afresh or in the caches, and then at the cluster itself.
 public final class Observer {
-  private final KubernetesClient client;
+  private final Informers informers = new Informers();
+  private final FreshReads fresh;
+  private final CachedReads cached;
   private final InstantSource clock;
   private final UnchangedObjects unchanged;
+  private final BiFunction<KvCluster, Kube, KvView> askNodes;
 
   public Observer(KubernetesClient client, InstantSource clock, UnchangedObjects unchanged) {
-    this.client = client;
-    this.clock = clock;
-    this.unchanged = unchanged;
+    this(client, clock, unchanged, (cluster, kube) -> ClusterReader.read(admin(cluster, kube)));
   }
 
-  /// Empty when the resource is gone.
+  public Observer(
+      KubernetesClient client,
+      InstantSource clock,
+      UnchangedObjects unchanged,
+      BiFunction<KvCluster, Kube, KvView> askNodes) {
+    fresh = new FreshReads(client);
+    cached = new CachedReads(informers, fresh, clock);
+    this.clock = clock;
+    this.unchanged = unchanged;
+    this.askNodes = askNodes;
+  }
+
+  public UnchangedObjects unchanged() {
+    return unchanged;
+  }
+
+  /// They fill the caches. The framework starts them, and waits for them before the first round.
+  public List<EventSource<?, KvCluster>> informers(EventSourceContext<KvCluster> context) {
+    return informers.sources(context);
+  }
+
+  /// What the API server has now. Empty when the resource is gone.
   public Optional<Observed> observe(String namespace, String name) {
-    KvCluster cluster =
-        client.resources(KvCluster.class).inNamespace(namespace).withName(name).get();
-    if (cluster == null) {
-      return Optional.empty();
-    }
-    Kube kube = kube(cluster);
-    return Optional.of(
-        new Observed(clock.instant(), cluster, kube, ClusterReader.read(admin(cluster, kube))));
+    return Optional.ofNullable(fresh.get(KvCluster.class, namespace, name))
+        .map(cluster -> read(fresh, cluster));
+  }
+
+  /// What the caches have. It may be older than the last step, so no write may follow from it.
+  public Observed fromCaches(KvCluster cluster) {
+    return read(cached, cluster);
+  }
+
+  private Observed read(Reads reads, KvCluster cluster) {
+    Kube kube = kube(reads, cluster);
+    return new Observed(clock.instant(), cluster, kube, askNodes.apply(cluster, kube));
   }
 
   /// Ready members first.
@@ -63,42 +91,36 @@ public final class Observer {
             .toList());
   }
 
-  private Kube kube(KvCluster cluster) {
-    String namespace = cluster.getMetadata().getNamespace();
-    List<HasMetadata> there = objects(cluster);
+  private Kube kube(Reads reads, KvCluster cluster) {
+    List<HasMetadata> there = objects(reads, cluster);
     List<HasMetadata> ours =
         there.stream().filter(object -> Owner.of(cluster, object) == Owner.CLUSTER).toList();
     List<Pod> members =
-        client
-            .pods()
-            .inNamespace(namespace)
-            .withLabels(Names.selector(cluster))
-            .list()
-            .getItems()
-            .stream()
+        reads.pods(cluster).stream()
             .filter(pod -> isMember(cluster, ours, pod))
             .toList();
     List<Kube.Pod> pods = members.stream().map(PodReader::read).toList();
-    VolumeReader volumes = new VolumeReader(client, pods);
+    VolumeReader volumes = new VolumeReader(reads, pods);
     return new Kube(
         ours,
         there.stream().filter(object -> Owner.of(cluster, object) != Owner.CLUSTER).toList(),
         unchanged.of(ours),
         pods,
         volumes.read(cluster),
-        client.nodes().list().getItems().stream().map(MachineReader::read).toList(),
+        reads.machines().stream().map(MachineReader::read).toList(),
         volumes.canGrow(cluster),
-        TlsReader.read(client, cluster, ours, members));
+        TlsReader.read(reads, cluster, ours, members));
   }
 
   /// All that there is under a name that the cluster needs, whosever it is.
-  private List<HasMetadata> objects(KvCluster cluster) {
+  private static List<HasMetadata> objects(Reads reads, KvCluster cluster) {
+    String namespace = cluster.getMetadata().getNamespace();
     return Stream.of(
             TlsObjects.empty(cluster),
             Objects.around(cluster, List.of(), null),
             List.of(StatefulSets.of(cluster, 0, 0)))
         .flatMap(List::stream)
-        .map(wanted -> Optional.ofNullable(client.resource(wanted).get()))
+        .map(wanted -> Optional.<HasMetadata>ofNullable(reads.get(wanted.getClass(), namespace, wanted.getMetadata().getName())))
         .flatMap(Optional::stream)
         .toList();
   }

@@ -32,20 +32,20 @@ public final class TlsReader {
 
   /// @param ours the cluster's objects
   static Kube.Tls read(
-      KubernetesClient client, KvCluster cluster, List<HasMetadata> ours, List<Pod> pods) {
+      Reads reads, KvCluster cluster, List<HasMetadata> ours, List<Pod> pods) {
     if (cluster.getSpec().tls == null) {
       return Kube.Tls.NONE;
     }
     List<String> problems = new ArrayList<>();
     String issuers = TlsObjects.issuers(ours);
     try {
-      issuers = TokenIssuer.read(client, cluster);
+      issuers = TokenIssuer.read(reads, cluster);
     } catch (IOException e) {
       problems.add(
           "the keys of service account tokens cannot be read (%s). The members keep the keys that they have, and refuse tokens that are signed with others. Bind the ClusterRole system:service-account-issuer-discovery to the operator"
               .formatted(e.getMessage()));
     }
-    Secret certificate = certificate(client, cluster);
+    Secret certificate = certificate(reads, cluster);
     if (certificate != null && secure(certificate).isEmpty()) {
       problems.add(
           "the Secret %s cannot be used, so the operator cannot log in and no member can start. Give it ca.crt, tls.crt and tls.key as PEM, the key as PKCS #8"
@@ -65,13 +65,13 @@ public final class TlsReader {
 
   /// The Secret that the nodes use; null when there is none.
   public static @Nullable Secret certificate(KubernetesClient client, KvCluster cluster) {
+    return certificate(new FreshReads(client), cluster);
+  }
+
+  private static @Nullable Secret certificate(Reads reads, KvCluster cluster) {
     return cluster.getSpec().tls == null
         ? null
-        : client
-            .secrets()
-            .inNamespace(cluster.getMetadata().getNamespace())
-            .withName(Names.certificate(cluster))
-            .get();
+        : reads.get(Secret.class, cluster.getMetadata().getNamespace(), Names.certificate(cluster));
   }
 
   /// The operator shows what the nodes show to each other: whoever has that may do everything.

@@ -21,22 +21,22 @@ final class TokenIssuer {
   /// The file for the nodes.
   ///
   /// @throws IOException when the API server does not tell
-  static String read(KubernetesClient client, KvCluster cluster) throws IOException {
+  static String read(Reads reads, KvCluster cluster) throws IOException {
     ObjectNode one = JSON.createObjectNode();
     one.set(
-        "issuer", document(client, "/.well-known/openid-configuration", "issuer").get("issuer"));
+        "issuer", document(reads, "/.well-known/openid-configuration", "issuer").get("issuer"));
     one.put("audience", "ringhold://" + Names.clusterName(cluster));
-    one.set("keys", document(client, "/openid/v1/jwks", "keys"));
+    one.set("keys", document(reads, "/openid/v1/jwks", "keys"));
     ObjectNode all = JSON.createObjectNode();
     all.putArray("issuers").add(one);
     return JSON.writeValueAsString(all);
   }
 
   /// @param field that it must have
-  private static JsonNode document(KubernetesClient client, String path, String field)
+  private static JsonNode document(Reads reads, String path, String field)
       throws IOException {
     try {
-      JsonNode document = JSON.readTree(requireNonNullElse(client.raw(path), "{}"));
+      JsonNode document = JSON.readTree(reads.document(path));
       if (!document.hasNonNull(field)) {
         throw new IOException("%s has no %s".formatted(path, field));
       }

@@ -14,14 +14,14 @@ public final class UnchangedObjects {
 
   private final Map<String, Answer> byUid = new ConcurrentHashMap<>();
 
-  /// @param there what the API server left as it was
+  /// @param there what the API server answered, and would leave as it is
   public void add(HasMetadata wanted, HasMetadata there) {
     byUid.put(
         there.getMetadata().getUid(), new Answer(there.getMetadata().getResourceVersion(), wanted));
   }
 
   /// What was wanted of these objects when they became what they still are.
-  List<HasMetadata> of(List<HasMetadata> objects) {
+  public List<HasMetadata> of(List<HasMetadata> objects) {
     return objects.stream()
         .flatMap(there ->
             Optional.ofNullable(byUid.get(there.getMetadata().getUid())).stream()

@@ -17,27 +17,17 @@ import org.jspecify.annotations.Nullable;
 final class VolumeReader {
   private static final String HOSTNAME = "kubernetes.io/hostname";
 
-  private final KubernetesClient client;
+  private final Reads reads;
   private final List<Kube.Pod> pods;
   private List<PersistentVolumeClaim> claims = List.of();
 
-  VolumeReader(KubernetesClient client, List<Kube.Pod> pods) {
-    this.client = client;
+  VolumeReader(Reads reads, List<Kube.Pod> pods) {
+    this.reads = reads;
     this.pods = pods;
   }
 
-  /// By their names alone, as the set's controller finds them: a backup may have their labels, and
-  /// one that a person has brought back may have none.
   List<Kube.Volume> read(KvCluster cluster) {
-    claims =
-        client
-            .persistentVolumeClaims()
-            .inNamespace(cluster.getMetadata().getNamespace())
-            .list()
-            .getItems()
-            .stream()
-            .filter(claim -> Names.isVolume(cluster, claim.getMetadata().getName()))
-            .toList();
+    claims = reads.claims(cluster);
     return claims.stream().map(this::read).toList();
   }
 
@@ -64,7 +54,7 @@ final class VolumeReader {
     if (!homeless || volumeName == null) {
       return null;
     }
-    PersistentVolume volume = client.persistentVolumes().withName(volumeName).get();
+    PersistentVolume volume = reads.get(PersistentVolume.class, null, volumeName);
     if (volume == null
         || volume.getSpec().getNodeAffinity() == null
         || volume.getSpec().getNodeAffinity().getRequired() == null) {
@@ -95,7 +85,7 @@ final class VolumeReader {
     if (storageClass == null || storageClass.isEmpty()) {
       return false;
     }
-    StorageClass kind = client.storage().v1().storageClasses().withName(storageClass).get();
+    StorageClass kind = reads.get(StorageClass.class, null, storageClass);
     return kind != null && Boolean.TRUE.equals(kind.getAllowVolumeExpansion());
   }
 

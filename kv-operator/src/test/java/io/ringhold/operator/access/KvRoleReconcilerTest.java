@@ -1,5 +1,6 @@
 package io.ringhold.operator.access;
 
+import io.ringhold.operator.deploy.Rights;
 import static io.ringhold.operator.observe.Resources.context;
 import static io.ringhold.operator.observe.Resources.named;
 import static io.ringhold.operator.observe.Resources.ready;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 final class KvRoleReconcilerTest {
-  @AutoClose private final ApiServer kubernetes = new ApiServer();
+  @AutoClose private final ApiServer kubernetes = new ApiServer().heldTo(Rights.in("shop"));
   @AutoClose private final Node node = new Node(kubernetes);
   private final KvRoleReconciler reconciler = new KvRoleReconciler(node.changes);
   private final KvRole role = named(new KvRole(), "reader");
@@ -97,11 +98,11 @@ final class KvRoleReconcilerTest {
   }
 
   @Test
-  void theDeletionWaitsForAClusterThatDoesNotAnswerButNotForOneThatIsGone() {
+  void theDeletionWaitsForAClusterThatDoesNotAnswerButNotForOneThatIsGone() throws IOException {
     node.close();
     assertThat(isDeleted()).isFalse();
 
-    kubernetes.client().resource(node.cluster).delete();
+    kubernetes.delete(node.cluster);
     assertThat(reconcile()).contains("there is no KvCluster orders");
     assertThat(isDeleted()).isTrue();
   }

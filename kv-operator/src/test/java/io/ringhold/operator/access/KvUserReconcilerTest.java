@@ -1,5 +1,6 @@
 package io.ringhold.operator.access;
 
+import io.ringhold.operator.deploy.Rights;
 import static io.ringhold.operator.observe.Resources.context;
 import static io.ringhold.operator.observe.Resources.named;
 import static io.ringhold.operator.observe.Resources.ready;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 final class KvUserReconcilerTest {
-  @AutoClose private final ApiServer kubernetes = new ApiServer();
+  @AutoClose private final ApiServer kubernetes = new ApiServer().heldTo(Rights.in("shop", "web"));
   @AutoClose private final Node node = new Node(kubernetes);
   private final KvUserReconciler reconciler = new KvUserReconciler(node.changes);
   private final List<KvUser> all = new ArrayList<>();

@@ -1,5 +1,6 @@
 package io.ringhold.operator.backup;
 
+import io.ringhold.operator.deploy.Rights;
 import static io.ringhold.operator.observe.Resources.context;
 import static io.ringhold.operator.observe.Resources.named;
 import static io.ringhold.operator.observe.Resources.ready;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 final class KvBackupReconcilerTest {
-  @AutoClose private final ApiServer kubernetes = new ApiServer();
+  @AutoClose private final ApiServer kubernetes = new ApiServer().heldTo(Rights.in("shop"));
   private final KvCluster cluster = named(new KvCluster(), "orders");
   private final KvBackup backup = named(new KvBackup(), "once");
 
@@ -58,7 +59,7 @@ final class KvBackupReconcilerTest {
     assertThat(reconcile()).isEqualTo("True: complete");
     assertThat(backup.getStatus().lastBackup).isEqualTo("2026-12-17T08:00:00Z");
 
-    kubernetes.client().resource(job()).delete();
+    kubernetes.delete(job());
     assertThat(reconcile()).isEqualTo("True: complete");
     assertThat(kubernetes.created).hasSize(1);
   }

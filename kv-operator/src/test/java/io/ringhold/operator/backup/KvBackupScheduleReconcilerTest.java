@@ -1,5 +1,7 @@
 package io.ringhold.operator.backup;
 
+import io.ringhold.operator.observe.Call;
+import io.ringhold.operator.deploy.Rights;
 import static io.ringhold.operator.observe.Resources.context;
 import static io.ringhold.operator.observe.Resources.named;
 import static io.ringhold.operator.observe.Resources.ready;
@@ -26,10 +28,11 @@ final class KvBackupScheduleReconcilerTest {
   private static final String MONDAY = "2026-12-21T02:00:00Z";
   private static final String TUESDAY = "2026-12-22T02:00:00Z";
 
-  @AutoClose private final ApiServer kubernetes = new ApiServer();
+  @AutoClose private final ApiServer kubernetes = new ApiServer().heldTo(Rights.in("shop"));
   private final KvCluster cluster = named(new KvCluster(), "orders");
   private final KvBackupSchedule schedule = named(new KvBackupSchedule(), "nightly");
   private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
+  private final KvBackupScheduleReconciler reconciler = new KvBackupScheduleReconciler(kubernetes.client(), meters);
 
   KvBackupScheduleReconcilerTest() throws IOException {
     cluster.setStatus(new KvClusterStatus());
@@ -40,7 +43,6 @@ final class KvBackupScheduleReconcilerTest {
   }
 
   private String reconcile() {
-    var reconciler = new KvBackupScheduleReconciler(kubernetes.client(), meters);
     return ready(schedule, reconciler.reconcile(schedule, context(List.of(schedule))));
   }
 
@@ -86,6 +88,20 @@ final class KvBackupScheduleReconcilerTest {
     assertThat(reconcile()).isEqualTo("True: scheduled");
     assertThat(spec("verify").path("suspend").asBoolean()).isFalse();
     assertThat(published()).hasToString(MONDAY);
+  }
+
+  @Test
+  void onlyWhatHasChangedIsWrittenAgain() throws IOException {
+    reconcile();
+    kubernetes.takeCalls();
+    reconcile();
+    assertThat(kubernetes.takeCalls()).extracting(Call::verb).containsOnly("get");
+
+    CronJob job = kubernetes.client().resources(CronJob.class).inNamespace("shop").withName("nightly-create").require();
+    job.getSpec().setSuspend(true);
+    kubernetes.put("cronjobs", job);
+    reconcile();
+    assertThat(kubernetes.takeCalls()).filteredOn(Call::isWrite).extracting(Call::what).containsExactly("patch cronjobs");
   }
 
   @Test

@@ -1,5 +1,13 @@
 package io.ringhold.operator.observe;
 
+import java.util.regex.Pattern;
+import io.ringhold.operator.deploy.Rights;
+import static org.assertj.core.api.Assertions.assertThat;
+import java.net.URI;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import java.util.Optional;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -24,20 +32,24 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /// As much of Kubernetes as one look and one step need: objects at their paths. What is applied is
-/// kept when there was nothing; an object that is there stays as it is.
+/// kept when there was nothing; an object that is there stays as it is, except for its status.
 public final class ApiServer implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   /// @param force whether fields of others are taken from them
   public record Applied(String path, boolean force, JsonNode object) {}
 
-  public final List<Applied> applied = new ArrayList<>();
+  public final List<Applied> applied = new CopyOnWriteArrayList<>();
 
   /// What was sent to be created, evictions too.
   public final List<JsonNode> created = new CopyOnWriteArrayList<>();
 
   private final Map<String, Status> refusals = new ConcurrentSkipListMap<>();
   private final Map<String, JsonNode> objects = new ConcurrentSkipListMap<>();
+  private final Watches watches = new Watches();
+  private final List<Call> calls = new ArrayList<>();
+  private int taken;
+  private Predicate<Call> allowed = _ -> true;
   private final HttpServer server;
   private final KubernetesClient client;
 
@@ -49,6 +61,7 @@ public final class ApiServer implements AutoCloseable {
         new ConfigBuilder(Config.empty())
             .withMasterUrl("http://127.0.0.1:" + server.getAddress().getPort())
             .withRequestRetryBackoffLimit(0)
+            .withOnlyHttpWatches(true)
             .build();
     client = new KubernetesClientBuilder().withConfig(config).build();
   }
@@ -57,18 +70,40 @@ public final class ApiServer implements AutoCloseable {
     return client;
   }
 
+  /// Makes [#close] fail if any call was outside these rights.
+  public ApiServer heldTo(Rights rights) {
+    allowed = rights::allow;
+    return this;
+  }
+
+  /// The calls since this was last asked.
+  public synchronized List<Call> takeCalls() {
+    List<Call> news = List.copyOf(calls.subList(taken, calls.size()));
+    taken = calls.size();
+    return news;
+  }
+
+  /// From now on, informers hear of no change.
+  public synchronized void stallWatches() {
+    watches.stall();
+  }
+
   /// @param kinds as in its path, such as `services`
   public void put(String kinds, HasMetadata object) throws IOException {
-    String group =
-        object.getApiVersion().contains("/")
-            ? "/apis/" + object.getApiVersion()
-            : "/api/" + object.getApiVersion();
+    store(path(kinds, object), JSON.readTree(Serialization.asJson(object)));
+  }
+
+  /// As a person does, who has other rights than the operator.
+  public void delete(HasMetadata object) throws IOException {
+    remove(path(object.getPlural(), object));
+  }
+
+  private static String path(String kinds, HasMetadata object) {
     String namespace = object.getMetadata().getNamespace();
-    put(
-        group
-            + (namespace == null ? "" : "/namespaces/" + namespace)
-            + "/%s/%s".formatted(kinds, object.getMetadata().getName()),
-        JSON.readTree(Serialization.asJson(object)));
+    return (object.getApiVersion().contains("/") ? "/apis/" : "/api/")
+        + object.getApiVersion()
+        + (namespace == null ? "" : "/namespaces/" + namespace)
+        + "/%s/%s".formatted(kinds, object.getMetadata().getName());
   }
 
   /// A document that is no object.
@@ -81,18 +116,27 @@ public final class ApiServer implements AutoCloseable {
     refusals.put(part, new StatusBuilder().withCode(code).withMessage(message).build());
   }
 
-  private JsonNode put(String path, JsonNode object) {
+  private synchronized JsonNode store(String path, JsonNode object) throws IOException {
     ObjectNode metadata = (ObjectNode) object.path("metadata");
     if (!metadata.has("uid")) {
       metadata.put("uid", "uid of " + path);
     }
-    metadata.put("resourceVersion", "1");
-    objects.put(path, object);
+    metadata.put("resourceVersion", Integer.toString(watches.version() + 1));
+    watches.add(objects.put(path, object) == null ? "ADDED" : "MODIFIED", path, object);
     return object;
   }
 
-  private void answer(HttpExchange call) throws IOException {
-    String path = call.getRequestURI().getPath();
+  private synchronized void remove(String path) throws IOException {
+    if (objects.remove(path) instanceof JsonNode gone) {
+      watches.add("DELETED", path, gone);
+    }
+  }
+
+  private synchronized void answer(HttpExchange call) throws IOException {
+    URI uri = call.getRequestURI();
+    String path = uri.getPath();
+    Call asked = Call.of(call.getRequestMethod(), uri);
+    calls.add(asked);
     for (var refusal : refusals.entrySet()) {
       if (path.contains(refusal.getKey())) {
         send(call, refusal.getValue().getCode(), Serialization.asJson(refusal.getValue()));
@@ -103,18 +147,31 @@ public final class ApiServer implements AutoCloseable {
     if (call.getRequestMethod().equals("POST")) {
       there = create(path, (ObjectNode) JSON.readTree(call.getRequestBody()));
     } else if (call.getRequestMethod().equals("DELETE")) {
-      objects.remove(path);
+      remove(path);
+    } else if (asked.isWrite() && asked.resource().endsWith("/status")) {
+      if (objects.get(parent(path)) instanceof ObjectNode owner) {
+        ObjectNode next = owner.deepCopy();
+        next.set("status", JSON.readTree(call.getRequestBody()).path("status"));
+        there = store(parent(path), next);
+      }
     } else if (call.getRequestMethod().equals("PATCH")) {
       JsonNode sent = JSON.readTree(call.getRequestBody());
-      applied.add(
-          new Applied(
-              path, call.getRequestURI().getQuery().contains("force=true"), sent.deepCopy()));
-      there = there == null ? put(path, sent) : there;
-    } else if (there == null && isList(path)) {
+      applied.add(new Applied(path, parameter(uri, "force").equals(Optional.of("true")), sent.deepCopy()));
+      if (there == null) {
+        // An apply that creates needs this right too.
+        calls.add(Call.of("POST", uri));
+        there = store(path, sent);
+      }
+    } else if (asked.verb().equals("watch")) {
+      watches.open(call, Integer.parseInt(parameter(uri, "resourceVersion").orElseThrow()), selection(uri));
+      return;
+    } else if (asked.verb().equals("list")) {
       ObjectNode list = JSON.createObjectNode().put("kind", "List").put("apiVersion", "v1");
+      list.putObject("metadata").put("resourceVersion", Integer.toString(watches.version()));
       var items = list.putArray("items");
+      var selection = selection(uri);
       objects.forEach((at, object) -> {
-        if (at.substring(0, at.lastIndexOf('/')).equals(path)) {
+        if (selection.test(at, object)) {
           items.add(object);
         }
       });
@@ -127,14 +184,14 @@ public final class ApiServer implements AutoCloseable {
     }
   }
 
-  private JsonNode create(String path, ObjectNode sent) {
+  private JsonNode create(String path, ObjectNode sent) throws IOException {
     created.add(sent.deepCopy());
     if (sent.remove("stringData") instanceof JsonNode texts) {
       ObjectNode data = sent.putObject("data");
       texts.forEachEntry(
           (key, text) -> data.put(key, text.asText().getBytes(StandardCharsets.UTF_8)));
     }
-    return put(path + "/" + sent.at("/metadata/name").asText(), sent);
+    return store(path + "/" + sent.at("/metadata/name").asText(), sent);
   }
 
   private static void send(HttpExchange call, int code, String json) throws IOException {
@@ -147,13 +204,35 @@ public final class ApiServer implements AutoCloseable {
     call.close();
   }
 
-  private static boolean isList(String path) {
-    return path.matches(".*/(pods|persistentvolumeclaims|nodes)");
+  /// Which objects, at which paths, a list or a watch asks for.
+  private static BiPredicate<String, JsonNode> selection(URI uri) {
+    Predicate<String> inPlace =
+        Pattern.compile(uri.getPath().replaceFirst("/[^/]+$", "(/namespaces/[^/]+)?$0/[^/]+")).asMatchPredicate();
+    List<String[]> labels =
+        parameter(uri, "labelSelector").stream()
+            .flatMap(selector -> Stream.of(selector.split(",")))
+            .map(label -> label.split("="))
+            .toList();
+    return (path, object) ->
+        inPlace.test(path)
+            && labels.stream().allMatch(label -> object.at("/metadata/labels").path(label[0]).asText().equals(label[1]));
+  }
+
+  private static Optional<String> parameter(URI uri, String name) {
+    return Stream.of(String.valueOf(uri.getQuery()).split("&"))
+        .filter(pair -> pair.startsWith(name + "="))
+        .map(pair -> pair.substring(name.length() + 1))
+        .findAny();
+  }
+
+  private static String parent(String path) {
+    return path.substring(0, path.lastIndexOf('/'));
   }
 
   @Override
   public void close() {
     client.close();
     server.stop(0);
+    assertThat(calls.stream().filter(allowed.negate())).as("calls that the chart forbids").isEmpty();
   }
 }

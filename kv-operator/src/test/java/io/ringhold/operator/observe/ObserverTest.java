@@ -1,5 +1,6 @@
 package io.ringhold.operator.observe;
 
+import io.ringhold.operator.deploy.Rights;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -41,7 +42,7 @@ final class ObserverTest {
   private final ApiServer kubernetes;
 
   ObserverTest() throws IOException {
-    kubernetes = new ApiServer();
+    kubernetes = new ApiServer().heldTo(Rights.in("shop"));
   }
 
   @BeforeEach
@@ -128,6 +129,39 @@ final class ObserverTest {
     String asked = Observer.admin(cluster, kube).call(stub -> stub.getChannel().authority());
 
     assertThat(asked).isEqualTo("[::1]:7400");
+  }
+
+  @Test
+  void theChartAllowsEachStepInKubernetes() throws Exception {
+    kubernetes.put("statefulsets", set());
+    kubernetes.put("persistentvolumeclaims", claim("data-orders-0", "fast"));
+    Observed seen = look();
+    String volume = seen.kube().volumes().getFirst().uid();
+    for (Action action :
+        List.of(
+            new Action.Shrink(set()),
+            new Action.NoteDisk("data-orders-0", volume, "disk"),
+            new Action.GrowVolume("data-orders-0", volume, "2Gi"),
+            new Action.DeleteVolume("data-orders-0", volume),
+            new Action.DeletePod("orders-0", "uid"),
+            new Action.EvictPod("orders-0", "uid"),
+            new Action.FreeVolume("orders-0", "uid"),
+            new Action.ForgetSet("orders", "uid"))) {
+      new Actuator(kubernetes.client(), unchanged).act(seen, action);
+      assertThat(kubernetes.takeCalls()).anyMatch(Call::isWrite).allMatch(Rights.in("shop")::allow);
+    }
+  }
+
+  /// Also the negative control of the check that ends each test here.
+  @Test
+  void theChartForbidsToListSecretsAndToReadOtherNamespaces() throws IOException {
+    ApiServer other = new ApiServer().heldTo(Rights.in("shop"));
+    other.client().secrets().inNamespace("shop").list();
+    other.client().pods().inAnyNamespace().list();
+    other.client().services().inNamespace("web").list();
+
+    assertThatThrownBy(other::close).hasMessageContainingAll("secrets", "pods", "services");
+    assertThat(Rights.in().allow(new Call("watch", "", "secrets", "shop"))).isFalse();
   }
 
   @Test

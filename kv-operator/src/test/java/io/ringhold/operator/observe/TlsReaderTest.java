@@ -1,5 +1,6 @@
 package io.ringhold.operator.observe;
 
+import io.ringhold.operator.deploy.Rights;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Condition;
@@ -26,7 +27,7 @@ final class TlsReaderTest {
   private static final Instant NOW = Instant.parse("2026-12-17T07:00:00Z");
   private static final String KEYS = "/openid/v1/jwks";
 
-  @AutoClose private final ApiServer kubernetes = new ApiServer();
+  @AutoClose private final ApiServer kubernetes = new ApiServer().heldTo(Rights.in("shop"));
   private final KvCluster cluster = new KvCluster();
 
   TlsReaderTest() throws IOException {

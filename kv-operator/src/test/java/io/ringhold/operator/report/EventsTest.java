@@ -1,5 +1,6 @@
 package io.ringhold.operator.report;
 
+import io.ringhold.operator.deploy.Rights;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Events are as the API server takes them.
 final class EventsTest {
-  @AutoClose private final ApiServer kubernetes = new ApiServer();
+  @AutoClose private final ApiServer kubernetes = new ApiServer().heldTo(Rights.in("shop"));
   private final KvCluster cluster = new KvCluster();
   private final Events events = new Events(kubernetes.client(), "operator-0");
 

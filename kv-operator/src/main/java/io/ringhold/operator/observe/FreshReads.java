@@ -1,0 +1,58 @@
+package io.ringhold.operator.observe;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.ringhold.operator.api.KvCluster;
+import io.ringhold.operator.objects.Names;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Asks the API server each time. No call names a `resourceVersion`, so each answer is current.
+record FreshReads(KubernetesClient client) implements Reads {
+  @Override
+  public <R extends HasMetadata> @Nullable R get(
+      Class<R> kind, @Nullable String namespace, String name) {
+    return namespace == null
+        ? client.resources(kind).withName(name).get()
+        : client.resources(kind).inNamespace(namespace).withName(name).get();
+  }
+
+  @Override
+  public List<Pod> pods(KvCluster cluster) {
+    return client
+        .pods()
+        .inNamespace(cluster.getMetadata().getNamespace())
+        .withLabels(Names.selector(cluster))
+        .list()
+        .getItems();
+  }
+
+  /// By their names alone, as the set's controller finds them: a backup may have their labels, and
+  /// one that a person has brought back may have none.
+  @Override
+  public List<PersistentVolumeClaim> claims(KvCluster cluster) {
+    return client
+        .persistentVolumeClaims()
+        .inNamespace(cluster.getMetadata().getNamespace())
+        .list()
+        .getItems()
+        .stream()
+        .filter(claim -> Names.isVolume(cluster, claim.getMetadata().getName()))
+        .toList();
+  }
+
+  @Override
+  public List<Node> machines() {
+    return client.nodes().list().getItems();
+  }
+
+  @Override
+  public String document(String path) {
+    return requireNonNullElse(client.raw(path), "{}");
+  }
+}

@@ -1,0 +1,156 @@
+package io.ringhold.operator;
+
+import static io.ringhold.operator.observe.Resources.named;
+
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeBuilder;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.ringhold.operator.api.KvCluster;
+import io.ringhold.operator.objects.Kube;
+import io.ringhold.operator.objects.Names;
+import io.ringhold.operator.objects.Objects;
+import io.ringhold.operator.objects.StatefulSets;
+import io.ringhold.operator.objects.TlsObjects;
+import io.ringhold.operator.objects.TlsStage;
+import io.ringhold.operator.observe.ApiServer;
+import io.ringhold.operator.observe.KvView;
+import io.ringhold.operator.observe.Observed;
+import io.ringhold.operator.plan.Operation;
+import io.ringhold.operator.report.StatusReport;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/// The objects of a cluster of three members for which there is nothing to do. Its pods have no
+/// address, so no order to a member leaves the test.
+record Converged(KvCluster cluster) {
+  static final Instant NOW = Instant.parse("2026-12-17T07:00:00Z");
+  private static final String MACHINE = "machine";
+
+  static Converged of(String namespace, String name) {
+    KvCluster cluster = named(new KvCluster(), name);
+    cluster.getMetadata().setNamespace(namespace);
+    cluster.getMetadata().setGeneration(1L);
+    cluster.getSpec().version = "1";
+    return new Converged(cluster);
+  }
+
+  /// What all clusters share.
+  static void prepare(ApiServer kubernetes) throws IOException {
+    kubernetes.put("nodes", machine(MACHINE));
+    kubernetes.serve("/.well-known/openid-configuration", "{\"issuer\":\"i\"}");
+    kubernetes.serve("/openid/v1/jwks", "{\"keys\":[]}");
+  }
+
+  static Node machine(String name) {
+    return new NodeBuilder().withNewMetadata().withName(name).endMetadata().withNewSpec().endSpec().withNewStatus().endStatus().build();
+  }
+
+  void putInto(ApiServer kubernetes) throws IOException {
+    StatefulSet set = set();
+    long bytes = Quantity.getAmountInBytes(cluster.getSpec().storage.size).longValue();
+    List<HasMetadata> all = new ArrayList<>(List.of(set, cluster));
+    List<Kube.Pod> pods = new ArrayList<>();
+    for (int i = 0; i < 3; i++) {
+      all.add(pod(set, i));
+      all.add(claim(i));
+      pods.add(new Kube.Pod(i, member(i), "", null, null, true, false, "", null, null, NOW));
+    }
+    String issuers =
+        "{\"issuers\":[{\"issuer\":\"i\",\"audience\":\"ringhold://%s\",\"keys\":{\"keys\":[]}}]}"
+            .formatted(Names.clusterName(cluster));
+    Kube kube =
+        new Kube(
+            List.of(set),
+            List.of(),
+            List.of(),
+            pods,
+            List.of(new Kube.Volume(0, "", "", false, false, null, null, bytes, bytes)),
+            List.of(new Kube.Machine(MACHINE, MACHINE, "", true, false)),
+            true,
+            new Kube.Tls(null, issuers, stage(), List.of()));
+    all.addAll(TlsObjects.of(cluster, kube, NOW));
+    all.addAll(Objects.around(cluster, kube.machines(), "id"));
+    cluster.setStatus(
+        StatusReport.of(new Observed(NOW, cluster, kube, view(Set.of())), Operation.NONE, null));
+    for (HasMetadata object : all) {
+      kubernetes.put(object.getPlural(), object);
+    }
+  }
+
+  private TlsStage stage() {
+    return cluster.getSpec().tls == null ? TlsStage.OFF : TlsStage.REFUSE;
+  }
+
+  StatefulSet set() {
+    return StatefulSets.of(cluster, 3, 3, stage());
+  }
+
+  private String member(int ordinal) {
+    return cluster.getMetadata().getName() + "-" + ordinal;
+  }
+
+  Pod pod(StatefulSet set, int ordinal) {
+    Pod pod =
+        new PodBuilder()
+        .withNewMetadataLike(set.getSpec().getTemplate().getMetadata())
+        .withName(member(ordinal))
+        .withNamespace(cluster.getMetadata().getNamespace())
+        .withCreationTimestamp(NOW.toString())
+        .endMetadata()
+        .withNewStatus()
+        .addNewCondition()
+        .withType("Ready")
+        .withStatus("True")
+        .endCondition()
+        .endStatus()
+        .build();
+    pod.setSpec(set.getSpec().getTemplate().getSpec());
+    return pod;
+  }
+
+  PersistentVolumeClaim claim(int ordinal) {
+    return new PersistentVolumeClaimBuilder()
+        .withNewMetadata()
+        .withName("data-" + member(ordinal))
+        .withNamespace(cluster.getMetadata().getNamespace())
+        .withLabels(Names.selector(cluster))
+        .addToAnnotations(Names.STORE, "disk of " + member(ordinal))
+        .endMetadata()
+        .withNewSpec()
+        .withNewResources()
+        .addToRequests("storage", cluster.getSpec().storage.size)
+        .endResources()
+        .endSpec()
+        .withNewStatus()
+        .addToCapacity("storage", cluster.getSpec().storage.size)
+        .endStatus()
+        .build();
+  }
+
+  /// What its nodes answer.
+  KvView view(Set<String> silent) {
+    List<String> names = IntStream.range(0, 3).mapToObj(this::member).toList();
+    List<String> up = names.stream().filter(name -> !silent.contains(name)).toList();
+    KvView.Level level = up.equals(names) ? KvView.Level.WHOLE : KvView.Level.AT_RISK;
+    return new KvView.Known(
+        "id", 1, 3, member(0), level,
+        names.stream()
+            .map(name -> new KvView.Member(name, "disk of " + name, KvView.State.ACTIVE, "", "1", up.contains(name), up.contains(name), 1, 0))
+            .toList(),
+        List.of(new KvView.Shard(0, level, names, up, "")),
+        List.of(), 0, 0, false,
+        cluster.getSpec().rebalance.movesAtOnce,
+        cluster.getSpec().rebalance.bytesPerSecond,
+        List.of());
+  }
+}
