@@ -134,20 +134,11 @@ public final class Upkeep {
   static StatefulSet sized(Observed seen, int replicas) {
     StatefulSet actual = seen.kube().set().orElseThrow();
     StatefulSet sized = wanted(seen, replicas);
-    return withVolumesOf(
-        isDeferred(seen, () -> sized)
-            ? sized.edit().editSpec().withTemplate(actual.getSpec().getTemplate()).endSpec().build()
-            : sized,
-        actual);
-  }
-
-  private static StatefulSet withVolumesOf(StatefulSet wanted, StatefulSet actual) {
-    return wanted
-        .edit()
-        .editSpec()
-        .withVolumeClaimTemplates(actual.getSpec().getVolumeClaimTemplates())
-        .endSpec()
-        .build();
+    if (isDeferred(seen, () -> sized)) {
+      sized.getSpec().setTemplate(actual.getSpec().getTemplate());
+    }
+    sized.getSpec().setVolumeClaimTemplates(actual.getSpec().getVolumeClaimTemplates());
+    return sized;
   }
 
   /// Members to begin with: as many as are wished for, and one for each volume that was left by an
