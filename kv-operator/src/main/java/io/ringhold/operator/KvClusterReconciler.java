@@ -1,5 +1,7 @@
 package io.ringhold.operator;
 
+import java.time.Instant;
+import io.ringhold.operator.plan.Operation;
 import jakarta.inject.Inject;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
@@ -62,6 +64,11 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
   private static final Logger LOG = System.getLogger(KvClusterReconciler.class.getName());
   private static final Duration AFTER_FAILURE = Duration.ofSeconds(5);
 
+  /// How long a cluster waits for something on the word of the caches: a stalled watch must not hold up a repair.
+  private static final Duration WAITS_ON_CACHES = Duration.ofMinutes(1);
+
+  private static final Set<Operation.Type> IDLE = Set.of(Operation.Type.None, Operation.Type.Paused, Operation.Type.Hibernated);
+
   private final Observer observer;
   private final Actuator actuator;
   private final Events events;
@@ -71,6 +78,8 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
   /// What takes something away is done when two looks in a row lead to it. Forgetting this, in a
   /// restart, costs one more look. A cluster is in here until a fresh look finds nothing to write.
   private final Map<ResourceID, Action> intended = new ConcurrentHashMap<>();
+
+  private final Map<ResourceID, Instant> lastFresh = new ConcurrentHashMap<>();
 
   @Inject
   KvClusterReconciler(KubernetesClient client, MeterRegistry registry) {
@@ -92,7 +101,7 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
     // The job of a restore is in no cache.
     return intended.containsKey(id) || isRestoring(resource)
         ? freshRound(id)
-        : cachedRound(resource).orElseGet(() -> freshRound(id));
+        : cachedRound(id, resource).orElseGet(() -> freshRound(id));
   }
 
   private static boolean isRestoring(KvCluster cluster) {
@@ -102,12 +111,14 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
 
   /// Empty when there seems to be something to write. The status counts as much as a step: later
   /// steps rely on it, for example on the time since which a machine has been gone.
-  private Optional<UpdateControl<KvCluster>> cachedRound(KvCluster resource) {
+  private Optional<UpdateControl<KvCluster>> cachedRound(ResourceID id, KvCluster resource) {
     Observed cached = observer.fromCaches(resource);
     Plan next = Planner.next(cached);
     KvClusterStatus expected = StatusReport.of(cached, next.operation(), null);
     expected.restoreTime = cached.status().restoreTime;
-    if (!(next.action() instanceof Action.Nothing) || !same(cached.status(), expected)) {
+    boolean waitedLong = !IDLE.contains(next.operation().type())
+        && lastFresh.getOrDefault(id, Instant.MIN).plus(WAITS_ON_CACHES).isBefore(cached.now());
+    if (waitedLong || !(next.action() instanceof Action.Nothing) || !same(cached.status(), expected)) {
       return Optional.empty();
     }
     meters.cluster(cached, expected);
@@ -118,9 +129,11 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
     Observed seen = observer.observe(id.getNamespace().orElseThrow(), id.getName()).orElse(null);
     if (seen == null) {
       intended.remove(id);
+      lastFresh.remove(id);
       meters.forget(id.getNamespace().orElse("") + "/" + id.getName());
       return UpdateControl.noUpdate();
     }
+    lastFresh.put(id, seen.now());
     Plan plan = Planner.next(seen);
     String error = act(id, seen, plan.action());
     KvClusterStatus status = StatusReport.of(seen, plan.operation(), error);

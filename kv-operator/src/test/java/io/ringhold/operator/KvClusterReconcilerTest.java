@@ -141,6 +141,8 @@ final class KvClusterReconcilerTest {
     assertThat(round()).isEmpty();
     now = now.plusSeconds(60);
     assertThat(round()).contains("create secrets");
+    rounds(List.of(cluster, cluster));
+    assertThat(round()).containsExactly("get secrets", "get secrets", "get secrets");
   }
 
   @Test
@@ -202,6 +204,21 @@ final class KvClusterReconcilerTest {
   }
 
   @Test
+  void aStalledWatchHoldsUpARepairForAMinute() throws IOException {
+    orders.putInto(kubernetes);
+    silent = Set.of("orders-1");
+    startInformers();
+    rounds(List.of(cluster, cluster));
+    kubernetes.stallWatches();
+    loseAVolume();
+
+    assertThat(round()).isEmpty();
+    now = now.plusSeconds(61);
+    rounds(List.of(cluster, cluster));
+    assertThat(volumes()).isEqualTo(2);
+  }
+
+  @Test
   void aWishThatWasTakenBackCausesNoWrite() throws IOException {
     orders.putInto(kubernetes);
     startInformers();
@@ -228,11 +245,15 @@ final class KvClusterReconcilerTest {
     assertThat(seen).contains("create services", "patch kvclusters/status", "create events");
   }
 
-  private void cachesSeeALostVolume() throws IOException {
-    orders.putInto(kubernetes);
+  private void loseAVolume() throws IOException {
     PersistentVolumeClaim claim = orders.claim(1);
     claim.getStatus().setPhase("Lost");
     kubernetes.put("persistentvolumeclaims", claim);
+  }
+
+  private void cachesSeeALostVolume() throws IOException {
+    orders.putInto(kubernetes);
+    loseAVolume();
     silent = Set.of("orders-1");
     startInformers();
     kubernetes.stallWatches();

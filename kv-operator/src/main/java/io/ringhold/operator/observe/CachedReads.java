@@ -1,5 +1,8 @@
 package io.ringhold.operator.observe;
 
+import io.ringhold.operator.objects.TlsObjects;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.ringhold.operator.objects.Kube;
 import com.google.common.base.Ticker;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
@@ -66,6 +69,15 @@ final class CachedReads implements Reads {
     return found;
   }
 
+  /// Drops the Secrets of a cluster, so that none is older than its last fresh look.
+  void forget(KvCluster cluster) {
+    String namespace = cluster.getMetadata().getNamespace();
+    Stream.concat(
+            Stream.of(Names.certificate(cluster)),
+            TlsObjects.empty(cluster).stream().map(object -> object.getMetadata().getName()))
+        .forEach(name -> objects.invalidate(new Key(Secret.class, namespace, name)));
+  }
+
   @Override
   public List<Pod> pods(KvCluster cluster) {
     var labels = Names.selector(cluster).entrySet();
@@ -99,8 +111,8 @@ final class CachedReads implements Reads {
   }
 
   @Override
-  public List<Node> machines() {
-    return informers.all(Node.class).toList();
+  public List<Kube.Machine> machines() {
+    return informers.all(Node.class).map(MachineReader::read).toList();
   }
 
   @Override

@@ -1,5 +1,8 @@
 package io.ringhold.operator.observe;
 
+import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
+import io.ringhold.operator.objects.Kube;
 import static java.util.Objects.requireNonNullElse;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -14,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Asks the API server each time. No call names a `resourceVersion`, so each answer is current.
 record FreshReads(KubernetesClient client) implements Reads {
+  /// A new machine sends all clusters here at once, and a whole list is in memory until it is reduced.
+  private static final Semaphore LONG_LISTS = new Semaphore(2, true);
+
   @Override
   public <R extends HasMetadata> @Nullable R get(
       Class<R> kind, @Nullable String namespace, String name) {
@@ -36,19 +42,28 @@ record FreshReads(KubernetesClient client) implements Reads {
   /// one that a person has brought back may have none.
   @Override
   public List<PersistentVolumeClaim> claims(KvCluster cluster) {
-    return client
+    return inTurn(() -> client
         .persistentVolumeClaims()
         .inNamespace(cluster.getMetadata().getNamespace())
         .list()
         .getItems()
         .stream()
         .filter(claim -> Names.isVolume(cluster, claim.getMetadata().getName()))
-        .toList();
+        .toList());
   }
 
   @Override
-  public List<Node> machines() {
-    return client.nodes().list().getItems();
+  public List<Kube.Machine> machines() {
+    return inTurn(() -> client.nodes().list().getItems().stream().map(MachineReader::read).toList());
+  }
+
+  private static <T> List<T> inTurn(Supplier<List<T>> list) {
+    LONG_LISTS.acquireUninterruptibly();
+    try {
+      return list.get();
+    } finally {
+      LONG_LISTS.release();
+    }
   }
 
   @Override

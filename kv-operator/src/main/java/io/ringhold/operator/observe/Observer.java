@@ -62,7 +62,10 @@ public final class Observer {
   /// What the API server has now. Empty when the resource is gone.
   public Optional<Observed> observe(String namespace, String name) {
     return Optional.ofNullable(fresh.get(KvCluster.class, namespace, name))
-        .map(cluster -> read(fresh, cluster));
+        .map(cluster -> {
+cached.forget(cluster);
+return read(fresh, cluster);
+});
   }
 
   /// What the caches have. It may be older than the last step, so no write may follow from it.
@@ -107,7 +110,7 @@ public final class Observer {
         unchanged.of(ours),
         pods,
         volumes.read(cluster),
-        reads.machines().stream().map(MachineReader::read).toList(),
+        reads.machines(),
         volumes.canGrow(cluster),
         TlsReader.read(reads, cluster, ours, members));
   }

@@ -1,5 +1,6 @@
 package io.ringhold.operator.observe;
 
+import io.ringhold.operator.objects.Kube;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
@@ -19,7 +20,7 @@ sealed interface Reads permits FreshReads, CachedReads {
   /// The claims that the cluster's stateful set would use, ordered by name.
   List<PersistentVolumeClaim> claims(KvCluster cluster);
 
-  List<Node> machines();
+  List<Kube.Machine> machines();
 
   /// JSON that the API server has at a path; `{}` if there is none.
   String document(String path);

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// What was applied and changed nothing. A webhook, or an API server of another version, may make
+/// What need not be applied again. A webhook, or an API server of another version, may make
 /// something else of an object than was sent, each time again: it is as it should be then, whatever
 /// a comparison says. Forgetting this costs one more step.
 public final class UnchangedObjects {
