@@ -1,16 +1,8 @@
 package io.ringhold.operator;
 
-import java.time.Instant;
-import io.ringhold.operator.plan.Operation;
-import jakarta.inject.Inject;
-import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
-import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.utils.Serialization;
-import io.javaoperatorsdk.operator.api.config.informer.InformerEventSourceConfiguration;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.javaoperatorsdk.operator.api.reconciler.ControllerConfiguration;
 import io.javaoperatorsdk.operator.api.reconciler.EventSourceContext;
@@ -19,7 +11,6 @@ import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
 import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import io.javaoperatorsdk.operator.processing.event.source.EventSource;
-import io.javaoperatorsdk.operator.processing.event.source.informer.InformerEventSource;
 import io.javaoperatorsdk.operator.processing.retry.GradualRetry;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.ringhold.operator.act.Actuator;
@@ -32,15 +23,18 @@ import io.ringhold.operator.observe.Observed;
 import io.ringhold.operator.observe.Observer;
 import io.ringhold.operator.observe.UnchangedObjects;
 import io.ringhold.operator.plan.Action;
+import io.ringhold.operator.plan.Operation;
 import io.ringhold.operator.plan.Plan;
 import io.ringhold.operator.plan.Planner;
 import io.ringhold.operator.report.Events;
 import io.ringhold.operator.report.OperatorMeters;
 import io.ringhold.operator.report.StatusReport;
+import jakarta.inject.Inject;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.HttpURLConnection;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -64,10 +58,12 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
   private static final Logger LOG = System.getLogger(KvClusterReconciler.class.getName());
   private static final Duration AFTER_FAILURE = Duration.ofSeconds(5);
 
-  /// How long a cluster waits for something on the word of the caches: a stalled watch must not hold up a repair.
+  /// How long a cluster waits for something on the word of the caches: a stalled watch must not
+  /// hold up a repair.
   private static final Duration WAITS_ON_CACHES = Duration.ofMinutes(1);
 
-  private static final Set<Operation.Type> IDLE = Set.of(Operation.Type.None, Operation.Type.Paused, Operation.Type.Hibernated);
+  private static final Set<Operation.Type> IDLE =
+      Set.of(Operation.Type.None, Operation.Type.Paused, Operation.Type.Hibernated);
 
   private final Observer observer;
   private final Actuator actuator;
@@ -116,9 +112,12 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
     Plan next = Planner.next(cached);
     KvClusterStatus expected = StatusReport.of(cached, next.operation(), null);
     expected.restoreTime = cached.status().restoreTime;
-    boolean waitedLong = !IDLE.contains(next.operation().type())
-        && lastFresh.getOrDefault(id, Instant.MIN).plus(WAITS_ON_CACHES).isBefore(cached.now());
-    if (waitedLong || !(next.action() instanceof Action.Nothing) || !same(cached.status(), expected)) {
+    boolean waitedLong =
+        !IDLE.contains(next.operation().type())
+            && lastFresh.getOrDefault(id, Instant.MIN).plus(WAITS_ON_CACHES).isBefore(cached.now());
+    if (waitedLong
+        || !(next.action() instanceof Action.Nothing)
+        || !same(cached.status(), expected)) {
       return Optional.empty();
     }
     meters.cluster(cached, expected);

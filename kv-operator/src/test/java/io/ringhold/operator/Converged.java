@@ -52,7 +52,15 @@ record Converged(KvCluster cluster) {
   }
 
   static Node machine(String name) {
-    return new NodeBuilder().withNewMetadata().withName(name).endMetadata().withNewSpec().endSpec().withNewStatus().endStatus().build();
+    return new NodeBuilder()
+        .withNewMetadata()
+        .withName(name)
+        .endMetadata()
+        .withNewSpec()
+        .endSpec()
+        .withNewStatus()
+        .endStatus()
+        .build();
   }
 
   void putInto(ApiServer kubernetes) throws IOException {
@@ -81,7 +89,7 @@ record Converged(KvCluster cluster) {
     all.addAll(TlsObjects.of(cluster, kube, NOW));
     all.addAll(Objects.around(cluster, kube.machines(), "id"));
     cluster.setStatus(
-        StatusReport.of(new Observed(NOW, cluster, kube, view(Set.of())), Operation.NONE, null));
+        StatusReport.of(new Observed(NOW, cluster, kube, view(Set.of())), new Operation(Operation.Type.None, "", "", ""), null));
     for (HasMetadata object : all) {
       kubernetes.put(object.getPlural(), object);
     }
@@ -102,18 +110,18 @@ record Converged(KvCluster cluster) {
   Pod pod(StatefulSet set, int ordinal) {
     Pod pod =
         new PodBuilder()
-        .withNewMetadataLike(set.getSpec().getTemplate().getMetadata())
-        .withName(member(ordinal))
-        .withNamespace(cluster.getMetadata().getNamespace())
-        .withCreationTimestamp(NOW.toString())
-        .endMetadata()
-        .withNewStatus()
-        .addNewCondition()
-        .withType("Ready")
-        .withStatus("True")
-        .endCondition()
-        .endStatus()
-        .build();
+            .withNewMetadataLike(set.getSpec().getTemplate().getMetadata())
+            .withName(member(ordinal))
+            .withNamespace(cluster.getMetadata().getNamespace())
+            .withCreationTimestamp(NOW.toString())
+            .endMetadata()
+            .withNewStatus()
+            .addNewCondition()
+            .withType("Ready")
+            .withStatus("True")
+            .endCondition()
+            .endStatus()
+            .build();
     pod.setSpec(set.getSpec().getTemplate().getSpec());
     return pod;
   }
@@ -143,12 +151,29 @@ record Converged(KvCluster cluster) {
     List<String> up = names.stream().filter(name -> !silent.contains(name)).toList();
     KvView.Level level = up.equals(names) ? KvView.Level.WHOLE : KvView.Level.AT_RISK;
     return new KvView.Known(
-        "id", 1, 3, member(0), level,
+        "id",
+        1,
+        3,
+        member(0),
+        level,
         names.stream()
-            .map(name -> new KvView.Member(name, "disk of " + name, KvView.State.ACTIVE, "", "1", up.contains(name), up.contains(name), 1, 0))
+            .map(name ->
+                new KvView.Member(
+                    name,
+                    "disk of " + name,
+                    KvView.State.ACTIVE,
+                    "",
+                    "1",
+                    up.contains(name),
+                    up.contains(name),
+                    1,
+                    0))
             .toList(),
         List.of(new KvView.Shard(0, level, names, up, "")),
-        List.of(), 0, 0, false,
+        List.of(),
+        0,
+        0,
+        false,
         cluster.getSpec().rebalance.movesAtOnce,
         cluster.getSpec().rebalance.bytesPerSecond,
         List.of());

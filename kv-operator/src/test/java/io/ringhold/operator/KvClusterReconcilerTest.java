@@ -1,5 +1,7 @@
 package io.ringhold.operator;
 
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import static io.ringhold.operator.observe.Resources.context;
 import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
@@ -9,7 +11,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.client.utils.Serialization;
 import io.javaoperatorsdk.operator.Operator;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.javaoperatorsdk.operator.api.reconciler.EventSourceContext;
@@ -61,7 +62,8 @@ final class KvClusterReconcilerTest {
   private final KvClusterReconciler reconciler =
       new KvClusterReconciler(kubernetes.client(), meters, observer);
   private final Operator operator =
-      new Operator(with -> with.withKubernetesClient(kubernetes.client()).withCloseClientOnStop(false));
+      new Operator(
+          with -> with.withKubernetesClient(kubernetes.client()).withCloseClientOnStop(false));
 
   KvClusterReconcilerTest() throws IOException {
     Converged.prepare(kubernetes);
@@ -108,7 +110,8 @@ final class KvClusterReconcilerTest {
     Pod pod = orders.pod(orders.set(), 1);
     pod.getStatus().setConditions(List.of());
     kubernetes.put("pods", pod);
-    until(() -> wakeUps.get() > before && !observer.fromCaches(cluster).kube().pods().get(1).ready());
+    until(
+        () -> wakeUps.get() > before && !observer.fromCaches(cluster).kube().pods().get(1).ready());
 
     assertThat(round()).contains("list pods", "patch kvclusters/status");
     assertThat(cluster.getStatus().readyReplicas).isEqualTo(2);
@@ -127,7 +130,8 @@ final class KvClusterReconcilerTest {
     kubernetes.put("nodes", Converged.machine("another"));
     until(() -> round().contains("patch configmaps"));
 
-    assertThat(kubernetes.applied.getLast().object().at("/data/zones").asText()).contains("another");
+    assertThat(kubernetes.applied.getLast().object().at("/data/zones").asText())
+        .contains("another");
   }
 
   @Test
@@ -174,7 +178,8 @@ final class KvClusterReconcilerTest {
 
     assertThat(round()).contains("list persistentvolumeclaims");
     assertThat(volumes()).isEqualTo(3);
-    assertThat(round()).containsSubsequence("list persistentvolumeclaims", "delete persistentvolumeclaims");
+    assertThat(round())
+        .containsSubsequence("list persistentvolumeclaims", "delete persistentvolumeclaims");
     assertThat(volumes()).isEqualTo(2);
   }
 
@@ -260,7 +265,13 @@ final class KvClusterReconcilerTest {
   }
 
   private int volumes() {
-    return kubernetes.client().persistentVolumeClaims().inNamespace("shop").list().getItems().size();
+    return kubernetes
+        .client()
+        .persistentVolumeClaims()
+        .inNamespace("shop")
+        .list()
+        .getItems()
+        .size();
   }
 
   /// Leaves the rounds to the test, which then needs no timers.
@@ -272,7 +283,8 @@ final class KvClusterReconcilerTest {
     }
 
     @Override
-    public List<EventSource<?, KvCluster>> prepareEventSources(EventSourceContext<KvCluster> context) {
+    public List<EventSource<?, KvCluster>> prepareEventSources(
+        EventSourceContext<KvCluster> context) {
       return reconciler.prepareEventSources(context);
     }
   }
@@ -305,8 +317,16 @@ final class KvClusterReconcilerTest {
     for (KvCluster one : clusters) {
       UpdateControl<KvCluster> update = reconciler.reconcile(one, context(List.of()));
       assertThat(update.getScheduleDelay()).isPresent();
-      update.getResource().ifPresent(patch ->
-          one.setStatus(kubernetes.client().resource(patch).subresource("status").serverSideApply().getStatus()));
+      update
+          .getResource()
+          .ifPresent(patch ->
+              one.setStatus(
+                  kubernetes
+                      .client()
+                      .resource(patch)
+                      .subresource("status")
+                      .patch(PatchContext.of(PatchType.SERVER_SIDE_APPLY))
+                      .getStatus()));
     }
   }
 
@@ -316,6 +336,11 @@ final class KvClusterReconcilerTest {
   }
 
   private static void until(Callable<Boolean> condition) {
-    await().pollInSameThread().dontCatchUncaughtExceptions().pollInterval(Duration.ofMillis(10)).atMost(Duration.ofMinutes(1)).until(condition);
+    await()
+        .pollInSameThread()
+        .dontCatchUncaughtExceptions()
+        .pollInterval(Duration.ofMillis(10))
+        .atMost(Duration.ofMinutes(1))
+        .until(condition);
   }
 }

@@ -1,6 +1,5 @@
 package io.ringhold.operator.backup;
 
-import io.ringhold.operator.observe.UnchangedObjects;
 import static java.util.Objects.requireNonNullElse;
 
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
@@ -19,6 +18,7 @@ import io.ringhold.operator.api.KvBackupSchedule;
 import io.ringhold.operator.api.KvBackupScheduleSpec;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.objects.BackupObjects;
+import io.ringhold.operator.observe.UnchangedObjects;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -71,12 +71,14 @@ public final class KvBackupScheduleReconciler implements Reconciler<KvBackupSche
                 "create",
                 BackupObjects.withRate(spec.mibPerSecond, "--keep=" + spec.keep),
                 spec.schedule,
-                hibernated), unchanged);
+                hibernated),
+            unchanged);
     lastSuccess(create).ifPresent(time -> status.lastBackup = time);
     CronJob verify =
         workloads.apply(
             new BackupObjects(schedule, cluster, spec.repository, spec.scratch)
-                .cronJob("verify", List.of(), spec.verifySchedule, status.lastBackup == null), unchanged);
+                .cronJob("verify", List.of(), spec.verifySchedule, status.lastBackup == null),
+            unchanged);
     lastSuccess(verify).ifPresent(time -> status.lastVerifiedRestore = time);
     requireNoFailure(create);
     requireNoFailure(verify);

@@ -1,6 +1,5 @@
 package io.ringhold.operator.backup;
 
-import io.ringhold.operator.observe.UnchangedObjects;
 import static java.util.Objects.requireNonNullElse;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -15,6 +14,7 @@ import io.ringhold.operator.api.BackupStatus;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.api.KvClusterStatus;
 import io.ringhold.operator.objects.Names;
+import io.ringhold.operator.observe.UnchangedObjects;
 import io.ringhold.operator.report.ReadyCondition;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

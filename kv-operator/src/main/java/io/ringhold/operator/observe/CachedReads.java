@@ -1,8 +1,5 @@
 package io.ringhold.operator.observe;
 
-import io.ringhold.operator.objects.TlsObjects;
-import io.fabric8.kubernetes.api.model.Secret;
-import io.ringhold.operator.objects.Kube;
 import com.google.common.base.Ticker;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
@@ -10,8 +7,11 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Secret;
 import io.ringhold.operator.api.KvCluster;
+import io.ringhold.operator.objects.Kube;
 import io.ringhold.operator.objects.Names;
+import io.ringhold.operator.objects.TlsObjects;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Comparator;
@@ -100,8 +100,8 @@ final class CachedReads implements Reads {
                 .filter(name -> Names.isVolume(cluster, name)))
         .distinct()
         .sorted()
-        .flatMap(name ->
-            Optional.ofNullable(get(PersistentVolumeClaim.class, namespace, name)).stream())
+        .flatMap(
+            name -> Optional.ofNullable(get(PersistentVolumeClaim.class, namespace, name)).stream())
         .toList();
   }
 

@@ -1,23 +1,23 @@
 package io.ringhold.operator.observe;
 
-import java.util.concurrent.Semaphore;
-import java.util.function.Supplier;
-import io.ringhold.operator.objects.Kube;
 import static java.util.Objects.requireNonNullElse;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.ringhold.operator.api.KvCluster;
+import io.ringhold.operator.objects.Kube;
 import io.ringhold.operator.objects.Names;
 import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Asks the API server each time. No call names a `resourceVersion`, so each answer is current.
 record FreshReads(KubernetesClient client) implements Reads {
-  /// A new machine sends all clusters here at once, and a whole list is in memory until it is reduced.
+  /// A new machine sends all clusters here at once, and a whole list is in memory until it is
+  /// reduced.
   private static final Semaphore LONG_LISTS = new Semaphore(2, true);
 
   @Override
@@ -42,19 +42,21 @@ record FreshReads(KubernetesClient client) implements Reads {
   /// one that a person has brought back may have none.
   @Override
   public List<PersistentVolumeClaim> claims(KvCluster cluster) {
-    return inTurn(() -> client
-        .persistentVolumeClaims()
-        .inNamespace(cluster.getMetadata().getNamespace())
-        .list()
-        .getItems()
-        .stream()
-        .filter(claim -> Names.isVolume(cluster, claim.getMetadata().getName()))
-        .toList());
+    return inTurn(() ->
+        client
+            .persistentVolumeClaims()
+            .inNamespace(cluster.getMetadata().getNamespace())
+            .list()
+            .getItems()
+            .stream()
+            .filter(claim -> Names.isVolume(cluster, claim.getMetadata().getName()))
+            .toList());
   }
 
   @Override
   public List<Kube.Machine> machines() {
-    return inTurn(() -> client.nodes().list().getItems().stream().map(MachineReader::read).toList());
+    return inTurn(
+        () -> client.nodes().list().getItems().stream().map(MachineReader::read).toList());
   }
 
   private static <T> List<T> inTurn(Supplier<List<T>> list) {

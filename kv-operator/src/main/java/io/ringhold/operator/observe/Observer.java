@@ -1,14 +1,13 @@
 package io.ringhold.operator.observe;
 
-import java.util.function.BiFunction;
-import io.javaoperatorsdk.operator.api.reconciler.EventSourceContext;
-import io.javaoperatorsdk.operator.processing.event.source.EventSource;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.net.HostAndPort;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.javaoperatorsdk.operator.api.reconciler.EventSourceContext;
+import io.javaoperatorsdk.operator.processing.event.source.EventSource;
 import io.ringhold.operator.admin.AdminClient;
 import io.ringhold.operator.admin.Credentials;
 import io.ringhold.operator.api.KvCluster;
@@ -23,6 +22,7 @@ import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /// Looks at everything: at Kubernetes, afresh or in the caches, and then at the cluster itself.
@@ -63,9 +63,9 @@ public final class Observer {
   public Optional<Observed> observe(String namespace, String name) {
     return Optional.ofNullable(fresh.get(KvCluster.class, namespace, name))
         .map(cluster -> {
-cached.forget(cluster);
-return read(fresh, cluster);
-});
+          cached.forget(cluster);
+          return read(fresh, cluster);
+        });
   }
 
   /// What the caches have. It may be older than the last step, so no write may follow from it.
@@ -99,9 +99,7 @@ return read(fresh, cluster);
     List<HasMetadata> ours =
         there.stream().filter(object -> Owner.of(cluster, object) == Owner.CLUSTER).toList();
     List<Pod> members =
-        reads.pods(cluster).stream()
-            .filter(pod -> isMember(cluster, ours, pod))
-            .toList();
+        reads.pods(cluster).stream().filter(pod -> isMember(cluster, ours, pod)).toList();
     List<Kube.Pod> pods = members.stream().map(PodReader::read).toList();
     VolumeReader volumes = new VolumeReader(reads, pods);
     return new Kube(
@@ -123,7 +121,9 @@ return read(fresh, cluster);
             Objects.around(cluster, List.of(), null),
             List.of(StatefulSets.of(cluster, 0, 0)))
         .flatMap(List::stream)
-        .map(wanted -> Optional.<HasMetadata>ofNullable(reads.get(wanted.getClass(), namespace, wanted.getMetadata().getName())))
+        .map(wanted ->
+            Optional.<HasMetadata>ofNullable(
+                reads.get(wanted.getClass(), namespace, wanted.getMetadata().getName())))
         .flatMap(Optional::stream)
         .toList();
   }

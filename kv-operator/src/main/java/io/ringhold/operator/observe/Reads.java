@@ -1,11 +1,10 @@
 package io.ringhold.operator.observe;
 
-import io.ringhold.operator.objects.Kube;
 import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.ringhold.operator.api.KvCluster;
+import io.ringhold.operator.objects.Kube;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

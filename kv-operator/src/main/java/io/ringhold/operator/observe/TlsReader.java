@@ -31,8 +31,7 @@ public final class TlsReader {
   private TlsReader() {}
 
   /// @param ours the cluster's objects
-  static Kube.Tls read(
-      Reads reads, KvCluster cluster, List<HasMetadata> ours, List<Pod> pods) {
+  static Kube.Tls read(Reads reads, KvCluster cluster, List<HasMetadata> ours, List<Pod> pods) {
     if (cluster.getSpec().tls == null) {
       return Kube.Tls.NONE;
     }

@@ -1,11 +1,8 @@
 package io.ringhold.operator.observe;
 
-import static java.util.Objects.requireNonNullElse;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.objects.Names;
@@ -23,8 +20,7 @@ final class TokenIssuer {
   /// @throws IOException when the API server does not tell
   static String read(Reads reads, KvCluster cluster) throws IOException {
     ObjectNode one = JSON.createObjectNode();
-    one.set(
-        "issuer", document(reads, "/.well-known/openid-configuration", "issuer").get("issuer"));
+    one.set("issuer", document(reads, "/.well-known/openid-configuration", "issuer").get("issuer"));
     one.put("audience", "ringhold://" + Names.clusterName(cluster));
     one.set("keys", document(reads, "/openid/v1/jwks", "keys"));
     ObjectNode all = JSON.createObjectNode();
@@ -33,8 +29,7 @@ final class TokenIssuer {
   }
 
   /// @param field that it must have
-  private static JsonNode document(Reads reads, String path, String field)
-      throws IOException {
+  private static JsonNode document(Reads reads, String path, String field) throws IOException {
     try {
       JsonNode document = JSON.readTree(reads.document(path));
       if (!document.hasNonNull(field)) {

@@ -1,6 +1,5 @@
 package io.ringhold.operator.access;
 
-import io.ringhold.operator.deploy.Rights;
 import static io.ringhold.operator.observe.Resources.context;
 import static io.ringhold.operator.observe.Resources.named;
 import static io.ringhold.operator.observe.Resources.ready;
@@ -11,6 +10,7 @@ import io.ringhold.api.admin.v1.Grant;
 import io.ringhold.api.admin.v1.User;
 import io.ringhold.operator.api.KvRole;
 import io.ringhold.operator.api.KvRoleSpec;
+import io.ringhold.operator.deploy.Rights;
 import io.ringhold.operator.observe.ApiServer;
 import java.io.IOException;
 import java.util.List;

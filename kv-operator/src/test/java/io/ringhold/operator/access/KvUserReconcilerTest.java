@@ -1,6 +1,5 @@
 package io.ringhold.operator.access;
 
-import io.ringhold.operator.deploy.Rights;
 import static io.ringhold.operator.observe.Resources.context;
 import static io.ringhold.operator.observe.Resources.named;
 import static io.ringhold.operator.observe.Resources.ready;
@@ -19,6 +18,7 @@ import io.ringhold.api.admin.v1.Role;
 import io.ringhold.api.admin.v1.User;
 import io.ringhold.operator.api.KvUser;
 import io.ringhold.operator.api.KvUserSpec;
+import io.ringhold.operator.deploy.Rights;
 import io.ringhold.operator.objects.TlsObjects;
 import io.ringhold.operator.observe.ApiServer;
 import java.io.IOException;

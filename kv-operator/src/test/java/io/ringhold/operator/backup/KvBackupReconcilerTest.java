@@ -1,6 +1,5 @@
 package io.ringhold.operator.backup;
 
-import io.ringhold.operator.deploy.Rights;
 import static io.ringhold.operator.observe.Resources.context;
 import static io.ringhold.operator.observe.Resources.named;
 import static io.ringhold.operator.observe.Resources.ready;
@@ -12,6 +11,7 @@ import io.ringhold.operator.api.KvBackupSpec;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.api.KvClusterStatus;
 import io.ringhold.operator.api.RestoreFrom;
+import io.ringhold.operator.deploy.Rights;
 import io.ringhold.operator.observe.ApiServer;
 import java.io.IOException;
 import java.util.List;

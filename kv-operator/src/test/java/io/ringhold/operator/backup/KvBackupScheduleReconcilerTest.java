@@ -1,7 +1,5 @@
 package io.ringhold.operator.backup;
 
-import io.ringhold.operator.observe.Call;
-import io.ringhold.operator.deploy.Rights;
 import static io.ringhold.operator.observe.Resources.context;
 import static io.ringhold.operator.observe.Resources.named;
 import static io.ringhold.operator.observe.Resources.ready;
@@ -17,7 +15,9 @@ import io.ringhold.operator.api.KvBackupScheduleSpec;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.api.KvClusterStatus;
 import io.ringhold.operator.api.ScratchVolume;
+import io.ringhold.operator.deploy.Rights;
 import io.ringhold.operator.observe.ApiServer;
+import io.ringhold.operator.observe.Call;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -32,7 +32,8 @@ final class KvBackupScheduleReconcilerTest {
   private final KvCluster cluster = named(new KvCluster(), "orders");
   private final KvBackupSchedule schedule = named(new KvBackupSchedule(), "nightly");
   private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
-  private final KvBackupScheduleReconciler reconciler = new KvBackupScheduleReconciler(kubernetes.client(), meters);
+  private final KvBackupScheduleReconciler reconciler =
+      new KvBackupScheduleReconciler(kubernetes.client(), meters);
 
   KvBackupScheduleReconcilerTest() throws IOException {
     cluster.setStatus(new KvClusterStatus());
@@ -97,11 +98,20 @@ final class KvBackupScheduleReconcilerTest {
     reconcile();
     assertThat(kubernetes.takeCalls()).extracting(Call::verb).containsOnly("get");
 
-    CronJob job = kubernetes.client().resources(CronJob.class).inNamespace("shop").withName("nightly-create").require();
+    CronJob job =
+        kubernetes
+            .client()
+            .resources(CronJob.class)
+            .inNamespace("shop")
+            .withName("nightly-create")
+            .require();
     job.getSpec().setSuspend(true);
     kubernetes.put("cronjobs", job);
     reconcile();
-    assertThat(kubernetes.takeCalls()).filteredOn(Call::isWrite).extracting(Call::what).containsExactly("patch cronjobs");
+    assertThat(kubernetes.takeCalls())
+        .filteredOn(Call::isWrite)
+        .extracting(Call::what)
+        .containsExactly("patch cronjobs");
   }
 
   @Test

@@ -1,13 +1,7 @@
 package io.ringhold.operator.observe;
 
-import java.util.regex.Pattern;
-import io.ringhold.operator.deploy.Rights;
 import static org.assertj.core.api.Assertions.assertThat;
-import java.net.URI;
-import java.util.function.BiPredicate;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
-import java.util.Optional;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -21,15 +15,22 @@ import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.utils.Serialization;
+import io.ringhold.operator.deploy.Rights;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// As much of Kubernetes as one look and one step need: objects at their paths. What is applied is
 /// kept when there was nothing; an object that is there stays as it is, except for its status.
@@ -156,14 +157,16 @@ public final class ApiServer implements AutoCloseable {
       }
     } else if (call.getRequestMethod().equals("PATCH")) {
       JsonNode sent = JSON.readTree(call.getRequestBody());
-      applied.add(new Applied(path, parameter(uri, "force").equals(Optional.of("true")), sent.deepCopy()));
+      applied.add(
+          new Applied(path, parameter(uri, "force").equals(Optional.of("true")), sent.deepCopy()));
       if (there == null) {
         // An apply that creates needs this right too.
         calls.add(Call.of("POST", uri));
         there = store(path, sent);
       }
     } else if (asked.verb().equals("watch")) {
-      watches.open(call, Integer.parseInt(parameter(uri, "resourceVersion").orElseThrow()), selection(uri));
+      watches.open(
+          call, Integer.parseInt(parameter(uri, "resourceVersion").orElseThrow()), selection(uri));
       return;
     } else if (asked.verb().equals("list")) {
       ObjectNode list = JSON.createObjectNode().put("kind", "List").put("apiVersion", "v1");
@@ -207,7 +210,8 @@ public final class ApiServer implements AutoCloseable {
   /// Which objects, at which paths, a list or a watch asks for.
   private static BiPredicate<String, JsonNode> selection(URI uri) {
     Predicate<String> inPlace =
-        Pattern.compile(uri.getPath().replaceFirst("/[^/]+$", "(/namespaces/[^/]+)?$0/[^/]+")).asMatchPredicate();
+        Pattern.compile(uri.getPath().replaceFirst("/[^/]+$", "(/namespaces/[^/]+)?$0/[^/]+"))
+            .asMatchPredicate();
     List<String[]> labels =
         parameter(uri, "labelSelector").stream()
             .flatMap(selector -> Stream.of(selector.split(",")))
@@ -215,7 +219,9 @@ public final class ApiServer implements AutoCloseable {
             .toList();
     return (path, object) ->
         inPlace.test(path)
-            && labels.stream().allMatch(label -> object.at("/metadata/labels").path(label[0]).asText().equals(label[1]));
+            && labels.stream()
+                .allMatch(label ->
+                    object.at("/metadata/labels").path(label[0]).asText().equals(label[1]));
   }
 
   private static Optional<String> parameter(URI uri, String name) {
@@ -233,6 +239,8 @@ public final class ApiServer implements AutoCloseable {
   public void close() {
     client.close();
     server.stop(0);
-    assertThat(calls.stream().filter(allowed.negate())).as("calls that the chart forbids").isEmpty();
+    assertThat(calls.stream().filter(allowed.negate()))
+        .as("calls that the chart forbids")
+        .isEmpty();
   }
 }

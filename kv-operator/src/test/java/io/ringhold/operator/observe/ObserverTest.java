@@ -1,6 +1,5 @@
 package io.ringhold.operator.observe;
 
-import io.ringhold.operator.deploy.Rights;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,6 +16,7 @@ import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.ringhold.operator.act.Actuator;
 import io.ringhold.operator.api.KvCluster;
+import io.ringhold.operator.deploy.Rights;
 import io.ringhold.operator.objects.Kube;
 import io.ringhold.operator.objects.Names;
 import io.ringhold.operator.objects.StatefulSets;
@@ -133,6 +133,7 @@ final class ObserverTest {
 
   @Test
   void theChartAllowsEachStepInKubernetes() throws Exception {
+    kubernetes.put("pods", pod("orders-0", null));
     kubernetes.put("statefulsets", set());
     kubernetes.put("persistentvolumeclaims", claim("data-orders-0", "fast"));
     Observed seen = look();

@@ -1,6 +1,5 @@
 package io.ringhold.operator.observe;
 
-import io.ringhold.operator.deploy.Rights;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Condition;
@@ -9,6 +8,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.api.KvClusterSpec;
+import io.ringhold.operator.deploy.Rights;
 import io.ringhold.operator.objects.TlsObjects;
 import io.ringhold.operator.plan.Action;
 import io.ringhold.operator.plan.Operation;
