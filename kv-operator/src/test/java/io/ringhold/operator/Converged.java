@@ -89,7 +89,10 @@ record Converged(KvCluster cluster) {
     all.addAll(TlsObjects.of(cluster, kube, NOW));
     all.addAll(Objects.around(cluster, kube.machines(), "id"));
     cluster.setStatus(
-        StatusReport.of(new Observed(NOW, cluster, kube, view(Set.of())), new Operation(Operation.Type.None, "", "", ""), null));
+        StatusReport.of(
+            new Observed(NOW, cluster, kube, view(Set.of())),
+            new Operation(Operation.Type.None, "", "", ""),
+            null));
     for (HasMetadata object : all) {
       kubernetes.put(object.getPlural(), object);
     }

@@ -14,6 +14,7 @@ import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.ringhold.operator.deploy.Rights;
 import java.io.IOException;
@@ -36,6 +37,9 @@ import java.util.stream.Stream;
 /// kept when there was nothing; an object that is there stays as it is, except for its status.
 public final class ApiServer implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
+
+  /// Shared, because each new one has to inspect the classes of Kubernetes again.
+  private static final KubernetesSerialization MODEL = new KubernetesSerialization();
 
   /// @param force whether fields of others are taken from them
   public record Applied(String path, boolean force, JsonNode object) {}
@@ -64,7 +68,8 @@ public final class ApiServer implements AutoCloseable {
             .withRequestRetryBackoffLimit(0)
             .withOnlyHttpWatches(true)
             .build();
-    client = new KubernetesClientBuilder().withConfig(config).build();
+    client =
+        new KubernetesClientBuilder().withKubernetesSerialization(MODEL).withConfig(config).build();
   }
 
   public KubernetesClient client() {
