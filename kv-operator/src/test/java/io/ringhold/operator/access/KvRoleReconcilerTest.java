@@ -10,6 +10,7 @@ import io.ringhold.api.admin.v1.Grant;
 import io.ringhold.api.admin.v1.User;
 import io.ringhold.operator.api.KvRole;
 import io.ringhold.operator.api.KvRoleSpec;
+import io.ringhold.operator.deploy.Rights;
 import io.ringhold.operator.observe.ApiServer;
 import java.io.IOException;
 import java.util.List;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 final class KvRoleReconcilerTest {
-  @AutoClose private final ApiServer kubernetes = new ApiServer();
+  @AutoClose private final ApiServer kubernetes = new ApiServer().heldTo(Rights.in("shop"));
   @AutoClose private final Node node = new Node(kubernetes);
   private final KvRoleReconciler reconciler = new KvRoleReconciler(node.changes);
   private final KvRole role = named(new KvRole(), "reader");
@@ -97,11 +98,11 @@ final class KvRoleReconcilerTest {
   }
 
   @Test
-  void theDeletionWaitsForAClusterThatDoesNotAnswerButNotForOneThatIsGone() {
+  void theDeletionWaitsForAClusterThatDoesNotAnswerButNotForOneThatIsGone() throws IOException {
     node.close();
     assertThat(isDeleted()).isFalse();
 
-    kubernetes.client().resource(node.cluster).delete();
+    kubernetes.delete(node.cluster);
     assertThat(reconcile()).contains("there is no KvCluster orders");
     assertThat(isDeleted()).isTrue();
   }

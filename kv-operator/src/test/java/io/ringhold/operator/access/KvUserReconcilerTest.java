@@ -18,6 +18,7 @@ import io.ringhold.api.admin.v1.Role;
 import io.ringhold.api.admin.v1.User;
 import io.ringhold.operator.api.KvUser;
 import io.ringhold.operator.api.KvUserSpec;
+import io.ringhold.operator.deploy.Rights;
 import io.ringhold.operator.objects.TlsObjects;
 import io.ringhold.operator.observe.ApiServer;
 import java.io.IOException;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 final class KvUserReconcilerTest {
-  @AutoClose private final ApiServer kubernetes = new ApiServer();
+  @AutoClose private final ApiServer kubernetes = new ApiServer().heldTo(Rights.in("shop", "web"));
   @AutoClose private final Node node = new Node(kubernetes);
   private final KvUserReconciler reconciler = new KvUserReconciler(node.changes);
   private final List<KvUser> all = new ArrayList<>();

@@ -11,6 +11,7 @@ import io.ringhold.operator.api.KvBackupSpec;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.api.KvClusterStatus;
 import io.ringhold.operator.api.RestoreFrom;
+import io.ringhold.operator.deploy.Rights;
 import io.ringhold.operator.observe.ApiServer;
 import java.io.IOException;
 import java.util.List;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 final class KvBackupReconcilerTest {
-  @AutoClose private final ApiServer kubernetes = new ApiServer();
+  @AutoClose private final ApiServer kubernetes = new ApiServer().heldTo(Rights.in("shop"));
   private final KvCluster cluster = named(new KvCluster(), "orders");
   private final KvBackup backup = named(new KvBackup(), "once");
 
@@ -58,7 +59,7 @@ final class KvBackupReconcilerTest {
     assertThat(reconcile()).isEqualTo("True: complete");
     assertThat(backup.getStatus().lastBackup).isEqualTo("2026-12-17T08:00:00Z");
 
-    kubernetes.client().resource(job()).delete();
+    kubernetes.delete(job());
     assertThat(reconcile()).isEqualTo("True: complete");
     assertThat(kubernetes.created).hasSize(1);
   }

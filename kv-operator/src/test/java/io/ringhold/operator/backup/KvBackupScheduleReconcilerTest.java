@@ -15,7 +15,9 @@ import io.ringhold.operator.api.KvBackupScheduleSpec;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.api.KvClusterStatus;
 import io.ringhold.operator.api.ScratchVolume;
+import io.ringhold.operator.deploy.Rights;
 import io.ringhold.operator.observe.ApiServer;
+import io.ringhold.operator.observe.Call;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -26,10 +28,12 @@ final class KvBackupScheduleReconcilerTest {
   private static final String MONDAY = "2026-12-21T02:00:00Z";
   private static final String TUESDAY = "2026-12-22T02:00:00Z";
 
-  @AutoClose private final ApiServer kubernetes = new ApiServer();
+  @AutoClose private final ApiServer kubernetes = new ApiServer().heldTo(Rights.in("shop"));
   private final KvCluster cluster = named(new KvCluster(), "orders");
   private final KvBackupSchedule schedule = named(new KvBackupSchedule(), "nightly");
   private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
+  private final KvBackupScheduleReconciler reconciler =
+      new KvBackupScheduleReconciler(kubernetes.client(), meters);
 
   KvBackupScheduleReconcilerTest() throws IOException {
     cluster.setStatus(new KvClusterStatus());
@@ -40,7 +44,6 @@ final class KvBackupScheduleReconcilerTest {
   }
 
   private String reconcile() {
-    var reconciler = new KvBackupScheduleReconciler(kubernetes.client(), meters);
     return ready(schedule, reconciler.reconcile(schedule, context(List.of(schedule))));
   }
 
@@ -86,6 +89,29 @@ final class KvBackupScheduleReconcilerTest {
     assertThat(reconcile()).isEqualTo("True: scheduled");
     assertThat(spec("verify").path("suspend").asBoolean()).isFalse();
     assertThat(published()).hasToString(MONDAY);
+  }
+
+  @Test
+  void onlyWhatHasChangedIsWrittenAgain() throws IOException {
+    reconcile();
+    kubernetes.takeCalls();
+    reconcile();
+    assertThat(kubernetes.takeCalls()).extracting(Call::verb).containsOnly("get");
+
+    CronJob job =
+        kubernetes
+            .client()
+            .resources(CronJob.class)
+            .inNamespace("shop")
+            .withName("nightly-create")
+            .require();
+    job.getSpec().setSuspend(true);
+    kubernetes.put("cronjobs", job);
+    reconcile();
+    assertThat(kubernetes.takeCalls())
+        .filteredOn(Call::isWrite)
+        .extracting(Call::what)
+        .containsExactly("patch cronjobs");
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.api.KvClusterSpec;
+import io.ringhold.operator.deploy.Rights;
 import io.ringhold.operator.objects.TlsObjects;
 import io.ringhold.operator.plan.Action;
 import io.ringhold.operator.plan.Operation;
@@ -26,7 +27,7 @@ final class TlsReaderTest {
   private static final Instant NOW = Instant.parse("2026-12-17T07:00:00Z");
   private static final String KEYS = "/openid/v1/jwks";
 
-  @AutoClose private final ApiServer kubernetes = new ApiServer();
+  @AutoClose private final ApiServer kubernetes = new ApiServer().heldTo(Rights.in("shop"));
   private final KvCluster cluster = new KvCluster();
 
   TlsReaderTest() throws IOException {
