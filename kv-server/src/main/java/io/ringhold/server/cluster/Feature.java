@@ -24,7 +24,10 @@ public enum Feature {
   CLOCKS_IN_ENTRIES(8),
   /// Older builds cannot read the log entry of an increment or another edit, and do not tell which
   /// keys of a batch existed.
-  EDITS(9);
+  EDITS(9),
+  /// Older builds would not delete the keys of a dropped keyspace that the document has forgotten,
+  /// and cannot check the digest of an incremental backup.
+  LARGE_DATA(10);
 
   private final int level;
 

@@ -7,10 +7,13 @@ import io.ringhold.available.Policy;
 import io.ringhold.available.Quorums;
 import io.ringhold.available.ReplicaSet;
 import io.ringhold.available.Verb;
+import io.ringhold.bytes.KeyRange;
+import io.ringhold.server.shard.StorageKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /// The verbs on keyspaces.
 public record KeyspaceVerbs(ClusterState state, Ceiling ceiling) {
@@ -38,17 +41,46 @@ public record KeyspaceVerbs(ClusterState state, Ceiling ceiling) {
     if (state.keyspace(name).isPresent()) {
       return refused("KEYSPACE_EXISTS", "keyspace %s exists already", name);
     }
-    if (state.keyspaces().size() >= KEYSPACES_MAX) {
+    List<Keyspace> next = new ArrayList<>(state.keyspaces());
+    boolean forgets = state.allows(Feature.LARGE_DATA);
+    if (forgets && next.size() >= KEYSPACES_MAX) {
+      // Its place is taken, but not its id. An AVAILABLE one stays for wasAvailable.
+      state.keyspaces().stream()
+          .filter(old -> old.dropped() && old.mode() == Mode.STRONG)
+          .findFirst()
+          .ifPresent(next::remove);
+    }
+    if (next.size() >= KEYSPACES_MAX) {
       return refused(
           "LIMIT_EXCEEDED",
-          "a cluster has at most %d keyspaces, dropped ones included",
-          KEYSPACES_MAX);
+          "a cluster has at most %d keyspaces, %s",
+          KEYSPACES_MAX,
+          forgets
+              ? "dropped AVAILABLE ones included. Drop a STRONG one first"
+              : "dropped ones included until all nodes are upgraded");
     }
     int id = Math.toIntExact(state.nextId());
     Keyspace created =
         new Keyspace(name, id, ceiling.keyBytes(), ceiling.valueBytes(), false)
             .withLimits(keyBytesMax, valueBytesMax);
-    return within(created, add(created), state.nextId() + 1);
+    next.add(created);
+    return within(created, next, state.nextId() + 1);
+  }
+
+  /// Where keys of dropped keyspaces may lie. An old state names no key of a newer keyspace,
+  /// because ids only rise.
+  public static List<KeyRange> droppedKeys(ClusterState state) {
+    if (state.keyspaces().size() < KEYSPACES_MAX) {
+      return state.keyspaces().stream().filter(Keyspace::dropped).map(Keyspace::range).toList();
+    }
+    // A full list may have forgotten some, and stays full. They lie between those that exist.
+    IntStream existing =
+        state.keyspaces().stream().filter(one -> !one.dropped()).mapToInt(Keyspace::id).sorted();
+    int[] ids = IntStream.concat(existing, IntStream.of(Math.toIntExact(state.nextId()))).toArray();
+    return IntStream.range(1, ids.length)
+        .filter(i -> ids[i - 1] + 1 < ids[i])
+        .mapToObj(i -> new KeyRange(StorageKeys.prefix(ids[i - 1] + 1), StorageKeys.prefix(ids[i])))
+        .toList();
   }
 
   /// Whether a node that has missed a drop could still serve this name, without a majority.
@@ -205,12 +237,6 @@ public record KeyspaceVerbs(ClusterState state, Ceiling ceiling) {
 
   private static Decision outOfRange(String what, int bytes, int max) {
     return refused("LIMIT_EXCEEDED", "%s of %d bytes: 1 to %d are possible", what, bytes, max);
-  }
-
-  private List<Keyspace> add(Keyspace created) {
-    List<Keyspace> next = new ArrayList<>(state.keyspaces());
-    next.add(created);
-    return next;
   }
 
   private static List<Keyspace> change(ClusterState state, Keyspace old, Keyspace changed) {

@@ -1,7 +1,8 @@
 package io.ringhold.server.membership;
 
+import io.ringhold.bytes.KeyRange;
 import io.ringhold.server.cluster.ClusterState;
-import io.ringhold.server.cluster.Keyspace;
+import io.ringhold.server.cluster.KeyspaceVerbs;
 import io.ringhold.server.raft.RaftNode;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.raft.replica.Replica;
@@ -23,21 +24,20 @@ record DroppedKeyspaces(RaftNode raft) {
   private static final int BYTES = 256 * 1024;
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /// One page of each dropped keyspace in each shard that is led here.
+  /// One page of each range of dropped keys in each shard that is led here.
   void sweep(ClusterState state) throws InterruptedException {
-    List<Keyspace> dropped = state.keyspaces().stream().filter(Keyspace::dropped).toList();
-    for (Keyspace keyspace : dropped) {
+    for (KeyRange dropped : KeyspaceVerbs.droppedKeys(state)) {
       for (Replica replica : raft.replicas()) {
         if (replica.shard() != ShardGroup.META && replica.leads()) {
-          sweep(replica, keyspace);
+          sweep(replica, dropped);
         }
       }
     }
   }
 
-  private static void sweep(Replica replica, Keyspace keyspace) throws InterruptedException {
+  private static void sweep(Replica replica, KeyRange dropped) throws InterruptedException {
     Query.Scan query =
-        new Query.Scan(keyspace.range(), Direction.FORWARD, ROWS, BYTES, replica.arc());
+        new Query.Scan(dropped, Direction.FORWARD, ROWS, BYTES, replica.arc());
     Answer answer = replica.read(query, new ReadLevel.Stale(), Deadline.in(TIMEOUT));
     if (answer instanceof Answer.Page page && !page.rows().isEmpty()) {
       List<Operation> deletions =

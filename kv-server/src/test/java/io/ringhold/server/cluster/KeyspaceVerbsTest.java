@@ -2,6 +2,10 @@ package io.ringhold.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringhold.available.Policy;
+import io.ringhold.available.Quorums;
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -87,5 +91,41 @@ class KeyspaceVerbsTest {
       many.add(new Keyspace("k" + id, id, 1, 1, id % 2 == 0));
     }
     refuses("LIMIT_EXCEEDED", on(STATE.withKeyspaces(many, 1_001)).create("one-more", 0, 0));
+  }
+
+  @Test
+  void aFullListForgetsDroppedKeyspacesButStillDeletesTheirKeysAndNoOthers() {
+    ClusterState state = STATE.withFeatureLevel(Feature.LARGE_DATA.level());
+    List<Keyspace> all = new ArrayList<>(state.keyspaces());
+    List<ClusterState> seen = new ArrayList<>();
+    for (int i = 0; i < 1_100; i++) {
+      state = accepted(on(state).create("k" + i, 0, 0));
+      all.add(state.keyspace("k" + i).orElseThrow());
+      state = i % 50 < 2 ? state : accepted(on(state).drop("k" + i));
+      seen.add(state);
+    }
+    assertThat(state.keyspaces()).hasSize(1_000);
+    assertThat(all).map(Keyspace::id).doesNotHaveDuplicates();
+    for (int at : List.of(10, 998, 1_049, 1_099)) { // a node may be that far behind
+      ClusterState known = seen.get(at);
+      List<KeyRange> swept = KeyspaceVerbs.droppedKeys(known);
+      for (Keyspace one : all) {
+        assertThat(swept.stream().anyMatch(keys -> keys.contains(one.storageKey(Bytes.utf8("a")))))
+            .as("%s after k%d", one.name(), at)
+            .isEqualTo(one.id() < known.nextId() && known.keyspace(one.name()).isEmpty());
+      }
+    }
+  }
+
+  @Test
+  void neitherAnExistingNorAnAvailableKeyspaceIsForgotten() {
+    var available = new Available(Policy.SIBLINGS, new Quorums(1, 1, 1), "", List.of());
+    List<Keyspace> many = new ArrayList<>(STATE.keyspaces());
+    for (int id = 2; id <= 1_000; id++) {
+      var one = new Keyspace("k" + id, id, 1, 1, false);
+      many.add(id == 2 ? one.with(available).asDropped() : one);
+    }
+    var full = STATE.withKeyspaces(many, 1_001).withFeatureLevel(Feature.LARGE_DATA.level());
+    refuses("LIMIT_EXCEEDED", on(full).create("one-more", 0, 0));
   }
 }
