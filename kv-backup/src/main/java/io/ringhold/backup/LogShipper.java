@@ -31,6 +31,7 @@ public final class LogShipper implements AutoCloseable {
   private @Nullable HistoryReader reader;
 
   private SegmentName last = new SegmentName(0, 0, 0, writer);
+  private long notedMs;
 
   /// @param until the repository has all changes up to this time
   /// @param more the next call has changes to ship at once
@@ -45,6 +46,7 @@ public final class LogShipper implements AutoCloseable {
     nodes = new Nodes(cluster);
     clusterId = nodes.cluster().getClusterId();
     repository.claimFor(clusterId);
+    notedMs = new LogEnd(repository).notedMs();
     List<SegmentName> log = repository.log();
     if (!log.isEmpty()) {
       last = log.getLast();
@@ -63,6 +65,7 @@ public final class LogShipper implements AutoCloseable {
     Segment segment =
         read.addAllKeyspaces(cluster.getKeyspacesList())
             .setKeyspacesAtMs(repository.clock.millis())
+            .setEndIsNoted(notedMs > 0)
             .build();
     var name =
         new SegmentName(
@@ -74,8 +77,13 @@ public final class LogShipper implements AutoCloseable {
     repository.write(name.toString(), segment.toByteArray());
     continueAfter(segment);
     last = name;
+    long untilMs = name.completeAtMs() - 1;
+    if (untilMs > notedMs) { // not while a lost end is shipped again
+      new LogEnd(repository).note(untilMs);
+      notedMs = untilMs;
+    }
     return new Shipped(
-        Instant.ofEpochMilli(name.completeAtMs() - 1),
+        Instant.ofEpochMilli(untilMs),
         segment.getPagesList().stream().mapToLong(HistoryPage::getChangesCount).sum(),
         HistoryReader.hasMore(segment));
   }

@@ -72,7 +72,7 @@ public final class Replay implements AutoCloseable {
                             repository.bucket)));
     long logEndMs =
         moment.equals(Moment.LATEST)
-            ? repository.logEnd().map(Instant::toEpochMilli).orElse(0L)
+            ? new LogEnd(repository).lastMomentMs(backup.getTakenAtMs())
             : 0;
     atMs = moment.at() == null ? Math.max(backup.getTakenAtMs(), logEndMs) : askedMs;
     scratch = new Scratch(scratchParent);

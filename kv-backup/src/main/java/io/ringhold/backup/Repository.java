@@ -202,6 +202,11 @@ public final class Repository implements AutoCloseable {
     return find(name).orElseThrow(() -> unusable(name, "missing"));
   }
 
+  /// For an object that the caller can do without.
+  Optional<byte[]> readIfWhole(String name) throws IOException {
+    return bucket.get(name).flatMap(sealed -> encryption.decrypt(name, sealed));
+  }
+
   private Optional<byte[]> find(String name) throws IOException {
     Optional<byte[]> sealed = bucket.get(name);
     if (sealed.isEmpty()) {
@@ -209,7 +214,7 @@ public final class Repository implements AutoCloseable {
     }
     Optional<byte[]> plain = encryption.decrypt(name, sealed.get());
     if (plain.isEmpty()) { // perhaps only on its way here
-      plain = bucket.get(name).flatMap(again -> encryption.decrypt(name, again));
+      plain = readIfWhole(name);
     }
     return Optional.of(plain.orElseThrow(() -> unusable(name, "damaged")));
   }
