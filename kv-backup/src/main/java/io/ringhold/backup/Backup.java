@@ -2,17 +2,11 @@ package io.ringhold.backup;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Context;
-import io.grpc.StatusRuntimeException;
 import io.ringhold.api.admin.v1.AccessRequest;
 import io.ringhold.api.admin.v1.AccessResponse;
 import io.ringhold.api.admin.v1.ClusterResponse;
 import io.ringhold.api.admin.v1.HistoryPage;
 import io.ringhold.api.admin.v1.Keyspace;
-import io.ringhold.api.admin.v1.OpenBackupRequest;
-import io.ringhold.api.admin.v1.OpenBackupResponse;
-import io.ringhold.api.admin.v1.ReadBackupFileRequest;
-import io.ringhold.api.admin.v1.ShardArc;
-import io.ringhold.api.admin.v1.ShardCheckpoint;
 import io.ringhold.api.backup.v1.AvailableScan;
 import io.ringhold.api.backup.v1.Manifest;
 import io.ringhold.api.backup.v1.ScanPart;
@@ -24,19 +18,16 @@ import io.ringhold.client.KvException;
 import io.ringhold.client.Scan;
 import io.ringhold.client.ScanRange;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HexFormat;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /// Makes one backup. Its manifest is written last, so an unfinished backup is never listed. The
@@ -46,7 +37,7 @@ public final class Backup {
       DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss-", Locale.ROOT).withZone(ZoneOffset.UTC);
   private static final int ATTEMPTS = 3;
   private static final int PART_BYTES = 4 << 20;
-  private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration PAGE_TIMEOUT_MAX = Duration.ofSeconds(20);
 
   /// The shards record their changes while the checkpoints are made.
   private static final Duration RECORD = Duration.ofSeconds(30);
@@ -58,10 +49,6 @@ public final class Backup {
   private final Pace pace;
   private final Consumer<String> progress;
   private final Manifest.Builder manifest = Manifest.newBuilder();
-
-  /// A checkpoint that a node keeps for as long as the call is open.
-  private record Held(
-      String node, String address, ShardCheckpoint checkpoint, Iterator<OpenBackupResponse> call) {}
 
   private Backup(Nodes nodes, Repository repository, Pace pace, Consumer<String> progress) {
     this.nodes = nodes;
@@ -104,20 +91,22 @@ public final class Backup {
     // Before the checkpoints, so that nothing in the backup is newer than its moment.
     for (Keyspace keyspace : first.getKeyspacesList()) {
       if (keyspace.hasAvailable()) {
-        scan(keyspace).ifPresent(manifest::addScans);
+        scan(keyspace, throttle(first)).ifPresent(manifest::addScans);
       }
     }
+    Manifest previous = repository.previous();
     ClusterResponse cluster = nodes.cluster();
     var history =
         new HistoryReader(
             nodes, RECORD.plus(RECORD_PER_SHARD.multipliedBy(cluster.getShardsCount())).toMillis());
-    List<Held> shards = new ArrayList<>();
+    List<HeldCheckpoint> shards = new ArrayList<>();
     for (HistoryPage start : history.read(0).getPagesList()) {
-      Held shard = hold(cluster, start.getArc());
+      var shard = HeldCheckpoint.open(nodes, cluster, start.getArc(), previous);
       shards.add(shard);
       history.continueAfter(start.getArc(), shard.checkpoint().getVersion());
       manifest
           .addCheckpoints(shard.checkpoint())
+          .addSources(shard.node())
           .setTakenAtMs(Math.max(manifest.getTakenAtMs(), shard.checkpoint().getDigestAtMs()));
     }
     manifest.addAllKeyspaces(nodes.cluster().getKeyspacesList());
@@ -130,19 +119,14 @@ public final class Backup {
     align(history);
 
     Retention.awaitEnd(repository, progress);
-    Set<String> stored = repository.objects();
-    for (Held shard : shards) {
-      try {
-        upload(shard, stored);
-        progress.accept(
-            "shard %d: waiting for its digest".formatted(shard.checkpoint().getArc().getShard()));
-        manifest.addDigests(shard.call().next().getDigest());
-      } catch (StatusRuntimeException e) {
-        throw Nodes.failure(shard.address(), e);
-      }
-    }
+    new Upload(repository, throttle(cluster), progress).run(nodes, shards, manifest);
     repository.claimFor(first.getClusterId());
     return commit(manifest.build());
+  }
+
+  /// A new one after each scan, which the nodes count as a slow operation of a client.
+  private Throttle throttle(ClusterResponse cluster) throws InterruptedException {
+    return new Throttle(pace, new ClientLatency(nodes, cluster));
   }
 
   /// A keyspace that was dropped meanwhile may still have existed at the backup's moment.
@@ -163,21 +147,26 @@ public final class Backup {
 
   /// No single replica of an AVAILABLE keyspace has all writes, so this reads as a client does.
   /// Empty if too few replicas answer: that must not prevent the backup of all other keyspaces.
-  private Optional<AvailableScan> scan(Keyspace keyspace) throws IOException, InterruptedException {
+  private Optional<AvailableScan> scan(Keyspace keyspace, Throttle throttle) throws IOException, InterruptedException {
     var saved = AvailableScan.newBuilder().setKeyspaceId(keyspace.getId());
-    try (var client = KvClient.connect(nodes.options.withDeadline(PAGE_TIMEOUT));
+    Duration timeout =
+        Collections.min(List.of(nodes.options.deadline().multipliedBy(2), PAGE_TIMEOUT_MAX));
+    try (var client = KvClient.connect(nodes.options.withDeadline(timeout));
         Scan scan = client.scan(keyspace.getName(), ScanRange.all())) {
-      for (long began = System.nanoTime(); scan.hasNext(); began = System.nanoTime()) {
+      while (scan.hasNext()) {
         progress.accept(
             "keyspace %s: copying part %d"
                 .formatted(keyspace.getName(), saved.getPartsCount() + 1));
-        byte[] part = nextPart(scan).toByteArray();
         String name =
             "%s%s.keyspace-%d-%d"
                 .formatted(
                     Repository.PARTS, manifest.getId(), keyspace.getId(), saved.getPartsCount());
-        copy(name, part, began);
-        saved.addParts(name).setBytes(saved.getBytes() + part.length);
+        throttle.run(() -> {
+          byte[] part = nextPart(scan).toByteArray();
+          write(name, part);
+          saved.addParts(name).setBytes(saved.getBytes() + part.length);
+          return part.length;
+        });
       }
     } catch (KvException e) {
       if (e.kind() == KvException.Kind.UNAVAILABLE) {
@@ -205,33 +194,6 @@ public final class Backup {
     return part.build();
   }
 
-  /// Tries the preferred leader last. Replicas share no tables, so each backup must try them in the
-  /// same order.
-  private Held hold(ClusterResponse cluster, ShardArc arc) throws IOException {
-    var request =
-        OpenBackupRequest.newBuilder().setClusterId(cluster.getClusterId()).setArc(arc).build();
-    var failure = new IOException("shard %d has just been split off".formatted(arc.getShard()));
-    List<String> replicas =
-        arc.getShard() < cluster.getShardsCount()
-            ? cluster.getShards(arc.getShard()).getNodesList()
-            : List.of();
-    for (String node : replicas.reversed()) {
-      String address =
-          cluster.getMembersList().reversed().stream()
-              .filter(member -> member.getNode().equals(node))
-              .findFirst()
-              .orElseThrow()
-              .getGrpcAddress();
-      try {
-        var call = nodes.at(address).openBackup(request);
-        return new Held(node, address, call.next().getCheckpoint(), call);
-      } catch (StatusRuntimeException e) {
-        failure = Nodes.failure(address, e);
-      }
-    }
-    throw failure;
-  }
-
   /// Stores the changes that bring all shards to the same moment. It goes on up to the present: a
   /// [LogShipper] that began before the marker had the checkpoints has nothing older.
   private void align(HistoryReader history) throws IOException, InterruptedException {
@@ -257,50 +219,6 @@ public final class Backup {
         Thread.sleep(behindMs + 1);
       }
     }
-  }
-
-  private void upload(Held shard, Set<String> stored) throws IOException, InterruptedException {
-    ShardCheckpoint checkpoint = shard.checkpoint();
-    int done = 0;
-    for (ShardCheckpoint.File file : checkpoint.getFilesList()) {
-      progress.accept(
-          "shard %d: copying file %d of %d from %s"
-              .formatted(
-                  checkpoint.getArc().getShard(),
-                  ++done,
-                  checkpoint.getFilesCount(),
-                  shard.node()));
-      String name = Repository.nameOf(manifest.getId(), checkpoint, file);
-      if (stored.add(name)) {
-        long began = System.nanoTime();
-        ByteBuffer content = ByteBuffer.allocate(Math.toIntExact(file.getBytes()));
-        var request =
-            ReadBackupFileRequest.newBuilder()
-                .setCheckpoint(checkpoint.getId())
-                .setFile(file.getName())
-                .build();
-        nodes
-            .at(shard.address())
-            .withDeadlineAfter(10, TimeUnit.MINUTES)
-            .readBackupFile(request)
-            .forEachRemaining(response -> response.getPiece().copyTo(content));
-        if (content.hasRemaining()) {
-          throw new IOException(
-              "node %s sent only a part of %s".formatted(shard.address(), file.getName()));
-        }
-        copy(name, content.array(), began);
-      }
-    }
-  }
-
-  /// Stores what was read from the nodes since a time, and then waits as the pace says.
-  private void copy(String name, byte[] content, long beganAtNanos)
-      throws IOException, InterruptedException {
-    Duration reading = Duration.ofNanos(System.nanoTime() - beganAtNanos);
-    write(name, content);
-    Duration left =
-        pace.period(content.length, reading).minusNanos(System.nanoTime() - beganAtNanos);
-    Thread.sleep(left);
   }
 
   private void write(String name, byte[] content) throws IOException {

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /// Stores objects by names such as `tables/ID`. An object appears whole and durable, or not at all.
+/// Several threads use a bucket at once.
 public interface Bucket extends AutoCloseable {
   /// @param location a directory, or `s3://BUCKET/PREFIX`
   /// @param environment may have `AWS_ENDPOINT_URL` and `AWS_REGION`
@@ -32,7 +33,7 @@ public interface Bucket extends AutoCloseable {
   /// The full names of the objects in a folder such as `tables/`, sorted.
   List<String> list(String folder) throws IOException;
 
-  /// Does nothing if there is no such object. Several threads call it at once.
+  /// Does nothing if there is no such object.
   void delete(String name) throws IOException;
 
   @Override

@@ -18,6 +18,9 @@ import java.util.stream.Stream;
 
 /// Each object is a file.
 record DirectoryBucket(Path root) implements Bucket {
+  /// For each thread, the JDK keeps a native buffer as large as its largest write.
+  private static final int WRITE_BYTES = 256 << 10;
+
   @Override
   public void put(String name, byte[] content) throws IOException {
     write(name, content, (from, to) -> Files.move(from, to, StandardCopyOption.ATOMIC_MOVE));
@@ -48,11 +51,13 @@ record DirectoryBucket(Path root) implements Bucket {
     Path file = root.resolve(name);
     Path folder = requireNonNull(file.getParent());
     var disk = new DiskFileSystem();
-    disk.createDirectories(folder);
+    synchronized (this) { // of two threads that create a folder, one would fail
+      disk.createDirectories(folder);
+    }
     Path unfinished = Files.createTempFile(root, "unfinished-", "");
     try (var out = FileChannel.open(unfinished, StandardOpenOption.WRITE)) {
-      for (ByteBuffer rest = ByteBuffer.wrap(content); rest.hasRemaining(); ) {
-        out.write(rest);
+      for (int at = 0; at < content.length; ) {
+        at += out.write(ByteBuffer.wrap(content, at, Math.min(WRITE_BYTES, content.length - at)));
       }
       out.force(true);
       move.run(unfinished, file);

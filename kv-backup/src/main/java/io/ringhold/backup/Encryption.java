@@ -2,10 +2,10 @@ package io.ringhold.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
-import java.util.Arrays;
 import java.util.Optional;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
@@ -36,14 +36,26 @@ final class Encryption {
     }
   }
 
+  /// A buffer for so many bytes, which can be encrypted without a copy.
+  static ByteBuffer room(int bytes) {
+    return ByteBuffer.allocate(HEADER_BYTES + bytes + TAG_BYTES).slice(HEADER_BYTES, bytes);
+  }
+
   byte[] encrypt(String name, byte[] plain) {
+    return encrypt(name, room(plain.length).put(plain));
+  }
+
+  /// @param plain a filled [#room], which is overwritten
+  @SuppressWarnings("ByteBufferBackingArray") // all of it is meant
+  byte[] encrypt(String name, ByteBuffer plain) {
     byte[] header = new byte[HEADER_BYTES];
     random.nextBytes(header);
     header[0] = FORMAT;
-    byte[] sealed = Arrays.copyOf(header, HEADER_BYTES + plain.length + TAG_BYTES);
+    byte[] sealed = plain.array();
+    System.arraycopy(header, 0, sealed, 0, HEADER_BYTES);
     try {
       cipher(Cipher.ENCRYPT_MODE, name, sealed)
-          .doFinal(plain, 0, plain.length, sealed, HEADER_BYTES);
+          .doFinal(sealed, HEADER_BYTES, plain.capacity(), sealed, HEADER_BYTES);
       return sealed;
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("every JDK has AES-GCM", e);

@@ -52,7 +52,7 @@ final class RebuiltShard {
     var digest = new StateDigest();
     try (Cursor cursor = scan(DATA, checkpoint.getDigestAtMs())) {
       while (cursor.next()) {
-        if (owns(cursor.key())) {
+        if (cursor.version() > checkpoint.getDigestAfterVersion() && owns(cursor.key())) {
           digest.add(cursor);
         }
       }

@@ -7,6 +7,7 @@ import io.ringhold.api.admin.v1.ShardCheckpoint;
 import io.ringhold.api.backup.v1.AvailableScan;
 import io.ringhold.api.backup.v1.Manifest;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -143,6 +144,13 @@ public final class Repository implements AutoCloseable {
     return all;
   }
 
+  /// The backup that began last; an empty manifest if there is none, or it is damaged.
+  Manifest previous() throws IOException {
+    List<String> all = names(BACKUPS);
+    Optional<byte[]> last = all.isEmpty() ? Optional.empty() : readIfWhole(all.getLast());
+    return Manifest.parseFrom(last.orElse(new byte[0]));
+  }
+
   /// The name of the manifest of a backup that exists.
   String existing(String id) throws IOException {
     if (!bucket.list(BACKUPS).contains(BACKUPS + id)) {
@@ -195,6 +203,11 @@ public final class Repository implements AutoCloseable {
   }
 
   void write(String name, byte[] content) throws IOException {
+    bucket.put(name, encryption.encrypt(name, content));
+  }
+
+  /// @param content a filled [Encryption#room]
+  void write(String name, ByteBuffer content) throws IOException {
     bucket.put(name, encryption.encrypt(name, content));
   }
 

@@ -3,8 +3,10 @@ package io.ringhold.storage;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
 import io.ringhold.storage.entry.Entry;
+import io.ringhold.storage.manifest.Version;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// A shard as it was at one moment, for any number of threads. It keeps replaced tables on disk and
@@ -51,6 +53,21 @@ public final class Snapshot implements AutoCloseable {
       view.release();
       throw StorageException.of(e, "scanning");
     }
+  }
+
+  /// A snapshot, to be closed too, without the tables that have no write after a version. What it
+  /// shows with a higher version is exactly what this one shows. Anything else may be outdated.
+  public Snapshot withoutTablesUpTo(long version) {
+    checkOpen();
+    var levels =
+        IntStream.range(0, Version.LEVELS)
+            .mapToObj(level ->
+                view.version().level(level).stream()
+                    .filter(table -> table.info().properties().sequenceMax() > version)
+                    .toList())
+            .toList();
+    return new Snapshot(
+        new View(view.active(), view.sealed(), Version.of(levels)), sequence, position);
   }
 
   /// All writes up to this sequence are in the snapshot, and no later one.

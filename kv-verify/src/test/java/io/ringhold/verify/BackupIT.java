@@ -367,7 +367,7 @@ class BackupIT extends WithUsers {
       assertThat(progress)
           .filteredOn(line -> line.startsWith("shard %d: copying".formatted(shard.shard())))
           .isNotEmpty()
-          .noneMatch(line -> line.endsWith(" from " + shard.nodes().getFirst()));
+          .noneMatch(line -> line.contains(" from " + shard.nodes().getFirst() + ","));
     }
   }
 
@@ -450,12 +450,19 @@ class BackupIT extends WithUsers {
 
   @Test
   void aBackupThatDiffersFromItsReplicaIsCaught() throws Exception {
-    start(new Defect("edge/admin/BackupCalls.java", "digest.add(cursor);", ""), Timeouts.HALF);
+    start(new Defect("edge/admin/BackupDigest.java", "digest.add(cursor);", ""), Timeouts.HALF);
     try (var client = admin();
         var repository =
             new Repository(Bucket.at(clusters.directory().toString(), Map.of()), KEY)) {
       Mark mark = backUp(client, repository);
       assertThatThrownBy(() -> restore(repository, mark.moment(), Restore.Selection.ALL, client))
+          .hasMessageContaining("differs from the replica");
+      // The digests of later backups have only what is new.
+      Replay.of(repository, backUp(client, repository).moment(), clusters.directory(), _ -> {})
+          .close();
+      client.put("", bytes("new"), bytes(1), Condition.NONE);
+      Mark later = backUp(client, repository);
+      assertThatThrownBy(() -> restore(repository, later.moment(), Restore.Selection.ALL, client))
           .hasMessageContaining("differs from the replica");
     }
   }

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -139,20 +140,36 @@ public final class Checkpoints implements AutoCloseable {
   /// Hands a file over in pieces, not faster than the node's transfers may send together.
   public void read(String id, String file, CheckpointSource.Pieces pieces)
       throws IOException, InterruptedException {
+    readUnthrottled(
+        id,
+        file,
+        piece -> {
+          throttle.acquire(piece.length);
+          pieces.take(piece);
+        });
+  }
+
+  /// For a backup, which sets its own speed.
+  public void readUnthrottled(String id, String file, CheckpointSource.Pieces pieces)
+      throws IOException, InterruptedException {
     Kept one = find(id);
     if (one.contents.files().stream().noneMatch(known -> known.name().equals(file))) {
       throw new IOException("checkpoint %s has no file %s".formatted(id, file));
     }
     try (InputStream in = Files.newInputStream(one.directory.resolve(file))) {
-      for (byte[] piece = in.readNBytes(PIECE_BYTES);
-          piece.length > 0;
-          piece = in.readNBytes(PIECE_BYTES)) {
-        throttle.acquire(piece.length);
+      for (byte[] piece = next(in); piece.length > 0; piece = next(in)) {
         pieces.take(piece);
         bytesSent.add(piece.length);
         touch(one);
       }
     }
+  }
+
+  /// With one read. `readNBytes(int)` would make many small ones, and copy them together.
+  private static byte[] next(InputStream in) throws IOException {
+    byte[] piece = new byte[PIECE_BYTES];
+    int length = in.readNBytes(piece, 0, PIECE_BYTES);
+    return length == PIECE_BYTES ? piece : Arrays.copyOf(piece, length);
   }
 
   /// One reader is done with it. Unknown ids are given up already.

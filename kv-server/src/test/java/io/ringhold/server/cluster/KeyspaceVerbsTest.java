@@ -110,11 +110,16 @@ class KeyspaceVerbsTest {
       ClusterState known = seen.get(at);
       List<KeyRange> swept = KeyspaceVerbs.droppedKeys(known);
       for (Keyspace one : all) {
-        assertThat(swept.stream().anyMatch(keys -> keys.contains(one.storageKey(Bytes.utf8("a")))))
+        assertThat(swept.stream().anyMatch(keys -> has(keys, one.storageKey(Bytes.utf8("a")))))
             .as("%s after k%d", one.name(), at)
             .isEqualTo(one.id() < known.nextId() && known.keyspace(one.name()).isEmpty());
       }
     }
+  }
+
+  private static boolean has(KeyRange range, Bytes key) {
+    return range.from().compareTo(key) <= 0
+        && (!(range.to() instanceof Bytes to) || key.compareTo(to) < 0);
   }
 
   @Test

@@ -42,6 +42,7 @@ public class AdminService implements BindableService {
   private final OperationTimes times;
   private final Events events;
   private final Census census;
+  private final BackupCalls backups = new BackupCalls();
   private final Map<Integer, Long> backupBeganAtMs = new ConcurrentHashMap<>();
 
   AdminService(NodeHolder nodes, OperationTimes times, Events events) {
@@ -70,6 +71,7 @@ public class AdminService implements BindableService {
             .unary(AdminGrpc.getLocksMethod(), (node, _) -> Locks.ofNode(node))
             .unary(AdminGrpc.getMarkDigestMethod(), AdminService::markDigest)
             .unary(AdminGrpc.getReadDigestMethod(), AdminService::readDigest)
+            .unary(AdminGrpc.getDigestBackupMethod(), backups::digest)
             .unary(AdminGrpc.getFlushMethod(), (node, _) -> flush(node))
             .unary(AdminGrpc.getTransferLeaderMethod(), ClusterVerbs::transferLeader)
             .atMetaLeader(AdminGrpc.getClusterMethod(), (node, _) -> ClusterAnswers.of(node))
@@ -169,7 +171,7 @@ public class AdminService implements BindableService {
       throws InterruptedException {
     Replica replica = replica(node, request.getArc().getShard());
     backupBeganAtMs.put(replica.shard(), node.requests().nowMs().getAsLong());
-    BackupCalls.open(node, replica, request, answer);
+    backups.open(node, replica, request, answer);
   }
 
   private static Replica replica(ServingNode node, int shard) {

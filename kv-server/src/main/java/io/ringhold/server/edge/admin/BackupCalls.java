@@ -1,6 +1,8 @@
 package io.ringhold.server.edge.admin;
 
 import io.grpc.Context;
+import io.ringhold.api.admin.v1.DigestBackupRequest;
+import io.ringhold.api.admin.v1.DigestBackupResponse;
 import io.ringhold.api.admin.v1.OpenBackupRequest;
 import io.ringhold.api.admin.v1.OpenBackupResponse;
 import io.ringhold.api.admin.v1.ReadBackupFileRequest;
@@ -9,6 +11,7 @@ import io.ringhold.api.admin.v1.ShardArc;
 import io.ringhold.api.admin.v1.ShardCheckpoint;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.ring.Arc;
+import io.ringhold.server.cluster.Feature;
 import io.ringhold.server.edge.calls.AnswerStream;
 import io.ringhold.server.edge.calls.Calls;
 import io.ringhold.server.failure.Errors;
@@ -18,32 +21,33 @@ import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.shard.ShardMachine;
-import io.ringhold.server.shard.StorageKeys;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.transfer.Checkpoints;
 import io.ringhold.server.wire.Responses;
 import io.ringhold.storage.Checkpoint;
-import io.ringhold.storage.Cursor;
-import io.ringhold.storage.Direction;
 import io.ringhold.storage.Snapshot;
-import io.ringhold.storage.StateDigest;
 import io.ringhold.storage.StorageException;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 
 /// Gives a backup the files of this node's replica, and a digest to check a restore against.
 final class BackupCalls {
   private static final String READER = "backup";
 
-  /// The digest takes at most a fifteenth of one processor.
+  /// A digest that the caller does not pace takes at most a fifteenth of one processor.
   private static final Duration WORK = Duration.ofMillis(5);
 
   private static final Duration PAUSE = Duration.ofMillis(70);
 
-  private BackupCalls() {}
+  private static final int DIGEST_BYTES_PER_CALL = 16 << 20;
 
-  static void open(
+  /// By the ids of their checkpoints.
+  private final Map<String, BackupDigest> digests = new ConcurrentHashMap<>();
+
+  void open(
       ServingNode node,
       Replica replica,
       OpenBackupRequest request,
@@ -61,7 +65,16 @@ final class BackupCalls {
       if (checkpoints.use(id).lastSequence() < versionMin) {
         throw new IOException("it could not flush");
       }
-      send(replica, request.getArc(), checkpoints, id, answer);
+      boolean onRequest =
+          request.getDigestOnRequest() && node.view().state().allows(Feature.LARGE_DATA);
+      var described =
+          describe(checkpoints.use(id), request.getArc()).setId(id).setDigestOnRequest(onRequest);
+      BackupDigest digest = prepareDigest(replica, described);
+      digests.put(id, digest);
+      answer.send(OpenBackupResponse.newBuilder().setCheckpoint(described).build());
+      if (!onRequest) {
+        sendSlowly(digest, checkpoints, id, answer);
+      }
       while (!Context.current().isCancelled()) {
         pause(checkpoints, id);
       }
@@ -69,46 +82,64 @@ final class BackupCalls {
       throw failure(node, e);
     } finally {
       checkpoints.close(id, READER);
+      if (digests.remove(id) instanceof BackupDigest digest) {
+        digest.close();
+      }
     }
   }
 
-  private static void send(
-      Replica replica,
-      ShardArc asked,
+  /// Adds the moment of the digest to the checkpoint.
+  private static BackupDigest prepareDigest(Replica replica, ShardCheckpoint.Builder checkpoint)
+      throws InterruptedException {
+    try (Snapshot snapshot = replica.snapshot()) {
+      Arc arc = new Arc(checkpoint.getArc().getStart(), checkpoint.getArc().getEnd());
+      replica.requireOwner(arc);
+      // The snapshot can hold a part of the next log entry, which has a later time.
+      awaitFresh(replica);
+      checkpoint.setDigestVersion(snapshot.sequence()).setDigestAtMs(replica.appliedAtMs());
+      return new BackupDigest(snapshot, arc, checkpoint.getDigestAtMs());
+    }
+  }
+
+  private static void sendSlowly(
+      BackupDigest digest,
       Checkpoints checkpoints,
       String id,
       AnswerStream<OpenBackupResponse> answer)
       throws IOException, InterruptedException {
-    try (Snapshot snapshot = replica.snapshot()) {
-      Arc arc = new Arc(asked.getStart(), asked.getEnd());
-      replica.requireOwner(arc);
-      // The snapshot can hold a part of the next log entry, which has a later time.
-      awaitFresh(replica);
-      long atMs = replica.appliedAtMs();
-      answer.send(
-          OpenBackupResponse.newBuilder()
-              .setCheckpoint(
-                  describe(checkpoints.use(id), asked)
-                      .setId(id)
-                      .setDigestVersion(snapshot.sequence())
-                      .setDigestAtMs(atMs))
-              .build());
-
-      var digest = new StateDigest();
-      try (Cursor cursor = snapshot.scan(StorageKeys.DATA, Direction.FORWARD, atMs)) {
-        for (Deadline work = Deadline.in(WORK); cursor.next(); ) {
-          if (StorageKeys.isIn(arc, cursor.key())) {
-            digest.add(cursor);
-          }
-          if (work.isOver()) {
-            answer.awaitTaken(); // throws if the caller has gone
-            pause(checkpoints, id);
-            work = Deadline.in(WORK);
-          }
-        }
+    digest.beginAfter(0);
+    for (Deadline work = Deadline.in(WORK); digest.readPiece() > 0; ) {
+      if (work.isOver()) {
+        answer.awaitTaken(); // throws if the caller has gone
+        pause(checkpoints, id);
+        work = Deadline.in(WORK);
       }
-      answer.send(
-          OpenBackupResponse.newBuilder().setDigest(Responses.wrap(digest.result())).build());
+    }
+    answer.send(OpenBackupResponse.newBuilder().setDigest(Responses.wrap(digest.result())).build());
+  }
+
+  @SuppressWarnings("ThreadPriorityCheck") // nothing else takes a virtual thread off its carrier
+  DigestBackupResponse digest(ServingNode node, DigestBackupRequest request) {
+    if (!(digests.get(request.getCheckpoint()) instanceof BackupDigest digest)) {
+      throw failure(node, new IOException("its checkpoint is not kept any more; open another"));
+    }
+    try {
+      digest.beginAfter(request.getAfterVersion());
+      long bytes = 0;
+      long piece;
+      do {
+        piece = digest.readPiece();
+        bytes += piece;
+        Thread.yield();
+      } while (piece > 0 && bytes < DIGEST_BYTES_PER_CALL);
+      return DigestBackupResponse.newBuilder()
+          .setDigest(Responses.wrap(digest.result()))
+          .setBytes(bytes)
+          .build();
+    } catch (StorageException e) {
+      digests.remove(request.getCheckpoint()); // a second try would skip what could not be read
+      digest.close();
+      throw failure(node, e);
     }
   }
 
@@ -145,7 +176,7 @@ final class BackupCalls {
       throws InterruptedException {
     Checkpoints checkpoints = node.raft().transfers().checkpoints();
     try {
-      checkpoints.read(
+      checkpoints.readUnthrottled(
           request.getCheckpoint(),
           request.getFile(),
           piece ->

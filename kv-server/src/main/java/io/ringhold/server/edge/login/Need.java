@@ -49,6 +49,7 @@ public enum Need {
           Map.entry(ADMIN_SERVICE + "ReadDigest", ADMIN),
           Map.entry(ADMIN_SERVICE + "Flush", ADMIN),
           Map.entry(ADMIN_SERVICE + "ReadHistory", ADMIN),
+          Map.entry(ADMIN_SERVICE + "DigestBackup", ADMIN),
           Map.entry(ADMIN_SERVICE + "OpenBackup", ADMIN),
           Map.entry(ADMIN_SERVICE + "ReadBackupFile", ADMIN),
           Map.entry(ADMIN_SERVICE + "DrainNode", ADMIN),

@@ -1,0 +1,93 @@
+package io.ringhold.backup;
+
+import io.grpc.StatusRuntimeException;
+import io.ringhold.api.admin.v1.ClusterResponse;
+import io.ringhold.api.admin.v1.OpenBackupRequest;
+import io.ringhold.api.admin.v1.OpenBackupResponse;
+import io.ringhold.api.admin.v1.ShardArc;
+import io.ringhold.api.admin.v1.ShardCheckpoint;
+import io.ringhold.api.backup.v1.Manifest;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/// A checkpoint that a node keeps for as long as the call is open.
+record HeldCheckpoint(
+    String node, String address, ShardCheckpoint checkpoint, Iterator<OpenBackupResponse> call) {
+
+  /// Replicas share no tables, so this tries the one of the previous backup first. Of the others it
+  /// tries the preferred leader last.
+  static HeldCheckpoint open(Nodes nodes, ClusterResponse cluster, ShardArc arc, Manifest previous)
+      throws IOException {
+    var request =
+        OpenBackupRequest.newBuilder()
+            .setClusterId(cluster.getClusterId())
+            .setArc(arc)
+            .setDigestOnRequest(true)
+            .build();
+    var failure = new IOException("shard %d has just been split off".formatted(arc.getShard()));
+    for (String node : candidates(cluster, arc, previous)) {
+      String address =
+          cluster.getMembersList().reversed().stream()
+              .filter(member -> member.getNode().equals(node))
+              .findFirst()
+              .orElseThrow()
+              .getGrpcAddress();
+      try {
+        var call = nodes.at(address).openBackup(request);
+        ShardCheckpoint sent = call.next().getCheckpoint();
+        var checkpoint = sent.toBuilder().setDigestAfterVersion(digested(sent, previous)).build();
+        return new HeldCheckpoint(node, address, checkpoint, call);
+      } catch (StatusRuntimeException e) {
+        failure = Nodes.failure(address, e);
+      }
+    }
+    throw failure;
+  }
+
+  static List<String> candidates(ClusterResponse cluster, ShardArc arc, Manifest previous) {
+    if (arc.getShard() >= cluster.getShardsCount()) {
+      return List.of();
+    }
+    List<String> used =
+        IntStream.range(0, previous.getSourcesCount())
+            .filter(i -> covers(previous.getCheckpoints(i), arc))
+            .mapToObj(previous::getSources)
+            .toList();
+    return cluster.getShards(arc.getShard()).getNodesList().reversed().stream()
+        .sorted(Comparator.comparing(node -> !used.contains(node)))
+        .toList();
+  }
+
+  /// The version up to which earlier backups have digests. A checkpoint that shares no table with
+  /// the previous one is read whole anyway, so it gets a whole digest.
+  static long digested(ShardCheckpoint next, Manifest previous) {
+    return previous.getCheckpointsList().stream()
+        .filter(old -> next.getDigestOnRequest() && covers(old, next.getArc()))
+        .filter(old -> !Collections.disjoint(tables(old), tables(next)))
+        .mapToLong(old -> Math.min(old.getVersion(), next.getVersion()))
+        .findFirst()
+        .orElse(0);
+  }
+
+  /// Whether it is of this shard, or of the one that this was split off from.
+  private static boolean covers(ShardCheckpoint old, ShardArc arc) {
+    return Coverage.arc(old.getArc()).covers(Coverage.arc(arc));
+  }
+
+  private static Set<String> tables(ShardCheckpoint checkpoint) {
+    return checkpoint.getFilesList().stream()
+        .map(ShardCheckpoint.File::getTable)
+        .filter(table -> !table.isEmpty())
+        .collect(Collectors.toSet());
+  }
+
+  int shard() {
+    return checkpoint.getArc().getShard();
+  }
+}

@@ -1,0 +1,80 @@
+package io.ringhold.server.edge.admin;
+
+import io.ringhold.bytes.Bytes;
+import io.ringhold.ring.Arc;
+import io.ringhold.server.shard.StorageKeys;
+import io.ringhold.storage.Cursor;
+import io.ringhold.storage.Direction;
+import io.ringhold.storage.Snapshot;
+import io.ringhold.storage.StateDigest;
+import org.jspecify.annotations.Nullable;
+
+/// The digest of a replica for one backup. It is computed in pieces, so the backup sets its speed.
+final class BackupDigest implements AutoCloseable {
+  private static final int PIECE_BYTES = 128 << 10;
+
+  private final Arc arc;
+  private final long atMs;
+  private final StateDigest digest = new StateDigest();
+
+  /// Both are let go as soon as possible, because they keep memtables on the heap.
+  private @Nullable Snapshot unread;
+
+  private @Nullable Cursor cursor;
+  private long afterVersion;
+  private Bytes result = Bytes.EMPTY;
+
+  /// The caller may close the snapshot.
+  BackupDigest(Snapshot snapshot, Arc arc, long atMs) {
+    unread = snapshot.withoutTablesUpTo(0);
+    this.arc = arc;
+    this.atMs = atMs;
+  }
+
+  /// Leaves out the entries up to a version, and reads no table that has only those. Only the first
+  /// call counts.
+  synchronized void beginAfter(long version) {
+    if (unread instanceof Snapshot whole) {
+      unread = null;
+      afterVersion = version;
+      try (whole;
+          Snapshot newer = whole.withoutTablesUpTo(version)) {
+        cursor = newer.scan(StorageKeys.DATA, Direction.FORWARD, atMs);
+      }
+    }
+  }
+
+  /// Returns how many bytes it has read: 0 at the end.
+  synchronized long readPiece() {
+    long bytes = 0;
+    while (cursor != null && bytes < PIECE_BYTES) {
+      if (cursor.next()) {
+        bytes += cursor.current().keyLength() + cursor.current().valueLength();
+        if (cursor.version() > afterVersion && StorageKeys.isIn(arc, cursor.key())) {
+          digest.add(cursor);
+        }
+      } else {
+        result = digest.result();
+        close();
+      }
+    }
+    return bytes;
+  }
+
+  /// Empty unless all was read.
+  synchronized Bytes result() {
+    return result;
+  }
+
+  @Override
+  public synchronized void close() {
+    if (unread != null) {
+      unread.close();
+      unread = null;
+    }
+    if (cursor != null) {
+      cursor.close();
+      cursor = null;
+    }
+  }
+}
