@@ -48,6 +48,10 @@ final class S3Bucket implements Bucket {
   private final String prefix;
 
   S3Bucket(String location, Map<String, String> environment) {
+    this(location, environment, SILENCE_MAX);
+  }
+
+  S3Bucket(String location, Map<String, String> environment, Duration silenceMax) {
     String[] parts =
         (location.substring("s3://".length()).replaceAll("/+$", "") + "/").split("/", 2);
     bucket = parts[0];
@@ -57,7 +61,7 @@ final class S3Bucket implements Bucket {
             .region(Region.of(environment.getOrDefault("AWS_REGION", "us-east-1")))
             // With it, the JDK's client would drop the text of an error.
             .serviceConfiguration(service -> service.expectContinueEnabled(false))
-            .httpClientBuilder(UrlConnectionHttpClient.builder().socketTimeout(SILENCE_MAX))
+            .httpClientBuilder(UrlConnectionHttpClient.builder().socketTimeout(silenceMax))
             // Many stores do not know Amazon's newer checksums. Our encryption detects damage.
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)

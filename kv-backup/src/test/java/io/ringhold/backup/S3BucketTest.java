@@ -11,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -20,6 +21,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -92,6 +94,24 @@ class S3BucketTest {
       sums.add(Base64.getEncoder().encodeToString(sum));
     }
     assertThat(headers("Content-MD5")).isEqualTo(sums);
+  }
+
+  @Test
+  void anUploadThatGetsNoAnswerIsRepeated() throws IOException {
+    var hung = new AtomicBoolean();
+    server.createContext(
+        "/bucket/",
+        exchange -> {
+          if (hung.getAndSet(true)) {
+            serve(exchange);
+          }
+        });
+    var variables = Map.of("AWS_ENDPOINT_URL", endpoint);
+    try (var bucket = new S3Bucket("s3://bucket/orders", variables, Duration.ofMillis(500))) {
+      bucket.put("a", new byte[1]);
+    }
+    assertThat(hung).isTrue();
+    assertThat(requests).isNotEmpty();
   }
 
   @Test

@@ -219,7 +219,8 @@ class BackupIT extends WithUsers {
                 new Keyspace.Quorums(3, 3, 3),
                 epoch));
 
-    assertThat(Backup.create(client.options(), other, UNLIMITED, _ -> {}).leftOut())
+    var impatient = client.options().withDeadline(Duration.ofSeconds(4));
+    assertThat(Backup.create(impatient, other, UNLIMITED, _ -> {}).leftOut())
         .containsExactly("fragile");
     assertThat(Retention.keep(other, 1, Assertions::fail)).doesNotContain(complete);
     try (var replay = Replay.of(other, Replay.Moment.LATEST, clusters.directory(), _ -> {})) {
@@ -489,7 +490,7 @@ class BackupIT extends WithUsers {
         client.put("", bytes("more"), bytes(1), Condition.NONE);
         s3.plan(
             "PUT /bucket/orders/tables/",
-            List.of(FaultyS3.Fault.ERROR, FaultyS3.Fault.HANG, FaultyS3.Fault.BREAK));
+            List.of(FaultyS3.Fault.ERROR, FaultyS3.Fault.BREAK));
         backUp(client, repository);
         assertThat(s3.planned).isEmpty();
         s3.plan("GET /bucket/orders/tables/", List.of(FaultyS3.Fault.ERROR, FaultyS3.Fault.BREAK));

@@ -24,7 +24,6 @@ final class FaultyS3 implements AutoCloseable {
     ERROR,
     FULL,
     EXPIRED,
-    HANG,
     BREAK
   }
 
@@ -122,7 +121,6 @@ final class FaultyS3 implements AutoCloseable {
       case EXPIRED -> error(400, "ExpiredToken", fault);
       case BREAK ->
           requests.startsWith("GET") ? "HTTP/1.1 200 OK\r\nContent-Length: 999\r\n\r\nhalf" : "";
-      case HANG -> "";
     };
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.client.CustomResource;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -45,7 +47,7 @@ final class BackupE2E {
       Instant moment;
       String atTheMoment;
       String atTheEnd;
-      try (var cluster = namespaceWithSecret()) {
+      try (var cluster = namespaceWithSecret("ringhold-backup")) {
         cluster.create(3, spec -> spec.tls = new KvClusterSpec.Tls());
         cluster.awaitReady("created");
         cluster.load();
@@ -64,13 +66,17 @@ final class BackupE2E {
         atTheEnd = cluster.kv(DIGEST);
       }
       assertThat(atTheEnd).isNotEqualTo(atTheMoment);
-      assertThat(digestAfterRestore(null)).isEqualTo(atTheEnd);
-      assertThat(digestAfterRestore(moment.toString())).isEqualTo(atTheMoment);
+      // Side by side, because both mostly wait for Kubernetes.
+      try (var threads = Executors.newSingleThreadExecutor()) {
+        var then = threads.submit(() -> digestAfterRestore(moment.toString()));
+        assertThat(digestAfterRestore(null)).isEqualTo(atTheEnd);
+        assertThat(then.get()).isEqualTo(atTheMoment);
+      }
     }
   }
 
   private String digestAfterRestore(@Nullable String time) throws Exception {
-    try (var cluster = namespaceWithSecret()) {
+    try (var cluster = namespaceWithSecret(time == null ? "ringhold-backup" : "ringhold-then")) {
       cluster.create(
           1,
           spec -> {
@@ -102,8 +108,8 @@ final class BackupE2E {
     return end.find() ? Instant.parse(end.group(1)) : Instant.MIN;
   }
 
-  private TestCluster namespaceWithSecret() {
-    var cluster = new TestCluster(client, "ringhold-backup");
+  private TestCluster namespaceWithSecret(String namespace) {
+    var cluster = new TestCluster(client, namespace);
     var secret =
         new SecretBuilder()
             .withNewMetadata()
@@ -122,7 +128,7 @@ final class BackupE2E {
     once.setSpec(new KvBackupSpec());
     once.getSpec().cluster = "orders";
     once.getSpec().repository = repository;
-    run(cluster, "once", once, status -> status.lastBackup != null);
+    create(cluster, "once", once);
 
     var schedule = new KvBackupSchedule();
     schedule.setSpec(new KvBackupScheduleSpec());
@@ -130,7 +136,9 @@ final class BackupE2E {
     schedule.getSpec().repository = repository;
     schedule.getSpec().schedule = "* * * * *";
     schedule.getSpec().verifySchedule = "* * * * *";
-    run(cluster, "nightly", schedule, status -> status.lastVerifiedRestore != null);
+    create(cluster, "nightly", schedule);
+    awaitStatus(once, status -> status.lastBackup != null);
+    awaitStatus(schedule, status -> status.lastVerifiedRestore != null);
     await()
         .atMost(Duration.ofMinutes(1))
         .pollInterval(Duration.ofSeconds(2))
@@ -155,11 +163,14 @@ final class BackupE2E {
         .toList();
   }
 
-  private <R extends CustomResource<?, BackupStatus>> void run(
-      TestCluster cluster, String name, R resource, Predicate<BackupStatus> done) {
+  private void create(TestCluster cluster, String name, HasMetadata resource) {
     resource.getMetadata().setName(name);
     resource.getMetadata().setNamespace(cluster.namespace);
     client.resource(resource).create();
+  }
+
+  private <R extends CustomResource<?, BackupStatus>> void awaitStatus(
+      R resource, Predicate<BackupStatus> done) {
     client
         .resource(resource)
         .waitUntilCondition(
