@@ -44,6 +44,9 @@ public final class Backup {
 
   private static final Duration RECORD_PER_SHARD = Duration.ofSeconds(5);
 
+  /// Otherwise a table that differs from its replica could pass from backup to backup unnoticed.
+  private static final Duration WHOLE_DIGESTS_EVERY = Duration.ofDays(7);
+
   private final Nodes nodes;
   private final Repository repository;
   private final Pace pace;
@@ -95,13 +98,17 @@ public final class Backup {
       }
     }
     Manifest previous = repository.previous();
+    long nowMs = repository.clock.millis();
+    boolean digestsAll =
+        Math.abs(nowMs - previous.getWholeDigestsAtMs()) >= WHOLE_DIGESTS_EVERY.toMillis();
+    manifest.setWholeDigestsAtMs(digestsAll ? nowMs : previous.getWholeDigestsAtMs());
     ClusterResponse cluster = nodes.cluster();
     var history =
         new HistoryReader(
             nodes, RECORD.plus(RECORD_PER_SHARD.multipliedBy(cluster.getShardsCount())).toMillis());
     List<HeldCheckpoint> shards = new ArrayList<>();
     for (HistoryPage start : history.read(0).getPagesList()) {
-      var shard = HeldCheckpoint.open(nodes, cluster, start.getArc(), previous);
+      var shard = HeldCheckpoint.open(nodes, cluster, start.getArc(), previous, digestsAll);
       shards.add(shard);
       history.continueAfter(start.getArc(), shard.checkpoint().getVersion());
       manifest
@@ -161,7 +168,7 @@ public final class Backup {
             "%s%s.keyspace-%d-%d"
                 .formatted(
                     Repository.PARTS, manifest.getId(), keyspace.getId(), saved.getPartsCount());
-        throttle.run(() -> {
+        throttle.run(0, () -> {
           byte[] part = nextPart(scan).toByteArray();
           write(name, part);
           saved.addParts(name).setBytes(saved.getBytes() + part.length);

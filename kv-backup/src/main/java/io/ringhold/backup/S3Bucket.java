@@ -117,10 +117,13 @@ final class S3Bucket implements Bucket {
 
   /// A bucket with Object Lock refuses an upload without a checksum. All stores know this one.
   private PutObjectResponse upload(String name, byte[] content, @Nullable String ifNoneMatch) {
+    // Several tables share a link that may be slow.
+    Duration timeout = ATTEMPT_MAX.plusMinutes(content.length >> 20);
     return s3.putObject(
         put ->
             put.bucket(bucket)
                 .key(prefix + name)
+                .overrideConfiguration(call -> call.apiCallAttemptTimeout(timeout))
                 .contentMD5(Md5Utils.md5AsBase64(content))
                 .ifNoneMatch(ifNoneMatch),
         RequestBody.fromContentProvider(

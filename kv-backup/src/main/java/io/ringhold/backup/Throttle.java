@@ -28,6 +28,11 @@ final class Throttle {
       return new Served(operations + other.operations, nanos + other.nanos);
     }
 
+    /// Clients cannot lose more time than they spend waiting.
+    boolean mattersIn(long periodNanos) {
+      return nanos > LOSS_MAX * periodNanos;
+    }
+
     double latency() {
       return nanos / operations;
     }
@@ -62,6 +67,9 @@ final class Throttle {
   private long turnBeganAt;
   private long paidUntil;
 
+  /// In the last rest. Clients that the work stalls finish nothing, and look like no clients.
+  private boolean hadClients;
+
   /// The part of their throughput that clients lose while the backup works. At first a guess.
   private double loss = 0.25;
 
@@ -80,23 +88,25 @@ final class Throttle {
     return pace instanceof Pace.Fixed ? new Throttle(pace, around) : this;
   }
 
-  void run(Step step) throws IOException, InterruptedException {
+  /// @param knownBytes count at once, so that steps at a fixed rate do not all begin together
+  void run(long knownBytes, Step step) throws IOException, InterruptedException {
+    around.sleep(Math.max(0, pay(around.nanos(), knownBytes) - around.nanos()));
     enter();
-    long beganAt = around.nanos();
-    long bytes;
     try {
-      bytes = step.run();
+      long beganAt = around.nanos();
+      var _ = pay(beganAt, step.run() - knownBytes);
     } finally {
       places.release();
     }
-    if (pace instanceof Pace.Fixed(long rate) && rate > 0) {
-      around.sleep(Math.max(0, pay(beganAt, (long) (bytes * 1e9 / rate)) - around.nanos()));
-    }
   }
 
-  private synchronized long pay(long beganAt, long nanos) {
-    paidUntil = Math.max(paidUntil, beganAt) + nanos;
-    return paidUntil;
+  /// Returns when the bytes before these are paid for.
+  private synchronized long pay(long at, long bytes) {
+    long begin = Math.max(paidUntil, at);
+    if (pace instanceof Pace.Fixed(long rate) && rate > 0) {
+      paidUntil = begin + (long) (bytes * 1e9 / rate);
+    }
+    return begin;
   }
 
   private void enter() throws InterruptedException {
@@ -104,8 +114,7 @@ final class Throttle {
     try {
       if (pace instanceof Pace.Adaptive && around.nanos() - turnBeganAt >= TURN_NANOS) {
         Served served = around.served();
-        // Clients cannot lose more time than they spend waiting.
-        if (served.nanos() > LOSS_MAX * (around.nanos() - turnBeganAt)) {
+        if (hadClients || served.mattersIn(around.nanos() - turnBeganAt)) {
           rest(served);
         }
         turnBeganAt = around.nanos();
@@ -122,11 +131,18 @@ final class Throttle {
     places.release(STEPS_AT_ONCE);
     Served working = soFar.plus(around.served());
     long worked = around.nanos() - turnBeganAt;
-    around.sleep(
-        Math.clamp((long) (worked * (loss / LOSS_MAX - 1)), REST_NANOS_MIN, REST_NANOS_MAX));
+    long rest = Math.clamp((long) (worked * (loss / LOSS_MAX - 1)), REST_NANOS_MIN, REST_NANOS_MAX);
+    around.sleep(rest);
     Served resting = around.served();
-    double slower =
-        resting.operations() == 0 ? 0 : Math.max(0, 1 - resting.latency() / working.latency());
-    loss = (loss + slower * Math.min(1, working.nanos() / worked)) / 2;
+    hadClients = resting.mattersIn(rest);
+    if (resting.operations() > 0) {
+      double seen =
+          working.operations() == 0
+              ? 1
+              : Math.max(0, 1 - resting.latency() / working.latency())
+                  * Math.min(1, working.nanos() / worked);
+      // It falls slowly, because one long scan that ends in a rest hides the loss.
+      loss += (seen - loss) / (seen > loss ? 2 : 4);
+    }
   }
 }

@@ -70,7 +70,7 @@ final class Upload {
         for (ShardCheckpoint.File file : shard.checkpoint().getFilesList()) {
           String name = Repository.nameOf(manifest.getId(), shard.checkpoint(), file);
           if (stored.add(name)) {
-            toCopy.add(() -> throttle.run(() -> copy(node, shard, file, name)));
+            toCopy.add(() -> throttle.run(file.getBytes(), () -> copy(node, shard, file, name)));
             manifest.setUploadedBytes(manifest.getUploadedBytes() + file.getBytes());
           }
         }
@@ -156,7 +156,7 @@ final class Upload {
       if (begunFiles.get() == allFiles) {
         say("shard %d: computing part %d of its digest".formatted(shard.shard(), part));
       }
-      ofDigests.run(() -> {
+      ofDigests.run(0, () -> {
         var done = node.withDeadlineAfter(CALL_MINUTES_MAX, TimeUnit.MINUTES).digestBackup(request);
         if (!done.getDigest().isEmpty()) {
           digests.put(shard.shard(), done.getDigest());

@@ -77,4 +77,19 @@ class BackupTest extends WithFakeCluster {
     restore(of(backUp()), new Restore.Selection("carts", "copy", "", false), cluster);
     assertThat(cluster.content("copy")).containsOnlyKeys("ada", "bob");
   }
+
+  @Test
+  void aDigestCoversWhatIsNewAndOnceAWeekEverything() throws Exception {
+    cluster.digestsOnRequest = true;
+    backUp();
+    put("b", "2");
+    nowMs.addAndGet(Duration.ofDays(6).toMillis());
+    String incremental = backUp();
+    nowMs.addAndGet(Duration.ofDays(1).toMillis());
+    backUp();
+    assertThat(repository.manifests(Repository.BACKUPS))
+        .map(backup -> backup.getCheckpoints(0).getDigestAfterVersion())
+        .containsExactly(0L, 1L, 0L);
+    assertThat(restored(of(incremental))).containsOnlyKeys("a", "b");
+  }
 }

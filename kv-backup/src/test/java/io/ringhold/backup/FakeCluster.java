@@ -15,6 +15,8 @@ import io.ringhold.api.admin.v1.ChangeResponse;
 import io.ringhold.api.admin.v1.ClusterRequest;
 import io.ringhold.api.admin.v1.ClusterResponse;
 import io.ringhold.api.admin.v1.CreateKeyspaceRequest;
+import io.ringhold.api.admin.v1.DigestBackupRequest;
+import io.ringhold.api.admin.v1.DigestBackupResponse;
 import io.ringhold.api.admin.v1.DropKeyspaceRequest;
 import io.ringhold.api.admin.v1.HistoryPage;
 import io.ringhold.api.admin.v1.Keyspace;
@@ -74,6 +76,9 @@ import org.jspecify.annotations.Nullable;
 /// history, takes a millisecond of the test's clock. A key of an AVAILABLE keyspace has one value.
 final class FakeCluster implements AutoCloseable {
   volatile String id = UUID.randomUUID().toString();
+
+  /// As from feature level 10 on. Nothing may be written during such a backup.
+  volatile boolean digestsOnRequest;
 
   private final AtomicLong nowMs;
   private final Scratch disk;
@@ -203,6 +208,7 @@ final class FakeCluster implements AutoCloseable {
             .setId(UUID.randomUUID().toString())
             .setArc(arc)
             .setVersion(version())
+            .setDigestOnRequest(digestsOnRequest)
             .setDigestVersion(version())
             .setDigestAtMs(nowMs.get());
     Path directory = disk.directory.resolve(described.getId());
@@ -215,19 +221,23 @@ final class FakeCluster implements AutoCloseable {
           .setTable(Objects.toString(file.table(), ""))
           .setBytes(file.bytes());
     }
+    return List.of(
+        OpenBackupResponse.newBuilder().setCheckpoint(described).build(),
+        OpenBackupResponse.newBuilder().setDigest(digestAfter(0)).build());
+  }
+
+  private ByteString digestAfter(long version) {
     var digest = new StateDigest();
     try (Snapshot snapshot = shard.snapshot();
         Cursor cursor =
             snapshot.scan(new KeyRange(Bytes.EMPTY, null), Direction.FORWARD, nowMs.get())) {
       while (cursor.next()) {
-        digest.add(cursor);
+        if (cursor.version() > version) {
+digest.add(cursor);
+}
       }
     }
-    return List.of(
-        OpenBackupResponse.newBuilder().setCheckpoint(described).build(),
-        OpenBackupResponse.newBuilder()
-            .setDigest(ByteString.copyFrom(digest.result().array()))
-            .build());
+    return ByteString.copyFrom(digest.result().array());
   }
 
   private static <T> void answer(StreamObserver<T> caller, T answer) {
@@ -259,6 +269,12 @@ final class FakeCluster implements AutoCloseable {
     public void openBackup(OpenBackupRequest request, StreamObserver<OpenBackupResponse> caller) {
       checkpoint(request.getArc()).forEach(caller::onNext);
       caller.onCompleted();
+    }
+
+    @Override
+    public void digestBackup(DigestBackupRequest request, StreamObserver<DigestBackupResponse> caller) {
+      ByteString digest = digestAfter(request.getAfterVersion());
+      answer(caller, DigestBackupResponse.newBuilder().setDigest(digest).build());
     }
 
     @Override

@@ -40,14 +40,14 @@ class ThrottleTest implements Throttle.Surroundings {
     long done = Math.round(clients * nanos / latencyNanos / slowdown);
     now += nanos;
     operations += done;
-    untold = untold.plus(new Throttle.Served(done, clients * nanos));
+    untold = untold.plus(new Throttle.Served(done, done == 0 ? 0 : clients * nanos));
   }
 
   private Outcome backUp(Throttle throttle, double slowdown) throws Exception {
     long began = now;
     operations = 0;
     for (int i = 0; i < STEPS; i++) {
-      throttle.run(() -> {
+      throttle.run(400, () -> {
         pass(STEP_NANOS, slowdown);
         return 1_000;
       });
@@ -59,11 +59,11 @@ class ThrottleTest implements Throttle.Surroundings {
   @Test
   void clientsKeepTheirThroughputAndTheBackupTakesWhatIsLeft() throws Exception {
     var throttle = new Throttle(new Pace.Adaptive(), this);
-    for (double slowdown : new double[] {2, 20, 1.2}) {
+    for (double slowdown : new double[] {2, 20, Double.POSITIVE_INFINITY, 1.2}) {
       assertThat(backUp(throttle, slowdown).kept()).isBetween(0.94, 0.96);
     }
     latencyNanos *= 10; // for another reason than the backup
-    assertThat(backUp(throttle, 1).speed()).isGreaterThan(0.8);
+    assertThat(backUp(throttle, 1).speed()).isGreaterThan(0.75);
   }
 
   @Test

@@ -459,11 +459,11 @@ class BackupIT extends WithUsers {
       assertThatThrownBy(() -> restore(repository, mark.moment(), Restore.Selection.ALL, client))
           .hasMessageContaining("differs from the replica");
       // The digests of later backups have only what is new.
-      Replay.of(repository, backUp(client, repository).moment(), clusters.directory(), _ -> {})
-          .close();
+      var all = new Restore.Selection(null, null, "", true);
+      restore(repository, backUp(client, repository).moment(), all, client);
       client.put("", bytes("new"), bytes(1), Condition.NONE);
       Mark later = backUp(client, repository);
-      assertThatThrownBy(() -> restore(repository, later.moment(), Restore.Selection.ALL, client))
+      assertThatThrownBy(() -> restore(repository, later.moment(), all, client))
           .hasMessageContaining("differs from the replica");
     }
   }
