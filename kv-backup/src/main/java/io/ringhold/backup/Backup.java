@@ -154,7 +154,8 @@ public final class Backup {
 
   /// No single replica of an AVAILABLE keyspace has all writes, so this reads as a client does.
   /// Empty if too few replicas answer: that must not prevent the backup of all other keyspaces.
-  private Optional<AvailableScan> scan(Keyspace keyspace, Throttle throttle) throws IOException, InterruptedException {
+  private Optional<AvailableScan> scan(Keyspace keyspace, Throttle throttle)
+      throws IOException, InterruptedException {
     var saved = AvailableScan.newBuilder().setKeyspaceId(keyspace.getId());
     Duration timeout =
         Collections.min(List.of(nodes.options.deadline().multipliedBy(2), PAGE_TIMEOUT_MAX));
@@ -168,12 +169,14 @@ public final class Backup {
             "%s%s.keyspace-%d-%d"
                 .formatted(
                     Repository.PARTS, manifest.getId(), keyspace.getId(), saved.getPartsCount());
-        throttle.run(0, () -> {
-          byte[] part = nextPart(scan).toByteArray();
-          write(name, part);
-          saved.addParts(name).setBytes(saved.getBytes() + part.length);
-          return part.length;
-        });
+        throttle.run(
+            0,
+            () -> {
+              byte[] part = nextPart(scan).toByteArray();
+              write(name, part);
+              saved.addParts(name).setBytes(saved.getBytes() + part.length);
+              return part.length;
+            });
       }
     } catch (KvException e) {
       if (e.kind() == KvException.Kind.UNAVAILABLE) {

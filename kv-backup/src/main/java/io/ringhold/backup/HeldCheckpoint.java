@@ -22,7 +22,8 @@ record HeldCheckpoint(
 
   /// Replicas share no tables, so this tries the one of the previous backup first. Of the others it
   /// tries the preferred leader last.
-  static HeldCheckpoint open(Nodes nodes, ClusterResponse cluster, ShardArc arc, Manifest previous, boolean digestsAll)
+  static HeldCheckpoint open(
+      Nodes nodes, ClusterResponse cluster, ShardArc arc, Manifest previous, boolean digestsAll)
       throws IOException {
     var request =
         OpenBackupRequest.newBuilder()
@@ -41,7 +42,10 @@ record HeldCheckpoint(
       try {
         var call = nodes.at(address).openBackup(request);
         ShardCheckpoint sent = call.next().getCheckpoint();
-        var checkpoint = sent.toBuilder().setDigestAfterVersion(digestsAll ? 0 : digested(sent, previous)).build();
+        var checkpoint =
+            sent.toBuilder()
+                .setDigestAfterVersion(digestsAll ? 0 : digested(sent, previous))
+                .build();
         return new HeldCheckpoint(node, address, checkpoint, call);
       } catch (StatusRuntimeException e) {
         failure = Nodes.failure(address, e);

@@ -156,13 +156,16 @@ final class Upload {
       if (begunFiles.get() == allFiles) {
         say("shard %d: computing part %d of its digest".formatted(shard.shard(), part));
       }
-      ofDigests.run(0, () -> {
-        var done = node.withDeadlineAfter(CALL_MINUTES_MAX, TimeUnit.MINUTES).digestBackup(request);
-        if (!done.getDigest().isEmpty()) {
-          digests.put(shard.shard(), done.getDigest());
-        }
-        return done.getBytes();
-      });
+      ofDigests.run(
+          0,
+          () -> {
+            var done =
+                node.withDeadlineAfter(CALL_MINUTES_MAX, TimeUnit.MINUTES).digestBackup(request);
+            if (!done.getDigest().isEmpty()) {
+              digests.put(shard.shard(), done.getDigest());
+            }
+            return done.getBytes();
+          });
     }
   }
 

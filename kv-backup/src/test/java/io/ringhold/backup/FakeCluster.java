@@ -233,8 +233,8 @@ final class FakeCluster implements AutoCloseable {
             snapshot.scan(new KeyRange(Bytes.EMPTY, null), Direction.FORWARD, nowMs.get())) {
       while (cursor.next()) {
         if (cursor.version() > version) {
-digest.add(cursor);
-}
+          digest.add(cursor);
+        }
       }
     }
     return ByteString.copyFrom(digest.result().array());
@@ -272,7 +272,8 @@ digest.add(cursor);
     }
 
     @Override
-    public void digestBackup(DigestBackupRequest request, StreamObserver<DigestBackupResponse> caller) {
+    public void digestBackup(
+        DigestBackupRequest request, StreamObserver<DigestBackupResponse> caller) {
       ByteString digest = digestAfter(request.getAfterVersion());
       answer(caller, DigestBackupResponse.newBuilder().setDigest(digest).build());
     }

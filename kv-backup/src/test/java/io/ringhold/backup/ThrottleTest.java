@@ -47,10 +47,12 @@ class ThrottleTest implements Throttle.Surroundings {
     long began = now;
     operations = 0;
     for (int i = 0; i < STEPS; i++) {
-      throttle.run(400, () -> {
-        pass(STEP_NANOS, slowdown);
-        return 1_000;
-      });
+      throttle.run(
+          400,
+          () -> {
+            pass(STEP_NANOS, slowdown);
+            return 1_000;
+          });
     }
     double took = (double) (now - began);
     return new Outcome(STEPS / took * STEP_NANOS, operations * latencyNanos / clients / took);

@@ -123,7 +123,10 @@ class UploadTest {
     var cluster = ClusterResponse.newBuilder();
     cluster.addShardsBuilder().addAllNodes(List.of("a", "b", "c"));
     var previous =
-        Manifest.newBuilder().addCheckpoints(checkpoint(0, 1).setVersion(5)).addSources("b").build();
+        Manifest.newBuilder()
+            .addCheckpoints(checkpoint(0, 1).setVersion(5))
+            .addSources("b")
+            .build();
     assertThat(HeldCheckpoint.candidates(cluster.build(), checkpoint(0).getArc(), previous))
         .containsExactly("b", "c", "a");
     assertThat(

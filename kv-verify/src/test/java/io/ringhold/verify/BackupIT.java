@@ -488,9 +488,7 @@ class BackupIT extends WithUsers {
         assertThat(s3.planned).as("the tables of the failed attempts were reused").hasSize(1);
 
         client.put("", bytes("more"), bytes(1), Condition.NONE);
-        s3.plan(
-            "PUT /bucket/orders/tables/",
-            List.of(FaultyS3.Fault.ERROR, FaultyS3.Fault.BREAK));
+        s3.plan("PUT /bucket/orders/tables/", List.of(FaultyS3.Fault.ERROR, FaultyS3.Fault.BREAK));
         backUp(client, repository);
         assertThat(s3.planned).isEmpty();
         s3.plan("GET /bucket/orders/tables/", List.of(FaultyS3.Fault.ERROR, FaultyS3.Fault.BREAK));

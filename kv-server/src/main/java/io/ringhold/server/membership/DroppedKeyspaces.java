@@ -36,8 +36,7 @@ record DroppedKeyspaces(RaftNode raft) {
   }
 
   private static void sweep(Replica replica, KeyRange dropped) throws InterruptedException {
-    Query.Scan query =
-        new Query.Scan(dropped, Direction.FORWARD, ROWS, BYTES, replica.arc());
+    Query.Scan query = new Query.Scan(dropped, Direction.FORWARD, ROWS, BYTES, replica.arc());
     Answer answer = replica.read(query, new ReadLevel.Stale(), Deadline.in(TIMEOUT));
     if (answer instanceof Answer.Page page && !page.rows().isEmpty()) {
       List<Operation> deletions =
