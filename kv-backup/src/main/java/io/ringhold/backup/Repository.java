@@ -7,6 +7,7 @@ import io.ringhold.api.admin.v1.ShardCheckpoint;
 import io.ringhold.api.backup.v1.AvailableScan;
 import io.ringhold.api.backup.v1.Manifest;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -143,6 +144,13 @@ public final class Repository implements AutoCloseable {
     return all;
   }
 
+  /// The backup that began last; an empty manifest if there is none, or it is damaged.
+  Manifest previous() throws IOException {
+    List<String> all = names(BACKUPS);
+    Optional<byte[]> last = all.isEmpty() ? Optional.empty() : readIfWhole(all.getLast());
+    return Manifest.parseFrom(last.orElse(new byte[0]));
+  }
+
   /// The name of the manifest of a backup that exists.
   String existing(String id) throws IOException {
     if (!bucket.list(BACKUPS).contains(BACKUPS + id)) {
@@ -198,8 +206,18 @@ public final class Repository implements AutoCloseable {
     bucket.put(name, encryption.encrypt(name, content));
   }
 
+  /// @param content a filled [Encryption#room]
+  void write(String name, ByteBuffer content) throws IOException {
+    bucket.put(name, encryption.encrypt(name, content));
+  }
+
   byte[] read(String name) throws IOException {
     return find(name).orElseThrow(() -> unusable(name, "missing"));
+  }
+
+  /// For an object that the caller can do without.
+  Optional<byte[]> readIfWhole(String name) throws IOException {
+    return bucket.get(name).flatMap(sealed -> encryption.decrypt(name, sealed));
   }
 
   private Optional<byte[]> find(String name) throws IOException {
@@ -209,7 +227,7 @@ public final class Repository implements AutoCloseable {
     }
     Optional<byte[]> plain = encryption.decrypt(name, sealed.get());
     if (plain.isEmpty()) { // perhaps only on its way here
-      plain = bucket.get(name).flatMap(again -> encryption.decrypt(name, again));
+      plain = readIfWhole(name);
     }
     return Optional.of(plain.orElseThrow(() -> unusable(name, "damaged")));
   }

@@ -48,6 +48,10 @@ final class S3Bucket implements Bucket {
   private final String prefix;
 
   S3Bucket(String location, Map<String, String> environment) {
+    this(location, environment, SILENCE_MAX);
+  }
+
+  S3Bucket(String location, Map<String, String> environment, Duration silenceMax) {
     String[] parts =
         (location.substring("s3://".length()).replaceAll("/+$", "") + "/").split("/", 2);
     bucket = parts[0];
@@ -57,7 +61,7 @@ final class S3Bucket implements Bucket {
             .region(Region.of(environment.getOrDefault("AWS_REGION", "us-east-1")))
             // With it, the JDK's client would drop the text of an error.
             .serviceConfiguration(service -> service.expectContinueEnabled(false))
-            .httpClientBuilder(UrlConnectionHttpClient.builder().socketTimeout(SILENCE_MAX))
+            .httpClientBuilder(UrlConnectionHttpClient.builder().socketTimeout(silenceMax))
             // Many stores do not know Amazon's newer checksums. Our encryption detects damage.
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
@@ -113,10 +117,13 @@ final class S3Bucket implements Bucket {
 
   /// A bucket with Object Lock refuses an upload without a checksum. All stores know this one.
   private PutObjectResponse upload(String name, byte[] content, @Nullable String ifNoneMatch) {
+    // Several tables share a link that may be slow.
+    Duration timeout = ATTEMPT_MAX.plusMinutes(content.length >> 20);
     return s3.putObject(
         put ->
             put.bucket(bucket)
                 .key(prefix + name)
+                .overrideConfiguration(call -> call.apiCallAttemptTimeout(timeout))
                 .contentMD5(Md5Utils.md5AsBase64(content))
                 .ifNoneMatch(ifNoneMatch),
         RequestBody.fromContentProvider(

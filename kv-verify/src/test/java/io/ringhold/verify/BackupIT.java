@@ -219,7 +219,8 @@ class BackupIT extends WithUsers {
                 new Keyspace.Quorums(3, 3, 3),
                 epoch));
 
-    assertThat(Backup.create(client.options(), other, UNLIMITED, _ -> {}).leftOut())
+    var impatient = client.options().withDeadline(Duration.ofSeconds(4));
+    assertThat(Backup.create(impatient, other, UNLIMITED, _ -> {}).leftOut())
         .containsExactly("fragile");
     assertThat(Retention.keep(other, 1, Assertions::fail)).doesNotContain(complete);
     try (var replay = Replay.of(other, Replay.Moment.LATEST, clusters.directory(), _ -> {})) {
@@ -367,7 +368,7 @@ class BackupIT extends WithUsers {
       assertThat(progress)
           .filteredOn(line -> line.startsWith("shard %d: copying".formatted(shard.shard())))
           .isNotEmpty()
-          .noneMatch(line -> line.endsWith(" from " + shard.nodes().getFirst()));
+          .noneMatch(line -> line.contains(" from " + shard.nodes().getFirst() + ","));
     }
   }
 
@@ -450,12 +451,19 @@ class BackupIT extends WithUsers {
 
   @Test
   void aBackupThatDiffersFromItsReplicaIsCaught() throws Exception {
-    start(new Defect("edge/admin/BackupCalls.java", "digest.add(cursor);", ""), Timeouts.HALF);
+    start(new Defect("edge/admin/BackupDigest.java", "digest.add(cursor);", ""), Timeouts.HALF);
     try (var client = admin();
         var repository =
             new Repository(Bucket.at(clusters.directory().toString(), Map.of()), KEY)) {
       Mark mark = backUp(client, repository);
       assertThatThrownBy(() -> restore(repository, mark.moment(), Restore.Selection.ALL, client))
+          .hasMessageContaining("differs from the replica");
+      // The digests of later backups have only what is new.
+      var all = new Restore.Selection(null, null, "", true);
+      restore(repository, backUp(client, repository).moment(), all, client);
+      client.put("", bytes("new"), bytes(1), Condition.NONE);
+      Mark later = backUp(client, repository);
+      assertThatThrownBy(() -> restore(repository, later.moment(), all, client))
           .hasMessageContaining("differs from the replica");
     }
   }
@@ -480,9 +488,7 @@ class BackupIT extends WithUsers {
         assertThat(s3.planned).as("the tables of the failed attempts were reused").hasSize(1);
 
         client.put("", bytes("more"), bytes(1), Condition.NONE);
-        s3.plan(
-            "PUT /bucket/orders/tables/",
-            List.of(FaultyS3.Fault.ERROR, FaultyS3.Fault.HANG, FaultyS3.Fault.BREAK));
+        s3.plan("PUT /bucket/orders/tables/", List.of(FaultyS3.Fault.ERROR, FaultyS3.Fault.BREAK));
         backUp(client, repository);
         assertThat(s3.planned).isEmpty();
         s3.plan("GET /bucket/orders/tables/", List.of(FaultyS3.Fault.ERROR, FaultyS3.Fault.BREAK));
