@@ -5,6 +5,7 @@ import io.ringhold.client.KvClient;
 import io.ringhold.client.KvException;
 import io.ringhold.client.Operation;
 import io.ringhold.client.Scope;
+import io.ringhold.ring.Sharding;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -27,6 +28,10 @@ final class KeyspaceWriter implements AutoCloseable {
 
   private final KvClient client;
   private final Keyspace keyspace;
+
+  /// Each shard has a lane. After a split the client divides its batches.
+  private final Sharding lanes;
+
   private final Consumer<String> tooLarge;
   private final LongConsumer progress;
   private final AtomicLong applied = new AtomicLong();
@@ -42,9 +47,10 @@ final class KeyspaceWriter implements AutoCloseable {
     this.client = client;
     this.keyspace = keyspace;
     this.progress = progress;
+    lanes = keyspace.hasAvailable() ? Sharding.equal(1) : client.clusterMap().sharding();
     keys =
         new BulkWriter<>(
-            1,
+            lanes.shards(),
             keyspace.hasAvailable() ? AVAILABLE : STRONG,
             this::apply,
             e -> failure.compareAndSet(null, e));
@@ -74,7 +80,7 @@ final class KeyspaceWriter implements AutoCloseable {
     for (Operation one : ofKey) {
       bytes += one.key().length + (one instanceof Operation.Put put ? put.value().length : 0);
     }
-    var _ = keys.add(0, List.copyOf(ofKey), bytes);
+    var _ = keys.add(lanes.shardOf(ofKey.getFirst().key()), List.copyOf(ofKey), bytes);
     ofKey.clear();
   }
 

@@ -2,7 +2,6 @@ package io.ringhold.backup;
 
 import com.google.protobuf.ByteString;
 import io.ringhold.api.admin.v1.ShardCheckpoint;
-import io.ringhold.api.backup.v1.Segment;
 import io.ringhold.api.v1.Change;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
@@ -14,6 +13,10 @@ import io.ringhold.storage.Snapshot;
 import io.ringhold.storage.StateDigest;
 import io.ringhold.storage.Versioned;
 import io.ringhold.storage.WriteBatch;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -26,33 +29,20 @@ final class RebuiltShard {
   private final Shard store;
   private final ShardCheckpoint checkpoint;
   private final Arc arc;
-  private final Coverage beforeDigest;
-  private final Coverage coverage;
   private final Set<ByteString> leased;
 
   RebuiltShard(Shard store, ShardCheckpoint checkpoint) {
     this.store = store;
     this.checkpoint = checkpoint;
     arc = Coverage.arc(checkpoint.getArc());
-    beforeDigest = new Coverage(arc, checkpoint.getVersion());
-    coverage = new Coverage(arc, checkpoint.getDigestVersion());
     leased = new HashSet<>(checkpoint.getLeasedKeysList());
-  }
-
-  void applyBeforeDigest(Segment segment) {
-    segment
-        .getPagesList()
-        .forEach(page ->
-            beforeDigest.take(page).stream()
-                .filter(change -> change.getVersion() <= checkpoint.getDigestVersion())
-                .forEach(this::apply));
   }
 
   ByteString digest() {
     var digest = new StateDigest();
     try (Cursor cursor = scan(DATA, checkpoint.getDigestAtMs())) {
       while (cursor.next()) {
-        if (owns(cursor.key())) {
+        if (isIn(arc, cursor.key())) {
           digest.add(cursor);
         }
       }
@@ -60,13 +50,12 @@ final class RebuiltShard {
     return ByteString.copyFrom(digest.result().array());
   }
 
-  void apply(Segment segment, long untilMs) {
-    segment
-        .getPagesList()
-        .forEach(page ->
-            coverage.take(page).stream()
-                .filter(change -> change.getWrittenAtMs() <= untilMs)
-                .forEach(this::apply));
+  void apply(Path changes) throws IOException {
+    try (var in = new BufferedInputStream(Files.newInputStream(changes))) {
+      while (Change.parseDelimitedFrom(in) instanceof Change change) {
+        apply(change);
+      }
+    }
   }
 
   private void apply(Change change) {
@@ -89,10 +78,6 @@ final class RebuiltShard {
     }
   }
 
-  long completeAtMs() {
-    return coverage.completeAtMs();
-  }
-
   /// The entries of a range at a moment. Some are not to be restored: see [#restores].
   Cursor scan(KeyRange range, long atMs) {
     try (Snapshot snapshot = store.snapshot()) {
@@ -101,11 +86,13 @@ final class RebuiltShard {
   }
 
   /// Nobody would renew a restored lease. And after a split, tables also have keys of other shards.
-  boolean restores(Bytes key) {
-    return owns(key) && !leased.contains(ByteString.copyFrom(key.array()));
+  ///
+  /// @param part of the shard's arc
+  boolean restores(Bytes key, Arc part) {
+    return isIn(part, key) && (leased.isEmpty() || !leased.contains(ByteString.copyFrom(key.array())));
   }
 
-  private boolean owns(Bytes key) {
-    return arc.contains(Coverage.hash(key.array()));
+  private static boolean isIn(Arc arc, Bytes key) {
+    return arc.equals(Arc.ALL) || arc.contains(Coverage.hash(key.array()));
   }
 }

@@ -2,7 +2,6 @@ package io.ringhold.backup;
 
 import com.google.protobuf.ByteString;
 import io.ringhold.api.admin.v1.Keyspace;
-import io.ringhold.api.admin.v1.ShardCheckpoint;
 import io.ringhold.api.backup.v1.AvailableScan;
 import io.ringhold.api.backup.v1.Manifest;
 import io.ringhold.api.backup.v1.ScanPart;
@@ -12,32 +11,41 @@ import io.ringhold.bytes.KeyRange;
 import io.ringhold.client.Condition;
 import io.ringhold.client.Operation;
 import io.ringhold.storage.Cursor;
-import io.ringhold.storage.Shard;
 import io.ringhold.storage.Versioned;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Rebuilds one moment of a cluster in a scratch directory. When [#of] returns, every object was
-/// authentic, the log had no gap, and each shard had the digest of the replica that it came from.
+/// Rebuilds one moment of a cluster in a scratch directory, in [Waves]. When [#of] returns, every
+/// object that it needs was authentic, the log had no gap, and each shard of which it needs all
+/// tables had the digest of the replica that it came from.
 public final class Replay implements AutoCloseable {
+  private static final int SEGMENTS_AHEAD = 4;
+
   final Repository repository;
-  private final Scratch scratch;
+  final Scratch scratch;
   private final Consumer<String> progress;
   final Manifest backup;
   final long atMs;
-  private final List<RebuiltShard> shards = new ArrayList<>();
+  final List<SavedShard> shards = new ArrayList<>();
+  final Waves waves;
+  private final Restore.Selection selection;
 
   /// Those that existed at the moment, by name.
   final Map<String, Keyspace> keyspaces = new TreeMap<>();
@@ -51,9 +59,10 @@ public final class Replay implements AutoCloseable {
   }
 
   private Replay(
-      Repository repository, Moment moment, Path scratchParent, Consumer<String> progress)
+      Repository repository, Moment moment, Restore.Selection selection, Path scratchParent, Consumer<String> progress)
       throws IOException {
     this.repository = repository;
+    this.selection = selection;
     this.progress = progress;
     long askedMs = moment.at() == null ? Long.MAX_VALUE : moment.at().toEpochMilli();
     List<Manifest> candidates =
@@ -76,21 +85,38 @@ public final class Replay implements AutoCloseable {
             : 0;
     atMs = moment.at() == null ? Math.max(backup.getTakenAtMs(), logEndMs) : askedMs;
     scratch = new Scratch(scratchParent);
+    try {
+      openBackup();
+      List<Keyspace> afterwards = readLog();
+      keepOnlySelected(afterwards);
+      waves = new Waves(shards, progress);
+      checkScans();
+      checkShards(afterwards);
+    } catch (IOException | RuntimeException e) {
+      scratch.close();
+      throw e;
+    }
   }
 
-  /// @param scratchParent needs room for one copy of the data
+  /// Checks everything, and can restore any selection.
   public static Replay of(
       Repository repository, Moment moment, Path scratchParent, Consumer<String> progress)
       throws IOException {
-    var replay = new Replay(repository, moment, scratchParent, progress);
-    try {
-      replay.openBackup();
-      replay.applyLog();
-      return replay;
-    } catch (IOException | RuntimeException e) {
-      replay.close();
-      throw e;
-    }
+    return of(repository, moment, Restore.Selection.ALL, scratchParent, progress);
+  }
+
+  /// Reads only the tables that a selection needs, and can restore no other.
+  ///
+  /// @param scratchParent needs room for a wave of shards, and for the log since the backup
+  /// @param progress is called by several threads
+  public static Replay of(
+      Repository repository, Moment moment, Restore.Selection selection, Path scratchParent, Consumer<String> progress)
+      throws IOException {
+    return new Replay(repository, moment, selection, scratchParent, progress);
+  }
+
+  boolean has(Restore.Selection wanted) {
+    return selection.isWhole() || selection.equals(wanted);
   }
 
   public String backupId() {
@@ -133,57 +159,68 @@ public final class Replay implements AutoCloseable {
 
   private void openBackup() throws IOException {
     backup.getKeyspacesList().forEach(this::add);
-    for (AvailableScan scan : backup.getScansList()) {
-      for (String part : scan.getPartsList()) {
-        progress.accept("fetching " + part);
-        Files.write(local(part), repository.read(part));
-      }
-    }
-    for (ShardCheckpoint checkpoint : backup.getCheckpointsList()) {
-      shards.add(new RebuiltShard(download(checkpoint), checkpoint));
+    for (int place = 0; place < backup.getCheckpointsCount(); place++) {
+      shards.add(new SavedShard(repository, backup, place, scratch));
     }
     for (String name : backup.getSegmentsList()) {
       Segment segment = Segment.parseFrom(repository.read(name));
-      shards.forEach(shard -> shard.applyBeforeDigest(segment));
-    }
-    for (int shard = 0; shard < shards.size(); shard++) {
-      progress.accept("shard %d: comparing its digest".formatted(shard));
-      if (!shards.get(shard).digest().equals(backup.getDigests(shard))) {
-        throw new BackupException(
-            "shard %d of backup %s differs from the replica that it was taken from, so it is not restored. Choose another backup with --backup"
-                .formatted(shard, backup.getId()));
+      for (SavedShard shard : shards) {
+        shard.takeBeforeDigest(segment);
+        shard.take(segment, atMs);
       }
     }
-    for (String name : backup.getSegmentsList()) {
-      var _ = apply(name);
+  }
+
+  private void keepOnlySelected(List<Keyspace> afterwards) throws IOException {
+    if (selection.isWhole()) {
+      return;
+    }
+    List<KeyRange> ranges =
+        Stream.concat(keyspaces.values().stream(), afterwards.stream())
+            .filter(keyspace -> selection.has(keyspace) && !keyspace.hasAvailable())
+            .map(keyspace -> range(keyspace, selection.prefix()))
+            .toList();
+    for (SavedShard shard : shards) {
+      shard.keepOnly(ranges);
     }
   }
 
-  private Path local(String part) {
-    return scratch.directory.resolve(Path.of(part).getFileName());
-  }
-
-  private Shard download(ShardCheckpoint checkpoint) throws IOException {
-    int shard = checkpoint.getArc().getShard();
-    Path directory = Files.createDirectory(scratch.directory.resolve("download"));
-    int done = 0;
-    for (ShardCheckpoint.File file : checkpoint.getFilesList()) {
-      progress.accept(
-          "shard %d: fetching file %d of %d".formatted(shard, ++done, checkpoint.getFilesCount()));
-      Files.write(
-          directory.resolve(Path.of(file.getName()).getFileName()),
-          repository.read(Repository.nameOf(backup.getId(), checkpoint, file)));
+  private void checkScans() throws IOException {
+    for (Keyspace keyspace : backup.getKeyspacesList()) {
+      if (selection.has(keyspace) && Repository.scanOf(backup, keyspace).orElse(null) instanceof AvailableScan scan) {
+        for (String part : scan.getPartsList()) {
+          progress.accept("fetching " + part);
+          var _ = repository.read(part);
+        }
+      }
     }
-    scratch.engine.replaceShard("shard-" + shard, directory);
-    return scratch.engine.openShard("shard-" + shard);
   }
 
-  private void applyLog() throws IOException {
-    List<Keyspace> afterwards = new ArrayList<>();
-    for (SegmentName name : repository.log()) {
-      if (name.newestAtMs() >= backup.getTakenAtMs() && completeAtMs() <= atMs) {
-        progress.accept("applying the log of " + Instant.ofEpochMilli(name.newestAtMs()));
-        Segment segment = apply(name.toString());
+  private void checkShards(List<Keyspace> afterwards) throws IOException {
+    Set<Keyspace> withKeys = new HashSet<>();
+    waves.forEach(wave -> afterwards.stream().filter(later -> hasKeys(wave, later)).forEach(withKeys::add));
+    for (Keyspace later : afterwards) {
+      if (wasCreatedInTime(later, withKeys.contains(later))) {
+        add(later);
+      }
+    }
+  }
+
+  /// Returns the keyspaces that the log lists after the moment.
+  private List<Keyspace> readLog() throws IOException {
+    Set<Keyspace> afterwards = new LinkedHashSet<>();
+    List<SegmentName> log =
+        repository.log().stream().filter(name -> name.newestAtMs() >= backup.getTakenAtMs()).toList();
+    try (var objects = new Ahead<SegmentName, byte[]>(log, SEGMENTS_AHEAD, name -> repository.read(name.toString()))) {
+      for (SegmentName name : log) {
+        if (completeAtMs() > atMs) {
+          break;
+        }
+        progress.accept("fetching the log of " + Instant.ofEpochMilli(name.newestAtMs()));
+        Segment segment = Segment.parseFrom(objects.next());
+        for (SavedShard shard : shards) {
+          shard.take(segment, atMs);
+        }
         if (Math.max(name.newestAtMs(), segment.getKeyspacesAtMs()) <= atMs) {
           keyspaces.clear();
           segment.getKeyspacesList().forEach(this::add);
@@ -193,12 +230,12 @@ public final class Replay implements AutoCloseable {
         }
       }
     }
-    afterwards.stream().distinct().filter(this::wasCreatedInTime).forEach(this::add);
     if (completeAtMs() <= atMs) {
       throw new BackupException(
           "%s cannot be restored, because the log after backup %s ends earlier or has a gap. The last moment that can be restored from it is: --to %s"
               .formatted(at(), backup.getId(), Instant.ofEpochMilli(completeAtMs() - 1)));
     }
+    return List.copyOf(afterwards);
   }
 
   private void add(Keyspace keyspace) {
@@ -207,18 +244,18 @@ public final class Replay implements AutoCloseable {
 
   /// The log lists this keyspace only after the moment. Keys prove that it already existed. An
   /// AVAILABLE keyspace has no keys here; we add it so that it is reported as left out.
-  private boolean wasCreatedInTime(Keyspace later) {
+  private boolean wasCreatedInTime(Keyspace later, boolean hasKeys) {
     Keyspace known = keyspaces.get(later.getName());
     if (known != null && known.getId() == later.getId()) {
       return false;
     }
-    return later.hasAvailable() ? known == null : hasKeys(later);
+    return later.hasAvailable() ? known == null : hasKeys;
   }
 
-  private boolean hasKeys(Keyspace keyspace) {
-    return shards.stream()
-        .anyMatch(shard -> {
-          try (Cursor cursor = shard.scan(range(keyspace, ""), atMs)) {
+  private boolean hasKeys(List<Slice> wave, Keyspace keyspace) {
+    return wave.stream()
+        .anyMatch(slice -> {
+          try (Cursor cursor = slice.shard().scan(range(keyspace, ""), atMs)) {
             return cursor.next();
           }
         });
@@ -234,22 +271,14 @@ public final class Replay implements AutoCloseable {
     void add(Operation.Put put) throws InterruptedException;
   }
 
-  /// Makes the puts that restore the keys with a prefix: one for each value.
-  void forEach(Keyspace keyspace, String prefix, Puts puts)
+  /// Makes the puts that restore the keys of an AVAILABLE keyspace: one for each value. The log has
+  /// no changes of them, so they are as they were at the backup.
+  void forEachScanned(Keyspace keyspace, String prefix, Puts puts)
       throws IOException, InterruptedException {
-    if (keyspace.hasAvailable()) {
-      forEachScanned(keyspace, ByteString.copyFromUtf8(prefix), puts);
-    } else {
-      forEachInShards(keyspace, prefix, puts);
-    }
-  }
-
-  /// The log has no changes of AVAILABLE keyspaces, so they are as they were at the backup.
-  private void forEachScanned(Keyspace keyspace, ByteString prefix, Puts puts)
-      throws IOException, InterruptedException {
+    ByteString start = ByteString.copyFromUtf8(prefix);
     for (String part : Repository.scanOf(backup, keyspace).orElseThrow().getPartsList()) {
-      for (var entry : ScanPart.parseFrom(Files.readAllBytes(local(part))).getEntriesList()) {
-        if (entry.getKey().startsWith(prefix)) {
+      for (var entry : ScanPart.parseFrom(repository.read(part)).getEntriesList()) {
+        if (entry.getKey().startsWith(start)) {
           for (ByteString value : entry.getValuesList()) {
             puts.add(
                 new Operation.Put(
@@ -263,35 +292,47 @@ public final class Replay implements AutoCloseable {
     }
   }
 
-  /// These puts overwrite nothing.
-  private void forEachInShards(Keyspace keyspace, String prefix, Puts puts)
+  /// Without what has expired by now. Move it with [Slice#next].
+  Cursor scan(Slice slice, Keyspace keyspace, String prefix) {
+    return slice.shard().scan(range(keyspace, prefix), Math.max(atMs, repository.clock.millis()));
+  }
+
+  /// Makes the puts that restore the keys of a STRONG keyspace. They overwrite nothing. The slices
+  /// take turns, so that all shards of the target have work.
+  void forEach(List<Slice> slices, Keyspace keyspace, String prefix, Puts puts)
       throws InterruptedException {
-    for (RebuiltShard shard : shards) {
-      try (Cursor cursor = shard.scan(range(keyspace, prefix), atMs)) {
-        while (cursor.next()) {
-          Bytes key = cursor.key();
-          long leftMs = cursor.expiresAtMs() - repository.clock.millis();
-          if (leftMs > 0 && shard.restores(key)) {
-            puts.add(
-                new Operation.Put(
-                    key.slice(Integer.BYTES, key.length()).array(),
-                    cursor.value().array(),
-                    Condition.IF_ABSENT,
-                    Duration.ofMillis(cursor.expiresAtMs() == Versioned.NEVER ? 0 : leftMs)));
-          }
+    record Reading(Slice slice, Cursor cursor) {}
+    Queue<Reading> turns = new ArrayDeque<>();
+    try {
+      slices.forEach(slice -> turns.add(new Reading(slice, scan(slice, keyspace, prefix))));
+      while (turns.peek() instanceof Reading(var slice, var cursor)) {
+        if (slice.next(cursor)) {
+          put(cursor, puts);
+          turns.add(turns.remove());
+        } else {
+          turns.remove().cursor().close();
         }
       }
+    } finally {
+      turns.forEach(reading -> reading.cursor().close());
     }
   }
 
-  private Segment apply(String name) throws IOException {
-    Segment segment = Segment.parseFrom(repository.read(name));
-    shards.forEach(shard -> shard.apply(segment, atMs));
-    return segment;
+  private void put(Cursor cursor, Puts puts) throws InterruptedException {
+    Bytes key = cursor.key();
+    long leftMs = cursor.expiresAtMs() - repository.clock.millis();
+    if (leftMs > 0) {
+      puts.add(
+          new Operation.Put(
+              key.slice(Integer.BYTES, key.length()).array(),
+              cursor.value().array(),
+              Condition.IF_ABSENT,
+              Duration.ofMillis(cursor.expiresAtMs() == Versioned.NEVER ? 0 : leftMs)));
+    }
   }
 
   private long completeAtMs() {
-    return shards.stream().mapToLong(RebuiltShard::completeAtMs).min().orElseThrow();
+    return shards.stream().mapToLong(SavedShard::completeAtMs).min().orElseThrow();
   }
 
   @Override

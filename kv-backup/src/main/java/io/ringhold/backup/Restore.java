@@ -14,8 +14,10 @@ import io.ringhold.client.KvException;
 import io.ringhold.client.Operation;
 import io.ringhold.client.Scan;
 import io.ringhold.client.ScanRange;
+import io.ringhold.storage.StorageException;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
@@ -41,6 +43,8 @@ public final class Restore {
   /// Replicas never refuse to merge, so a key of an AVAILABLE keyspace can be above its limits.
   private final Set<String> tooLarge = new ConcurrentSkipListSet<>();
 
+  private long written;
+
   /// @param keyspace null for all keyspaces, with roles and users
   /// @param into null to keep the name of the keyspace
   /// @param replaces whether to delete the keys that the cluster has there. Otherwise it must have
@@ -48,6 +52,10 @@ public final class Restore {
   public record Selection(
       @Nullable String keyspace, @Nullable String into, String prefix, boolean replaces) {
     public static final Selection ALL = new Selection(null, null, "", false);
+
+    boolean has(Keyspace saved) {
+      return keyspace == null || keyspace.equals(saved.getName());
+    }
 
     boolean isWhole() {
       return keyspace == null && prefix.isEmpty();
@@ -83,6 +91,9 @@ public final class Restore {
       Consumer<String> progress,
       Consumer<String> warnings)
       throws IOException, InterruptedException {
+    if (!replay.has(selection)) {
+      throw new IllegalArgumentException("the replay was made for another selection");
+    }
     try (var nodes = new Nodes(client.options())) {
       return new Restore(replay, selection, client, new Catalog(nodes), progress, warnings).run();
     }
@@ -95,15 +106,13 @@ public final class Restore {
     boolean isProtected = protectBackup(clusterId);
     var _ = catalog.create(Keyspace.newBuilder().setName(marker.keyspace()).build());
     try {
-      long written = write(keyspaces);
+      write(keyspaces);
       catalog.drop(otherMarker.keyspace());
       catalog.drop(marker.keyspace());
       if (isProtected) {
         releaseBackup(clusterId);
       }
-      requireNoneTooLarge();
-      return written;
-    } catch (KvException | IOException e) {
+    } catch (KvException | IOException | BackupException | StorageException e) {
       throw new KvException(
           KvException.Kind.INDETERMINATE,
           "PARTIALLY_APPLIED",
@@ -112,6 +121,8 @@ public final class Restore {
           Map.of(),
           e);
     }
+    requireNoneTooLarge();
+    return written;
   }
 
   /// Returns false if the repository cannot be written: the right to read is enough to restore.
@@ -157,6 +168,7 @@ public final class Restore {
         requireEmpty(name, "Restore into a new cluster, or choose one keyspace with --keyspace");
       }
     }
+    Map<Keyspace, Replay.Puts> rooms = new LinkedHashMap<>();
     for (Keyspace keyspace : keyspaces) {
       if (!(existing.get(keyspace.getName()) instanceof Keyspace target)) {
         continue;
@@ -167,7 +179,7 @@ public final class Restore {
             && !existing.containsKey(otherMarker.keyspace())) {
           requireNoUnloggedWrites(target);
         }
-        requireRoom(keyspace, target);
+        rooms.put(keyspace, roomIn(target));
       } else if (!(existing.get(marker.keyspace()) instanceof Keyspace unlimited)) {
         requireEmpty(
             target.getName(),
@@ -182,16 +194,24 @@ public final class Restore {
                 .build());
       }
     }
+    requireRoom(rooms);
   }
 
-  private long write(List<Keyspace> keyspaces) throws IOException, InterruptedException {
-    long written = 0;
+  private void write(List<Keyspace> keyspaces) throws IOException, InterruptedException {
+    Map<Keyspace, Keyspace> strong = new LinkedHashMap<>();
     for (Keyspace keyspace : keyspaces) {
       Keyspace target = catalog.create(keyspace);
       if (selection.replaces()) {
         clear(keyspace, target);
       }
-      written += copy(keyspace, target);
+      if (keyspace.hasAvailable()) {
+        copyScanned(keyspace, target);
+      } else {
+        strong.put(keyspace, target);
+      }
+    }
+    if (!strong.isEmpty()) {
+      replay.waves.forEach(wave -> copy(wave, strong));
     }
     if (selection.isWhole()) {
       // Last, because the data may be older than its limits.
@@ -200,7 +220,6 @@ public final class Restore {
       }
       catalog.addMissing(replay.backup.getAccess());
     }
-    return written;
   }
 
   private void requireNoneTooLarge() {
@@ -273,14 +292,28 @@ public final class Restore {
   }
 
   /// Nothing is deleted for keys that would then be refused.
-  private void requireRoom(Keyspace keyspace, Keyspace target)
-      throws IOException, InterruptedException {
+  private void requireRoom(Map<Keyspace, Replay.Puts> rooms) throws IOException, InterruptedException {
+    Map<Keyspace, Replay.Puts> strong = new LinkedHashMap<>();
+    for (var room : rooms.entrySet()) {
+      if (room.getKey().hasAvailable()) {
+        replay.forEachScanned(room.getKey(), selection.prefix(), room.getValue());
+      } else {
+        strong.put(room.getKey(), room.getValue());
+      }
+    }
+    if (!strong.isEmpty()) {
+      replay.waves.forEach(wave -> {
+        for (var room : strong.entrySet()) {
+          replay.forEach(wave, room.getKey(), selection.prefix(), room.getValue());
+        }
+      });
+    }
+  }
+
+  private static Replay.Puts roomIn(Keyspace target) {
     var size = new LongSummaryStatistics();
     KeyspaceSize quota = target.getQuota();
-    replay.forEach(
-        keyspace,
-        selection.prefix(),
-        put -> {
+    return put -> {
           size.accept(put.key().length + put.value().length);
           if (target.getFull()
               || put.key().length > target.getKeyBytesMax()
@@ -291,7 +324,7 @@ public final class Restore {
                 "the data does not fit the limits or the quota of keyspace %s, so nothing was changed. Raise them first"
                     .formatted(target.getName()));
           }
-        });
+        };
   }
 
   private KeyspaceWriter writer(Keyspace target, String done) {
@@ -312,7 +345,7 @@ public final class Restore {
       if (target.hasAvailable()
           && target.getAvailable().getPolicy() != Available.Policy.ADD_WINS_SET) {
         // Both come in the order of their keys.
-        replay.forEach(
+        replay.forEachScanned(
             keyspace, selection.prefix(), saved -> deleteBefore(saved.key(), left, writer));
       }
       while (left.hasNext()) {
@@ -333,10 +366,20 @@ public final class Restore {
     }
   }
 
-  private long copy(Keyspace keyspace, Keyspace target) throws IOException, InterruptedException {
+  private void copyScanned(Keyspace keyspace, Keyspace target) throws IOException, InterruptedException {
     try (var writer = writer(target, "written")) {
-      replay.forEach(keyspace, selection.prefix(), writer::add);
-      return writer.finish();
+      replay.forEachScanned(keyspace, selection.prefix(), writer::add);
+      written += writer.finish();
+    }
+  }
+
+  /// @param targets of the saved keyspaces
+  private void copy(List<Slice> slices, Map<Keyspace, Keyspace> targets) throws InterruptedException {
+    for (var target : targets.entrySet()) {
+      try (var writer = writer(target.getValue(), "written")) {
+        replay.forEach(slices, target.getKey(), selection.prefix(), writer::add);
+        written += writer.finish();
+      }
     }
   }
 }

@@ -84,7 +84,7 @@ abstract class WithFakeCluster {
   private void restore(
       Replay.Moment moment, Restore.Selection selection, FakeCluster into, Consumer<String> steps)
       throws Exception {
-    try (var replay = replay(moment);
+    try (var replay = Replay.of(repository, moment, selection, directory, _ -> {});
         var client = KvClient.connect(into.options())) {
       var _ = Restore.run(replay, selection, client, steps, warnings::add);
     }

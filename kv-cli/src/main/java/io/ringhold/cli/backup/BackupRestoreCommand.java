@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "restore",
     header = "Writes the data of a moment to a cluster of any size.",
-    description = "It checks everything first, as kv backup verify does.")
+    description = "It first checks all that it needs, as kv backup verify does.")
 final class BackupRestoreCommand implements Callable<Integer> {
   private final Console console;
 
@@ -58,11 +58,12 @@ final class BackupRestoreCommand implements Callable<Integer> {
     if (into != null && keyspace == null) {
       throw Failure.usage("--into needs --keyspace");
     }
+    var selection = new Restore.Selection(keyspace, into, prefix, replaces);
     try (var repository = location.open(console);
         var client = connection.open();
         var steps = new Steps(console)) {
       var _ = client.clusterMap(); // fails before the long download
-      try (var replay = moment.replay(repository, steps);
+      try (var replay = moment.replay(repository, selection, steps);
           var _ =
               Interruption.then(() ->
                   console.say(
@@ -74,7 +75,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
         long keys =
             Restore.run(
                 replay,
-                new Restore.Selection(keyspace, into, prefix, replaces),
+                selection,
                 client,
                 steps,
                 BackupCommand.warnings(console));

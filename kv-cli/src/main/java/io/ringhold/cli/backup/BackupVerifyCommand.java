@@ -1,5 +1,6 @@
 package io.ringhold.cli.backup;
 
+import io.ringhold.backup.Restore;
 import io.ringhold.tooling.console.Console;
 import io.ringhold.tooling.console.JsonOption;
 import java.io.IOException;
@@ -26,7 +27,7 @@ final class BackupVerifyCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     try (var repository = location.open(console);
         var steps = new Steps(console);
-        var replay = moment.replay(repository, steps)) {
+        var replay = moment.replay(repository, Restore.Selection.ALL, steps)) {
       console.line(
           output.json()
               ? BackupCommand.json(replay).toString()

@@ -2,6 +2,7 @@ package io.ringhold.cli.backup;
 
 import io.ringhold.backup.Replay;
 import io.ringhold.backup.Repository;
+import io.ringhold.backup.Restore;
 import io.ringhold.backup.Write;
 import io.ringhold.tooling.console.Failure;
 import java.io.IOException;
@@ -33,12 +34,12 @@ final class MomentOption {
   @Option(
       names = "--scratch",
       paramLabel = "DIR",
-      description = "Needs room for one copy of the data (default: ${DEFAULT-VALUE}).")
+      description = "Needs room for two shards, and for the log since the backup (default: ${DEFAULT-VALUE}).")
   private Path scratch = Path.of(System.getProperty("java.io.tmpdir"));
 
-  Replay replay(Repository repository, Steps steps) throws IOException {
+  Replay replay(Repository repository, Restore.Selection selection, Steps steps) throws IOException {
     var moment = new Replay.Moment(backup, to == null ? null : time(to, repository));
-    return Replay.of(repository, moment, scratch, steps);
+    return Replay.of(repository, moment, selection, scratch, steps);
   }
 
   private static Instant time(String moment, Repository repository) throws IOException {

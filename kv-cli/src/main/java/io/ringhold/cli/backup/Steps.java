@@ -16,7 +16,7 @@ final class Steps implements Consumer<String>, AutoCloseable {
   }
 
   @Override
-  public void accept(String step) {
+  public synchronized void accept(String step) {
     if (console.errIsTerminal()) {
       console.err().print("\r\033[K" + step);
     } else if (System.nanoTime() - saidAtNanos > BETWEEN_LINES.toNanos()) {

@@ -1,0 +1,159 @@
+package io.ringhold.backup;
+
+import com.google.protobuf.ByteString;
+import io.ringhold.api.admin.v1.HistoryPage;
+import io.ringhold.api.admin.v1.ShardCheckpoint;
+import io.ringhold.api.backup.v1.Manifest;
+import io.ringhold.api.backup.v1.Segment;
+import io.ringhold.api.v1.Change;
+import io.ringhold.bytes.KeyRange;
+import io.ringhold.ring.Arc;
+import io.ringhold.storage.CheckpointEdits;
+import io.ringhold.storage.io.DiskFileSystem;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// One shard of a backup, ready to be rebuilt any number of times. The scratch directory has its
+/// manifest and its share of the log. Its tables stay in the repository.
+final class SavedShard {
+  private final Repository repository;
+  private final Scratch scratch;
+  private final String backup;
+  private final ShardCheckpoint checkpoint;
+  private final ByteString digest;
+  private final Coverage beforeDigest;
+  private final Coverage coverage;
+  private final Path manifest;
+  private final Path changesBeforeDigest;
+  private final Path changes;
+  private final List<ShardCheckpoint.File> tables = new ArrayList<>();
+  private long changedBytes;
+  private boolean isDigestDue = true;
+
+  /// @param place among the checkpoints of the backup
+  SavedShard(Repository repository, Manifest backup, int place, Scratch scratch)
+      throws IOException {
+    this.repository = repository;
+    this.scratch = scratch;
+    this.backup = backup.getId();
+    checkpoint = backup.getCheckpoints(place);
+    digest = backup.getDigests(place);
+    beforeDigest = new Coverage(arc(), checkpoint.getVersion());
+    coverage = new Coverage(arc(), checkpoint.getDigestVersion());
+    manifest = Files.createDirectory(local("manifest"));
+    changesBeforeDigest = Files.createFile(local("changes-before-digest"));
+    changes = Files.createFile(local("changes"));
+    for (ShardCheckpoint.File file : checkpoint.getFilesList()) {
+      if (file.getTable().isEmpty()) {
+        download(file, manifest);
+      } else {
+        tables.add(file);
+      }
+    }
+  }
+
+  private int number() {
+    return checkpoint.getArc().getShard();
+  }
+
+  private Path local(String what) {
+    return scratch.directory.resolve(what + "-" + number());
+  }
+
+  Arc arc() {
+    return Coverage.arc(checkpoint.getArc());
+  }
+
+  /// The scratch space that it takes when it is rebuilt, roughly.
+  long bytes() {
+    return changedBytes + tables.stream().mapToLong(ShardCheckpoint.File::getBytes).sum();
+  }
+
+  long completeAtMs() {
+    return coverage.completeAtMs();
+  }
+
+  void takeBeforeDigest(Segment segment) throws IOException {
+    take(segment, beforeDigest, change -> change.getVersion() <= checkpoint.getDigestVersion(), changesBeforeDigest);
+  }
+
+  void take(Segment segment, long untilMs) throws IOException {
+    take(segment, coverage, change -> change.getWrittenAtMs() <= untilMs, changes);
+  }
+
+  private void take(Segment segment, Coverage lacking, Predicate<Change> wanted, Path file)
+      throws IOException {
+    var taken = new ByteArrayOutputStream();
+    for (HistoryPage page : segment.getPagesList()) {
+      for (Change change : lacking.take(page)) {
+        if (wanted.test(change)) {
+          change.writeDelimitedTo(taken);
+        }
+      }
+    }
+    Files.write(file, taken.toByteArray(), StandardOpenOption.APPEND);
+    changedBytes += taken.size();
+  }
+
+  /// The digest is of all keys, so it cannot be compared if this spares a table.
+  void keepOnly(List<KeyRange> ranges) throws IOException {
+    Set<String> kept = new CheckpointEdits(new DiskFileSystem(), manifest).keepOnly(ranges);
+    if (tables.removeIf(table -> !kept.contains(table.getName()))) {
+      isDigestDue = false;
+    }
+  }
+
+  /// Compares the digest only the first time: later it reads the same authenticated objects.
+  RebuiltShard rebuild(Consumer<String> progress) throws IOException {
+    Path directory = Files.createDirectory(local("download"));
+    try (Stream<Path> files = Files.list(manifest)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, directory.resolve(file.getFileName()));
+      }
+    }
+    int done = 0;
+    for (ShardCheckpoint.File table : tables) {
+      progress.accept("shard %d: fetching table %d of %d".formatted(number(), ++done, tables.size()));
+      download(table, directory);
+    }
+    scratch.engine.replaceShard(storeName(), directory);
+    var shard = new RebuiltShard(scratch.engine.openShard(storeName()), checkpoint);
+    shard.apply(changesBeforeDigest);
+    if (isDigestDue) {
+      progress.accept("shard %d: comparing its digest".formatted(number()));
+      if (!shard.digest().equals(digest)) {
+        throw new BackupException(
+            "shard %d of backup %s differs from the replica that it was taken from, so it is not restored. Choose another backup with --backup"
+                .formatted(number(), backup));
+      }
+      isDigestDue = false;
+    }
+    progress.accept("shard %d: applying the log".formatted(number()));
+    shard.apply(changes);
+    return shard;
+  }
+
+  void dropRebuilt() {
+    scratch.engine.dropShard(storeName());
+  }
+
+  private String storeName() {
+    return "shard-" + number();
+  }
+
+  private void download(ShardCheckpoint.File file, Path directory) throws IOException {
+    // Files.write would make a system call for each 8 KiB.
+    try (var out = Files.newOutputStream(directory.resolve(Path.of(file.getName()).getFileName()))) {
+      out.write(repository.read(Repository.nameOf(backup, checkpoint, file)));
+    }
+  }
+}
