@@ -19,6 +19,7 @@ import io.ringhold.ring.Sharding;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -44,8 +45,13 @@ final class Nodes implements AutoCloseable {
   private final Deque<String> addresses;
 
   Nodes(KvClientOptions options) {
+    this(options, options.endpoints());
+  }
+
+  /// @param addresses of the nodes to ask, in place of the endpoints
+  Nodes(KvClientOptions options, Collection<String> addresses) {
     this.options = options;
-    addresses = new ArrayDeque<>(options.endpoints());
+    this.addresses = new ArrayDeque<>(addresses);
   }
 
   AdminGrpc.AdminBlockingStub at(String address) {

@@ -78,6 +78,10 @@ final class RebuiltShard {
     }
   }
 
+  long lastVersion() {
+    return store.lastSequence();
+  }
+
   /// The entries of a range at a moment. Some are not to be restored: see [#restores].
   Cursor scan(KeyRange range, long atMs) {
     try (Snapshot snapshot = store.snapshot()) {

@@ -22,12 +22,14 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Writes a [Replay] to a cluster of any size, as a client does. The keys get new versions. A
-/// [RestoreMarker] exists until it has finished.
+/// Brings a [Replay] into a cluster of any size: with the [Installer] where it can, and otherwise
+/// as a client does. The keys get new versions. A [RestoreMarker] exists until it has finished.
 public final class Restore {
   private final Replay replay;
   private final Selection selection;
@@ -84,6 +86,8 @@ public final class Restore {
   }
 
   /// Returns how many keys it has written. Each sibling counts as a key.
+  ///
+  /// @param progress is called by several threads
   public static long run(
       Replay replay,
       Selection selection,
@@ -106,8 +110,9 @@ public final class Restore {
     boolean isProtected = protectBackup(clusterId);
     var _ = catalog.create(Keyspace.newBuilder().setName(marker.keyspace()).build());
     try {
-      write(keyspaces);
+      // First, because --replace deletes keys that its notes call installed.
       catalog.drop(otherMarker.keyspace());
+      write(keyspaces);
       catalog.drop(marker.keyspace());
       if (isProtected) {
         releaseBackup(clusterId);
@@ -210,7 +215,9 @@ public final class Restore {
         strong.put(keyspace, target);
       }
     }
-    if (!strong.isEmpty()) {
+    if (selection.isWhole() && !selection.replaces() && Installer.suits(replay, catalog.nodes(), warnings)) {
+      install(strong);
+    } else if (!strong.isEmpty()) {
       replay.waves.forEach(wave -> copy(wave, strong));
     }
     if (selection.isWhole()) {
@@ -220,6 +227,20 @@ public final class Restore {
       }
       catalog.addMissing(replay.backup.getAccess());
     }
+  }
+
+  private void install(Map<Keyspace, Keyspace> targets) throws IOException, InterruptedException {
+    if (!(catalog.keyspaces().get(marker.keyspace()) instanceof Keyspace notes)) {
+      throw new IOException("keyspace %s was dropped meanwhile".formatted(marker.keyspace()));
+    }
+    SortedMap<Integer, Keyspace> byId = new TreeMap<>();
+    targets.forEach((saved, target) -> byId.put(target.getId(), saved));
+    var tables = new SliceTables(replay, byId, notes.getId());
+    var installer = new Installer(client, catalog.nodes(), tables, notes.getName(), progress, warnings);
+    new Borders(catalog.nodes(), progress).add(replay.shards);
+    replay.waves.forEach(wave -> copy(installer.install(wave), targets));
+    progress.accept("all shards have their keys");
+    written += installer.installedKeys();
   }
 
   private void requireNoneTooLarge() {

@@ -2,9 +2,17 @@ package io.ringhold.backup;
 
 import io.ringhold.ring.Arc;
 import io.ringhold.storage.Cursor;
+import java.util.Optional;
 
 /// The keys of a rebuilt shard that lie in a part of its arc.
 record Slice(RebuiltShard shard, Arc arc) {
+  /// Empty if the arcs do not meet.
+  Optional<Slice> within(Arc other) {
+    long start = other.contains(arc.start()) ? arc.start() : other.start();
+    long end = other.contains(arc.end() - 1) ? arc.end() : other.end();
+    return arc.contains(start) ? Optional.of(new Slice(shard, new Arc(start, end))) : Optional.empty();
+  }
+
   /// Moves a cursor of the shard to the next entry that is to be restored.
   boolean next(Cursor cursor) {
     while (cursor.next()) {

@@ -1,7 +1,9 @@
 package io.ringhold.storage;
 
+import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
 import io.ringhold.storage.io.FileSystem;
+import io.ringhold.storage.manifest.DurableState;
 import io.ringhold.storage.manifest.Manifest;
 import io.ringhold.storage.manifest.VersionEdit;
 import java.io.IOException;
@@ -35,6 +37,15 @@ public record CheckpointEdits(FileSystem files, Path directory) {
         manifest.commit(new VersionEdit(null, removed, List.of()));
       }
       return kept;
+    }
+  }
+
+  /// Makes it the state of a shard at a position of that shard's log.
+  public void placeAt(LogPosition at, Bytes attachment) throws IOException {
+    try (var manifest = Manifest.open(files, directory)) {
+      long lastSequence = manifest.live().state().lastSequence();
+      var state = new DurableState(at.term(), at.index(), at.timestampMs(), lastSequence, attachment.array());
+      manifest.commit(new VersionEdit(state, List.of(), List.of()));
     }
   }
 }

@@ -417,11 +417,10 @@ class BackupIT extends WithUsers {
       assertThatThrownBy(() -> new Write("b", version).timeIn(repository))
           .hasMessageContaining("has no write of 'b'");
     }
+    editsAndDeletedPrefixesComeBackFromTheLog();
   }
 
-  @Test
-  void editsAndDeletedPrefixesComeBackFromTheLog() throws Exception {
-    start(1, Timeouts.HALF);
+  private void editsAndDeletedPrefixesComeBackFromTheLog() throws Exception {
     try (var client = admin();
         var repository =
             new Repository(Bucket.at(clusters.directory().toString(), Map.of()), KEY)) {

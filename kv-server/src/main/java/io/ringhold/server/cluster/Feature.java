@@ -24,7 +24,9 @@ public enum Feature {
   CLOCKS_IN_ENTRIES(8),
   /// Older builds cannot read the log entry of an increment or another edit, and do not tell which
   /// keys of a batch existed.
-  EDITS(9);
+  EDITS(9),
+  /// Older builds cannot read the log entries with which a restore installs tables.
+  LARGE_DATA(10);
 
   private final int level;
 

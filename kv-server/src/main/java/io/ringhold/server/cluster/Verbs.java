@@ -426,6 +426,17 @@ public record Verbs(ClusterState state, long nowMs) {
         : new Decision.Accepted(Split.half(state, shard));
   }
 
+  /// @param border the first hash of the new shard
+  public Decision splitAt(int shard, long border) {
+    Decision inHalves = split(shard);
+    if (!(inHalves instanceof Decision.Accepted)) {
+      return inHalves;
+    }
+    return state.sharding().shardAt(border) != shard || state.sharding().starts().contains(border)
+        ? refused("UNKNOWN_SHARD", "the border %016x does not divide shard %d", border, shard)
+        : new Decision.Accepted(state.splitting(new Split(shard, border, false)));
+  }
+
   private Decision ofMember(String node, Function<Member, Decision> decide) {
     return state.node(node).map(decide).orElseGet(() -> unknownNode(node));
   }

@@ -218,6 +218,7 @@ public final class RaftNode implements AutoCloseable {
     watching.every(timing().watchdogPeriod(), watchdog::look);
     balancing.every(timing().replicaPeriod(), () -> replicas().forEach(balancer::check));
     supervising.every(timing().replicaPeriod(), () -> replicas().forEach(supervisor::look));
+    supervising.every(timing().replicaPeriod(), () -> replicas().forEach(this.transfers::look));
     supervising.every(timing().mendPeriod(), () -> replicas().forEach(this::flushDeletes));
   }
 

@@ -1,6 +1,7 @@
 package io.ringhold.server.shard;
 
 import io.ringhold.bytes.Bytes;
+import io.ringhold.ring.Arc;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,14 @@ public sealed interface Command {
       voters = List.copyOf(voters);
     }
   }
+
+  /// Takes one version, if the shard still has the arc and the version at which it was seen empty.
+  /// The new version names an upload for [Install], and voids all earlier ones.
+  record Reserve(Arc arc, long version) implements Command {}
+
+  /// Replaces the shard's tables by an upload, if nothing was written since its [Reserve] (ADR 32).
+  /// The entry carries no other command.
+  record Install(Arc arc, long version) implements Command {}
 
   /// @param raftAddress host:port
   record Voter(String peerId, String raftAddress) {}

@@ -1,6 +1,7 @@
 package io.ringhold.server.shard;
 
 import io.ringhold.bytes.Bytes;
+import io.ringhold.ring.Arc;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -23,6 +24,8 @@ public final class LogEntryCodec {
   private static final byte SPLIT = 5;
   private static final byte RENEW = 6;
   private static final byte KEEP_HISTORY = 7;
+  private static final byte RESERVE = 8;
+  private static final byte INSTALL = 9;
   private static final byte PUT = 0;
   private static final byte DELETE = 1;
   private static final byte INCREMENT = 32;
@@ -50,6 +53,7 @@ public final class LogEntryCodec {
       case Command.DigestMark() -> 1;
       case Command.Renew renew -> leaseBytes(renew.lease());
       case Command.KeepHistory _ -> 1 + 4 * Long.BYTES;
+      case Command.Reserve _, Command.Install _ -> 1 + 3 * Long.BYTES;
       case Command.Fence(var _) -> 1 + Long.BYTES;
       case Command.Split split -> {
         int bytes = 1 + 4 * Long.BYTES + 2 * Integer.BYTES;
@@ -107,6 +111,10 @@ public final class LogEntryCodec {
         out.putLong(token);
       }
       case Command.KeepHistory limits -> putLimits(limits, out.put(KEEP_HISTORY));
+      case Command.Reserve(var arc, var version) ->
+ out.put(RESERVE).putLong(arc.start()).putLong(arc.end()).putLong(version);
+      case Command.Install(var arc, var version) ->
+ out.put(INSTALL).putLong(arc.start()).putLong(arc.end()).putLong(version);
       case Command.Fence(var epoch) -> out.put(FENCE).putLong(epoch);
       case Command.Split(var fence, var child, var group, var border, var voters) -> {
         out.put(SPLIT).putLong(fence).putInt(child);
@@ -224,6 +232,8 @@ public final class LogEntryCodec {
       case DIGEST_MARK -> new Command.DigestMark();
       case RENEW -> new Command.Renew(getBytes(in), in.getLong());
       case KEEP_HISTORY -> getLimits(in);
+      case RESERVE -> new Command.Reserve(new Arc(in.getLong(), in.getLong()), in.getLong());
+      case INSTALL -> new Command.Install(new Arc(in.getLong(), in.getLong()), in.getLong());
       case FENCE -> new Command.Fence(in.getLong());
       case SPLIT ->
           new Command.Split(

@@ -3,6 +3,7 @@ package io.ringhold.server.shard;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.ring.Arc;
 import io.ringhold.storage.Cursor;
+import io.ringhold.storage.Direction;
 import io.ringhold.storage.LogPosition;
 import io.ringhold.storage.Shard;
 import io.ringhold.storage.Snapshot;
@@ -11,6 +12,7 @@ import io.ringhold.storage.WriteBatch;
 import io.ringhold.storage.entry.Entry;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
@@ -133,6 +135,11 @@ public final class ShardMachine {
               history.keep(limits);
               yield new Outcome.Written(receipt, 0, List.of());
             }
+            case Command.Reserve(var seenArc, var version) when isUntouched(seenArc, version, nowMs) ->
+                // No row has this key.
+                new Outcome.Written(receipt, store.write(new WriteBatch().delete(StorageKeys.HISTORY)), List.of());
+            case Command.Reserve _, Command.Install _ ->
+                new Outcome.ConditionFailed(receipt, 0, store.lastSequence());
             case Command.DigestMark() -> new Outcome.Marked(receipt);
             case Command.Fence(var epoch) -> {
               fence = Math.max(fence, epoch);
@@ -166,6 +173,31 @@ public final class ShardMachine {
   /// or when it was applied before.
   public boolean isDividedBy(Command.Split split) {
     return split.fence() >= fence && split.border() != arc.start() && arc.contains(split.border());
+  }
+
+  /// If so, the entry is not for [#apply]: the state behind it is the upload, with the time and the
+  /// attachment of now.
+  public boolean isReplacedBy(Command.Install install) {
+    return isUntouched(install.arc(), install.version(), store.applied().timestampMs());
+  }
+
+  /// Whoever follows the history would miss the keys that come in tables.
+  private boolean isUntouched(Arc seenArc, long version, long nowMs) {
+    return store.lastSequence() == version && arc.equals(seenArc) && nowMs >= history.asked().untilMs();
+  }
+
+  /// Empty if the shard has a key in this arc. It may read many deletes, so it is not done while
+  /// the command is applied.
+  public Optional<Command.Reserve> reservation(Arc asked) {
+    try (Snapshot snapshot = store.snapshot();
+        Cursor cursor = snapshot.scan(StorageKeys.DATA, Direction.FORWARD, snapshot.position().timestampMs())) {
+      while (cursor.next()) {
+        if (StorageKeys.isIn(asked, cursor.key())) {
+          return Optional.empty();
+        }
+      }
+      return Optional.of(new Command.Reserve(asked, snapshot.sequence()));
+    }
   }
 
   private boolean isOwn(Command.Write write) {

@@ -21,7 +21,8 @@ class FeatureTest {
             "6 HISTORY_AND_LEASES",
             "7 AVAILABLE_KEYSPACES",
             "8 CLOCKS_IN_ENTRIES",
-            "9 EDITS");
+            "9 EDITS",
+            "10 LARGE_DATA");
   }
 
   @Test

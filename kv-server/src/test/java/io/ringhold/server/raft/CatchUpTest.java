@@ -301,7 +301,7 @@ public class CatchUpTest {
     }
   }
 
-  private static void assertEqualReplicas(TestCluster cluster) throws InterruptedException {
+  static void assertEqualReplicas(TestCluster cluster) throws InterruptedException {
     List<Digests.Digest> digests = digests(cluster);
     assertThat(digests).hasSize(3).containsOnly(digests.getFirst());
   }

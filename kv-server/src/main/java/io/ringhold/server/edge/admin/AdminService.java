@@ -71,6 +71,9 @@ public class AdminService implements BindableService {
             .unary(AdminGrpc.getMarkDigestMethod(), AdminService::markDigest)
             .unary(AdminGrpc.getReadDigestMethod(), AdminService::readDigest)
             .unary(AdminGrpc.getFlushMethod(), (node, _) -> flush(node))
+            .unary(AdminGrpc.getReserveShardMethod(), RestoreCalls::reserve)
+            .unary(AdminGrpc.getUploadShardMethod(), RestoreCalls::upload)
+            .unary(AdminGrpc.getInstallShardMethod(), RestoreCalls::install)
             .unary(AdminGrpc.getTransferLeaderMethod(), ClusterVerbs::transferLeader)
             .atMetaLeader(AdminGrpc.getClusterMethod(), (node, _) -> ClusterAnswers.of(node))
             .atMetaLeader(AdminGrpc.getDrainNodeMethod(), ClusterVerbs::drain)
@@ -172,7 +175,7 @@ public class AdminService implements BindableService {
     BackupCalls.open(node, replica, request, answer);
   }
 
-  private static Replica replica(ServingNode node, int shard) {
+  static Replica replica(ServingNode node, int shard) {
     Replica replica = node.raft().replica(shard);
     if (replica == null) {
       throw Errors.refused(

@@ -251,8 +251,12 @@ public final class CommandLane implements AutoCloseable {
     return group.isEmpty()
         || (group.size() < COMMANDS_PER_ENTRY_MAX
             && bytes + next.bytes() <= ENTRY_BYTES_TARGET
-            && !(next.command() instanceof Command.Split)
-            && !(group.getFirst().command() instanceof Command.Split));
+            && !goesAlone(next.command())
+            && !goesAlone(group.getFirst().command()));
+  }
+
+  private static boolean goesAlone(Command command) {
+    return command instanceof Command.Split || command instanceof Command.Install;
   }
 
   private void propose(List<Waiting> group) {

@@ -70,6 +70,7 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
   private final Consumer<Throwable> onFailure;
   private final Behind onBehind;
   private final Division onSplit;
+  private final Runnable onInstall;
   private final LogKeeping keeping;
   private volatile @Nullable SnapshotInfo published;
   private long appliedLogBytes;
@@ -85,6 +86,14 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
   /// Whether an entry could not be applied. Then the replica is closed, and skips all that follow.
   /// Nothing may be thrown at Ratis 3.3.0: it would never end a group that is closing already.
   private boolean failed;
+
+  private volatile @Nullable Halt halt;
+
+  /// The replica has come to an entry that installs tables. It skips that one and all that follow,
+  /// and must be opened again on the new state.
+  ///
+  /// @param version names the upload
+  public record Halt(long version, LogPosition position, Bytes attachment) {}
 
   /// Told that the leader thinks that this replica has not reached the beginning of its log.
   public interface Behind {
@@ -108,7 +117,8 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
       LogKeeping keeping,
       Consumer<Throwable> onFailure,
       Behind onBehind,
-      Division onSplit) {
+      Division onSplit,
+      Runnable onInstall) {
     this.store = store;
     this.machine = machine;
     this.applied = applied;
@@ -117,6 +127,7 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
     this.onFailure = onFailure;
     this.onBehind = onBehind;
     this.onSplit = onSplit;
+    this.onInstall = onInstall;
   }
 
   @Override
@@ -148,11 +159,15 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
   @Override
   public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
     LogEntryProto logEntry = transaction.getLogEntry();
-    if (failed) {
+    if (skips()) {
       return CompletableFuture.completedFuture(WITHOUT_OUTCOME);
     }
     try {
       LogEntry entry = entryOf(transaction, logEntry);
+      if (entry.commands().getFirst() instanceof Command.Install install && machine.isReplacedBy(install)) {
+        haltAt(install, logEntry);
+        return CompletableFuture.completedFuture(WITHOUT_OUTCOME);
+      }
       if (entry.commands().getFirst() instanceof Command.Split split
           && machine.isDividedBy(split)) {
         onSplit.make(split, logEntry.getTerm(), store, machine.attachment(split));
@@ -178,6 +193,22 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
       fail(e);
       return CompletableFuture.completedFuture(WITHOUT_OUTCOME);
     }
+  }
+
+  private void haltAt(Command.Install install, LogEntryProto entry) {
+    var position = new LogPosition(entry.getTerm(), entry.getIndex(), store.applied().timestampMs());
+    halt = new Halt(install.version(), position, machine.attachment());
+    // Else they would hear it from the next leader, and need another election.
+    appenders().forEach(appender -> appender.tell(entry.getIndex()));
+    onInstall.run();
+  }
+
+  public @Nullable Halt halt() {
+    return halt;
+  }
+
+  private boolean skips() {
+    return failed || halt != null;
   }
 
   /// When the last entry with commands was applied, or else this replica opened.
@@ -262,7 +293,7 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
 
   @Override
   public void notifyTermIndexUpdated(long term, long index) {
-    if (failed) {
+    if (skips()) {
       return;
     }
     try {
@@ -278,7 +309,7 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
   /// the log in front of it can go.
   @Override
   public long takeSnapshot() {
-    if (failed) {
+    if (skips()) {
       return RaftLog.INVALID_LOG_INDEX;
     }
     if (flushRequested) {

@@ -407,6 +407,17 @@ public final class LocalReplica {
       }
     }
 
+    /// It has come to a log entry that installs tables.
+    void halted() {
+      if (replica instanceof Replica halted) {
+        work.transfers().resume(halted);
+      }
+    }
+
+    boolean isOpen() {
+      return state instanceof ReplicaState.Open(var open) && open == number;
+    }
+
     /// Closes it, has a newer state installed and opens it again, unless it is dropped meanwhile.
     void install(Installation installation) throws IOException {
       newer = installation;

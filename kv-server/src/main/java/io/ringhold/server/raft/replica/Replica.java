@@ -1,6 +1,7 @@
 package io.ringhold.server.raft.replica;
 
 import io.ringhold.bytes.Bytes;
+import io.ringhold.client.Digest;
 import io.ringhold.ring.Arc;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.raft.clock.EntryStopwatch;
@@ -96,7 +97,8 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader {
             keeping,
             incarnation::failed,
             incarnation::behind,
-            common.division());
+            common.division(),
+            incarnation::halted);
     this.seat = new Seat(group, common.self(), common.timing(), incarnation::problem);
     this.refusedWrites = new RefusedWrites(common.timing().handover());
     this.logs = common.logs();
@@ -332,6 +334,24 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader {
   public Digests.@Nullable Digest digest(long index, Deadline deadline)
       throws InterruptedException {
     return applied.await(index, deadline) ? digests.await(index, deadline) : null;
+  }
+
+  /// See [Command.Reserve]. Returns the version, or 0 if the shard cannot take tables.
+  public long reserve(Arc asked, Deadline deadline) throws InterruptedException {
+    if (awaitTime(deadline) instanceof Refusal refusal) {
+      throw Errors.refused(refusal);
+    }
+    Optional<Command.Reserve> reservation = machine.reservation(asked);
+    if (reservation.isEmpty()) {
+      return 0;
+    }
+    Outcome outcome = write(reservation.get(), deadline);
+    return outcome instanceof Outcome.ConditionFailed ? 0 : Errors.written(outcome).firstVersion();
+  }
+
+  public boolean isMajority(List<String> nodes) {
+    List<String> voters = seat.voters();
+    return 2 * voters.stream().map(ShardGroup::nodeOf).filter(nodes::contains).count() > voters.size();
   }
 
   /// The version of the newest change.

@@ -2,6 +2,7 @@ package io.ringhold.server.raft.replica;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.ringhold.server.raft.group.ShardGroup;
+import io.ringhold.server.raft.log.ShardStateMachine;
 import io.ringhold.server.time.Time;
 import io.ringhold.server.time.Timing;
 import io.ringhold.server.transfer.CheckpointFetch;
@@ -10,23 +11,28 @@ import io.ringhold.server.transfer.Checkpoints;
 import io.ringhold.server.transfer.Staging;
 import io.ringhold.server.transfer.Throttle;
 import io.ringhold.server.transfer.TransferProgress;
+import io.ringhold.server.transfer.Uploads;
 import io.ringhold.storage.LogPosition;
 import io.ringhold.storage.Shard;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -54,6 +60,9 @@ public final class ReplicaTransfers implements AutoCloseable {
   private final Semaphore turns = new Semaphore(AT_ONCE_MAX, true);
   private final Set<Thread> running = ConcurrentHashMap.newKeySet();
 
+  /// Those for which a newer state is on its way. Two would share one directory.
+  private final Set<Replica> outdated = ConcurrentHashMap.newKeySet();
+
   /// Who brings the state of each shard.
   private final Map<Integer, Thread> bringing = new ConcurrentHashMap<>();
 
@@ -79,6 +88,10 @@ public final class ReplicaTransfers implements AutoCloseable {
 
   Staging staging(int shard) {
     return new Staging(options.root().resolve("transfers").resolve(ShardGroup.storeName(shard)));
+  }
+
+  public Uploads uploads(int shard) {
+    return new Uploads(options.root().resolve("uploads").resolve(ShardGroup.storeName(shard)));
   }
 
   /// What is kept for other nodes, for the service that they ask.
@@ -170,16 +183,31 @@ public final class ReplicaTransfers implements AutoCloseable {
       Thread.startVirtualThread(() -> flush.accept(replica));
       return;
     }
+    start(replica, () -> {
+      try {
+        if (!outdated.add(replica)) {
+          throw new IOException("the tables of a restore are installed first");
+        }
+        try {
+          catchUpOnce(replica, leader, firstIndex);
+        } finally {
+          outdated.remove(replica);
+        }
+      } catch (InterruptedException _) {
+        // The node stops, and nobody waits for the answer.
+      } catch (IOException | RuntimeException e) {
+        tryLater(replica, leader, e, answer);
+      }
+    });
+  }
+
+  private void start(Replica replica, Runnable work) {
     Thread thread =
         Thread.ofVirtual()
             .name("catch-up-" + replica.shard())
             .unstarted(() -> {
               try {
-                catchUpOnce(replica, leader, firstIndex);
-              } catch (InterruptedException _) {
-                // The node stops, and nobody waits for the answer.
-              } catch (IOException | RuntimeException e) {
-                tryLater(replica, leader, e, answer);
+                work.run();
               } finally {
                 running.remove(Thread.currentThread());
               }
@@ -188,11 +216,65 @@ public final class ReplicaTransfers implements AutoCloseable {
     thread.start();
   }
 
+  /// Goes on with what a restore has left here. For each replica, again and again.
+  public void look(Replica replica) {
+    resume(replica);
+    try {
+      uploads(replica.shard()).dropBefore(replica.lastVersion());
+    } catch (IOException | UncheckedIOException e) {
+      LOG.log(Level.DEBUG, "shard={0} a void upload stays for now: {1}", replica.shard(), e);
+    }
+  }
+
+  /// Opens a replica that has halted on the state behind its [ShardStateMachine.Halt]. Does not
+  /// block. If this try fails, [#look] makes the next.
+  void resume(Replica replica) {
+    if (replica.stateMachine().halt() instanceof ShardStateMachine.Halt halt
+        && replica.incarnation().isOpen()
+        && outdated.add(replica)) {
+      start(replica, () -> {
+        try {
+          installUpload(replica, halt);
+        } catch (InterruptedException _) {
+          // The node stops, and comes to the same log entry after its start.
+        } catch (IOException | RuntimeException e) {
+          LOG.log(
+              Level.WARNING,
+              "shard={0} the tables of a restore are not installed here yet, trying again: {1}",
+              replica.shard(),
+              String.valueOf(e.getMessage()));
+        } finally {
+          outdated.remove(replica);
+        }
+      });
+    }
+  }
+
+  /// A replica that has missed the upload asks any other: the leader may have missed it, too.
+  private void installUpload(Replica replica, ShardStateMachine.Halt halt)
+      throws IOException, InterruptedException {
+    Uploads uploads = uploads(replica.shard());
+    if (uploads.has(halt.version())) {
+      LOG.log(Level.INFO, "shard={0} installs the tables of a restore", replica.shard());
+      replica.incarnation().install(() -> uploads.commit(halt.version(), halt.position(), halt.attachment()));
+      return;
+    }
+    List<String> others =
+        Stream.concat(Stream.ofNullable(replica.leader()), replica.seat().voters().stream().map(ShardGroup::nodeOf))
+            .filter(node -> !node.equals(replica.seat().node()))
+            .toList();
+    if (others.isEmpty()) {
+      throw new IOException("it knows no other replica to fetch them from");
+    }
+    String source = others.get(ThreadLocalRandom.current().nextInt(others.size()));
+    catchUpOnce(replica, source, halt.position().index() + 1);
+  }
+
   private void catchUpOnce(Replica replica, String leader, long firstIndex)
       throws IOException, InterruptedException {
     LOG.log(
         Level.INFO,
-        "shard={0} is at log index {1,number,#}, the log of node={2} begins at {3,number,#}: fetching its state",
+        "shard={0} is at log index {1,number,#}, and cannot use the log before {3,number,#}: fetching the state of node={2}",
         replica.shard(),
         replica.appliedIndex(),
         leader,

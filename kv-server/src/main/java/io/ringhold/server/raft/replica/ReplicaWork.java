@@ -46,6 +46,7 @@ public record ReplicaWork(
   /// Whether there is something to open, founded here or copied to its end.
   public boolean isOnDisk(ShardGroup group) throws IOException {
     return engine.shardExists(ShardGroup.storeName(group.shard()))
+        || transfers.uploads(group.shard()).isCommitted()
         || transfers.staging(group.shard()).isCommitted();
   }
 
@@ -105,6 +106,7 @@ public record ReplicaWork(
   /// for a store that is new or was just installed, and for no other.
   private Shard openStore(ShardGroup group, Staging staging) throws IOException {
     String name = ShardGroup.storeName(group.shard());
+    transfers.uploads(group.shard()).finish(engine, name);
     staging.finish(engine, name, () -> logs().discardEntries(group.id()));
     boolean entries = logs().hasEntries(group.id());
     boolean votes = logs().hasVotes(group.id());
@@ -226,6 +228,7 @@ public record ReplicaWork(
   /// All but term and vote, see [LocalReplica#drop].
   void delete(ShardGroup group) throws IOException {
     logs().park(group.id());
+    transfers.uploads(group.shard()).drop();
     transfers.staging(group.shard()).drop();
     engine.dropShard(ShardGroup.storeName(group.shard()));
     logs().discardAllButVotes(group.id());

@@ -1,0 +1,129 @@
+package io.ringhold.backup;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.protobuf.UnsafeByteOperations;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.ringhold.api.admin.v1.AdminGrpc;
+import io.ringhold.api.admin.v1.UploadShardRequest;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.zip.CRC32C;
+
+/// Sends files to all replicas of a shard at once, while the caller makes the next file. A replica
+/// that fails is left out: it fetches the tables from the others later.
+final class ShardUpload implements AutoCloseable {
+  /// From 512 KiB on, an array is costly for the garbage collector of a node.
+  private static final int PIECE_BYTES = 480 << 10;
+
+  private static final int ATTEMPTS = 4;
+  private static final Duration PAUSE = Duration.ofMillis(250);
+  private static final long CALL_SECONDS_MAX = 30;
+
+  private final ExecutorService threads = Executors.newCachedThreadPool();
+  private final Map<String, Future<?>> sending = new HashMap<>();
+  private final Map<String, AdminGrpc.AdminBlockingStub> replicas;
+  private final int majority;
+  private final UploadShardRequest blank;
+
+  /// @param replicas by the names of their nodes
+  ShardUpload(Map<String, AdminGrpc.AdminBlockingStub> replicas, int shard, long version) {
+    this.replicas = new HashMap<>(replicas);
+    majority = replicas.size() / 2 + 1;
+    blank = UploadShardRequest.newBuilder().setShard(shard).setVersion(version).build();
+  }
+
+  /// Deletes the file.
+  void send(Path file) throws IOException {
+    awaitSent();
+    byte[] content = Files.readAllBytes(file);
+    Files.delete(file);
+    var checksum = new CRC32C();
+    checksum.update(content);
+    List<UploadShardRequest> pieces = new ArrayList<>();
+    for (int at = 0; at < content.length; at += PIECE_BYTES) {
+      int bytes = Math.min(PIECE_BYTES, content.length - at);
+      var piece =
+          blank.toBuilder()
+              .setFile(file.getFileName().toString())
+              .setOffset(at)
+              .setPiece(UnsafeByteOperations.unsafeWrap(content, at, bytes));
+      if (at + bytes == content.length) {
+        piece.setChecksum((int) checksum.getValue());
+      }
+      pieces.add(piece.build());
+    }
+    begin(pieces);
+  }
+
+  /// Returns the nodes that have all files on their disks.
+  Set<String> finish() throws IOException {
+    awaitSent();
+    begin(List.of(blank));
+    awaitSent();
+    return Set.copyOf(replicas.keySet());
+  }
+
+  private void begin(List<UploadShardRequest> pieces) {
+    replicas.forEach((node, replica) ->
+        sending.put(node, threads.submit(() -> {
+          for (UploadShardRequest piece : pieces) {
+            call(replica, piece);
+          }
+          return true;
+        })));
+  }
+
+  private static void call(AdminGrpc.AdminBlockingStub replica, UploadShardRequest piece)
+      throws InterruptedException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        var _ = replica.withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS).uploadShard(piece);
+        return;
+      } catch (StatusRuntimeException e) {
+        if (attempt == ATTEMPTS || e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) {
+          throw e;
+        }
+        Thread.sleep(PAUSE);
+      }
+    }
+  }
+
+  private void awaitSent() throws IOException {
+    for (var sent : sending.entrySet()) {
+      try {
+        var _ = sent.getValue().get();
+      } catch (InterruptedException _) {
+        Thread.currentThread().interrupt();
+        throw new InterruptedIOException("interrupted");
+      } catch (ExecutionException e) {
+        replicas.remove(sent.getKey());
+        if (replicas.size() < majority) {
+          throw new IOException(
+              "too few replicas take the tables. Node %s: %s".formatted(sent.getKey(), requireNonNull(e.getCause()).getMessage()), e);
+        }
+      }
+    }
+    sending.clear();
+  }
+
+  @Override
+  public void close() {
+    var _ = threads.shutdownNow();
+    threads.close();
+  }
+}

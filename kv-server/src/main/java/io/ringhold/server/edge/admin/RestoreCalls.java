@@ -1,0 +1,126 @@
+package io.ringhold.server.edge.admin;
+
+import io.ringhold.api.admin.v1.InstallShardRequest;
+import io.ringhold.api.admin.v1.InstallShardResponse;
+import io.ringhold.api.admin.v1.ReserveShardRequest;
+import io.ringhold.api.admin.v1.ReserveShardResponse;
+import io.ringhold.api.admin.v1.ShardArc;
+import io.ringhold.api.admin.v1.UploadShardRequest;
+import io.ringhold.api.admin.v1.UploadShardResponse;
+import io.ringhold.ring.Arc;
+import io.ringhold.server.cluster.Feature;
+import io.ringhold.server.edge.calls.Calls;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.failure.Failure;
+import io.ringhold.server.node.ServingNode;
+import io.ringhold.server.raft.replica.Replica;
+import io.ringhold.server.shard.Command;
+import io.ringhold.server.shard.Outcome;
+import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.time.Deadline;
+import io.ringhold.server.transfer.Uploads;
+import io.ringhold.storage.StorageException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.OptionalInt;
+
+/// Lets a restore fill an empty shard with tables (ADR 32).
+final class RestoreCalls {
+  private static final Duration LOOK_EVERY = Duration.ofMillis(20);
+
+  private RestoreCalls() {}
+
+  static ReserveShardResponse reserve(ServingNode node, ReserveShardRequest request)
+      throws InterruptedException {
+    if (!request.hasArc()) {
+      throw invalid("it names no shard");
+    }
+    Replica replica = replica(node, request.getArc().getShard());
+    return ReserveShardResponse.newBuilder()
+        .setVersion(replica.reserve(arc(request.getArc()), Calls.deadline()))
+        .build();
+  }
+
+  static UploadShardResponse upload(ServingNode node, UploadShardRequest request) {
+    long version = request.getVersion();
+    if (version <= 0) {
+      throw invalid("it names no reservation");
+    }
+    Replica replica = replica(node, request.getShard());
+    if (node.disk().refusal(node.name()) instanceof Refusal noRoom) {
+      throw Errors.refused(noRoom);
+    }
+    Uploads uploads = node.raft().transfers().uploads(replica.shard());
+    try {
+      if (replica.lastVersion() > version) {
+        throw new IOException("the shard was written since it was reserved");
+      }
+      if (request.getFile().isEmpty()) {
+        uploads.seal(version);
+      } else {
+        uploads.write(
+            version,
+            request.getFile(),
+            request.getOffset(),
+            request.getPiece().asReadOnlyByteBuffer(),
+            request.hasChecksum() ? OptionalInt.of(request.getChecksum()) : OptionalInt.empty());
+      }
+      return UploadShardResponse.getDefaultInstance();
+    } catch (IllegalArgumentException _) {
+      throw invalid("no checkpoint has such a file or offset");
+    } catch (IOException | StorageException e) {
+      throw Errors.refused(
+          Refusal.of(
+              Refusal.Reason.SHARD_UNAVAILABLE,
+              "node %s cannot take the tables of shard %d, which stays as it is: %s"
+                  .formatted(node.name(), replica.shard(), e.getMessage())));
+    }
+  }
+
+  static InstallShardResponse install(ServingNode node, InstallShardRequest request)
+      throws InterruptedException {
+    Replica replica = replica(node, request.getArc().getShard());
+    long version = request.getVersion();
+    if (replica.lastVersion() > version) {
+      return InstallShardResponse.getDefaultInstance(); // installed before, or void
+    }
+    if (!replica.leads()) {
+      throw Errors.notReady("node %s does not lead shard %d".formatted(node.name(), replica.shard()));
+    }
+    // Else the log would have an entry that the loss of one disk makes impossible to apply.
+    if (!node.raft().transfers().uploads(replica.shard()).has(version)
+        || !replica.isMajority(request.getNodesList())) {
+      return InstallShardResponse.newBuilder()
+          .setProblem("its leader and a majority of its replicas must have the tables")
+          .build();
+    }
+    Deadline deadline = Calls.deadline();
+    Outcome outcome = replica.write(new Command.Install(arc(request.getArc()), version), deadline);
+    if (outcome instanceof Outcome.Refused(var refusal)) {
+      throw Errors.refused(refusal);
+    }
+    // A replica that halts has no outcome, and the caller's next read would wait for it in vain.
+    while (outcome instanceof Outcome.Indeterminate && replica.leads() && !deadline.isOver()) {
+      Thread.sleep(LOOK_EVERY);
+    }
+    return InstallShardResponse.getDefaultInstance();
+  }
+
+  private static Replica replica(ServingNode node, int shard) {
+    if (shard < 0) {
+      throw invalid("it names no shard");
+    }
+    if (!node.view().state().allows(Feature.LARGE_DATA)) {
+      throw Errors.notReady("not all nodes have reported that they can install tables; nothing was done. Finish the upgrade");
+    }
+    return AdminService.replica(node, shard);
+  }
+
+  private static Failure invalid(String why) {
+    return Errors.invalid("INVALID_UPLOAD", "nothing was done, because " + why);
+  }
+
+  private static Arc arc(ShardArc arc) {
+    return new Arc(arc.getStart(), arc.getEnd());
+  }
+}

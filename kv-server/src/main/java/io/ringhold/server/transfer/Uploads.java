@@ -1,0 +1,143 @@
+package io.ringhold.server.transfer;
+
+import static java.util.Objects.requireNonNull;
+
+import io.ringhold.bytes.Bytes;
+import io.ringhold.server.disk.Trees;
+import io.ringhold.storage.Checkpoint;
+import io.ringhold.storage.CheckpointEdits;
+import io.ringhold.storage.Engine;
+import io.ringhold.storage.LogPosition;
+import io.ringhold.storage.io.DiskFileSystem;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.OptionalInt;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// The tables that a restore sends for one shard, on the file system of the stores (ADR 32).
+///
+/// ```
+/// <shard>/<version>.part/          the upload of a reservation, on its way
+/// <shard>/<version>.part/*.part    a file whose checksum has not been compared
+/// <shard>/<version>/               the same, complete and durable
+/// <shard>/commit/                  the same, once the log has said that it counts
+/// ```
+///
+/// While `commit` is there, [#finish] must run before the shard is opened; it can be repeated.
+///
+/// @param root of this shard alone
+public record Uploads(Path root) {
+  private static final String PART = ".part";
+  private static final Pattern UPLOAD = Pattern.compile("(\\d{1,18})(\\.part)?");
+
+  /// @param checksum of the whole file, with its last piece
+  /// @throws IllegalArgumentException for a name that could lead out of the directory
+  public void write(long version, String name, long offset, ByteBuffer piece, OptionalInt checksum)
+      throws IOException {
+    var file = new CheckpointFile(name, null, offset + piece.remaining(), checksum.orElse(0));
+    Path part = arriving(version).resolve(name + PART);
+    if (offset == 0) {
+      new DiskFileSystem().createDirectories(arriving(version));
+    }
+    try (var channel = FileChannel.open(part, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+      if (offset > channel.size()) {
+        throw new IOException("%s lacks the piece before byte %d".formatted(name, offset));
+      }
+      channel.position(offset);
+      while (piece.hasRemaining()) {
+        channel.write(piece);
+      }
+      if (checksum.isPresent()) {
+        channel.force(true);
+      }
+    } catch (IOException e) {
+      Files.deleteIfExists(part); // a second fsync would hide the failure of the first
+      throw e;
+    }
+    if (checksum.isPresent()) {
+      if (!file.isWhole(part)) {
+        throw new IOException("%s arrived damaged".formatted(name));
+      }
+      Files.move(part, part.resolveSibling(name), StandardCopyOption.ATOMIC_MOVE);
+    }
+  }
+
+  /// Ends an upload, if it is a whole checkpoint that takes the shard's version forward.
+  public void seal(long version) throws IOException {
+    if (Checkpoint.read(new DiskFileSystem(), arriving(version)).lastSequence() <= version) {
+      throw new IOException("the upload has no version above " + version);
+    }
+    Trees.force(arriving(version));
+    rename(arriving(version), sealed(version));
+  }
+
+  public boolean has(long version) {
+    return Files.exists(sealed(version));
+  }
+
+  /// The upload is the shard's state from now on. The shard must be closed.
+  public void commit(long version, LogPosition position, Bytes attachment) throws IOException {
+    new CheckpointEdits(new DiskFileSystem(), sealed(version)).placeAt(position, attachment);
+    rename(sealed(version), committed());
+  }
+
+  public boolean isCommitted() {
+    return Files.exists(committed());
+  }
+
+  /// Puts a committed state in its place; does nothing when there is none.
+  public void finish(Engine engine, String shard) throws IOException {
+    if (isCommitted()) {
+      engine.replaceShard(shard, committed());
+      Trees.force(root);
+    }
+  }
+
+  /// Deletes the uploads that no log entry can install any more.
+  ///
+  /// @param version that the shard has reached
+  public void dropBefore(long version) throws IOException {
+    if (!Files.exists(root)) {
+      return;
+    }
+    for (Path upload : Trees.children(root)) {
+      Matcher name = UPLOAD.matcher(upload.getFileName().toString());
+      if (name.matches() && Long.parseLong(name.group(1)) < version) {
+        Trees.delete(upload);
+      }
+    }
+  }
+
+  /// Deletes everything. It is renamed first, so that half an upload never looks complete.
+  public void drop() throws IOException {
+    Path leaving = root.resolveSibling(root.getFileName() + ".leaving");
+    Trees.delete(leaving);
+    if (Files.exists(root)) {
+      rename(root, leaving);
+      Trees.delete(leaving);
+    }
+  }
+
+  private static void rename(Path from, Path to) throws IOException {
+    Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+    Trees.force(requireNonNull(to.getParent()));
+  }
+
+  private Path arriving(long version) {
+    return root.resolve(version + PART);
+  }
+
+  private Path sealed(long version) {
+    return root.resolve(Long.toString(version));
+  }
+
+  private Path committed() {
+    return root.resolve("commit");
+  }
+}

@@ -1,0 +1,91 @@
+package io.ringhold.server.transfer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ringhold.bytes.Bytes;
+import io.ringhold.server.disk.Trees;
+import io.ringhold.storage.CheckpointEdits;
+import io.ringhold.storage.CheckpointWriter;
+import io.ringhold.storage.Engine;
+import io.ringhold.storage.EngineListener;
+import io.ringhold.storage.EngineOptions;
+import io.ringhold.storage.LogPosition;
+import io.ringhold.storage.Shard;
+import io.ringhold.storage.StorageException;
+import io.ringhold.storage.entry.Entry;
+import io.ringhold.storage.io.DiskFileSystem;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.OptionalInt;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+public class UploadsTest {
+  @TempDir Path root;
+
+  /// Sends a checkpoint with the one key `restored`, and does not seal it.
+  public static void send(Path scratch, long reserved, long version, List<Uploads> to) throws IOException {
+    CheckpointWriter.Output sending = file -> {
+      for (Uploads uploads : to) {
+        uploads.write(reserved, file.getFileName().toString(), 0, ByteBuffer.wrap(Files.readAllBytes(file)), OptionalInt.of(CheckpointFile.checksum(file)));
+      }
+    };
+    try (var writer = new CheckpointWriter(new DiskFileSystem(), Files.createTempDirectory(scratch, "tables"), EngineOptions.defaults(), sending)) {
+      byte[] key = Bytes.utf8("restored").array();
+      var entry = new Entry();
+      entry.at(Entry.put(version), key, 0, key.length, key, 0, key.length);
+      writer.add(entry);
+      writer.finish();
+    }
+  }
+
+  @Test
+  void onlyAWholeUploadWithHigherVersionsIsSealed() throws IOException {
+    var uploads = new Uploads(root.resolve("uploads"));
+    send(root, 7, 7, List.of(uploads));
+    assertThatThrownBy(() -> uploads.seal(7)).hasMessageContaining("no version above 7");
+
+    send(root, 8, 9, List.of(uploads));
+    Path table = uploads.root().resolve("8.part/000001.sst");
+    var zeros = ByteBuffer.allocate(Math.toIntExact(Files.size(table)));
+    var checksum = OptionalInt.of(CheckpointFile.checksum(table));
+    Files.delete(table);
+    assertThatThrownBy(() -> uploads.write(8, "000001.sst", 1, zeros, checksum)).hasMessageContaining("lacks the piece");
+    assertThatThrownBy(() -> uploads.write(8, "000001.sst", 0, zeros, checksum)).hasMessageContaining("damaged");
+    assertThatThrownBy(() -> uploads.write(8, "../x", 0, zeros, checksum)).isInstanceOf(IllegalArgumentException.class);
+    assertThatThrownBy(() -> uploads.seal(8)).isInstanceOf(StorageException.Corruption.class);
+    assertThat(List.of(7L, 8L)).noneMatch(uploads::has);
+
+    uploads.dropBefore(8);
+    assertThat(Trees.children(uploads.root())).containsExactly(table.getParent());
+  }
+
+  @Test
+  void aCommitThatWasCutShortAtAnyStepIsFinished() throws IOException {
+    var uploads = new Uploads(root.resolve("uploads"));
+    var position = new LogPosition(2, 30, 1_000);
+    Bytes attachment = Bytes.utf8("fence and sessions");
+    send(root, 1, 50, List.of(uploads));
+    uploads.seal(1);
+    try (var engine = Engine.open(new DiskFileSystem(), root.resolve("shards"), EngineOptions.defaults(), EngineListener.NONE)) {
+      new CheckpointEdits(new DiskFileSystem(), uploads.root().resolve("1")).placeAt(position, attachment);
+      uploads.finish(engine, "shard");
+      assertThat(engine.shardExists("shard")).as("before the commit").isFalse();
+
+      uploads.commit(1, position, attachment);
+      uploads.dropBefore(Long.MAX_VALUE);
+      uploads.finish(engine, "shard");
+      uploads.finish(engine, "shard");
+
+      Shard store = engine.openShard("shard");
+      assertThat(store.durable()).isEqualTo(position);
+      assertThat(store.attachment()).isEqualTo(attachment);
+      assertThat(store.lastSequence()).isEqualTo(50);
+      assertThat(store.get(Bytes.utf8("restored"))).isNotNull();
+    }
+  }
+}
