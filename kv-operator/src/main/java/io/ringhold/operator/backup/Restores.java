@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.ringhold.operator.api.KvClusterStatus;
 import io.ringhold.operator.api.RestoreFrom;
 import io.ringhold.operator.objects.BackupObjects;
+import io.ringhold.operator.objects.Services;
 import io.ringhold.operator.observe.Observed;
 import io.ringhold.operator.report.ReadyCondition;
 import java.util.ArrayList;
@@ -21,11 +22,18 @@ public record Restores(KubernetesClient client) {
   public void advance(Observed seen, KvClusterStatus status) {
     status.restoreTime = seen.status().restoreTime;
     RestoreFrom from = seen.spec().restoreFrom;
-    if (from == null
-        || status.restoreTime != null
-        || status.conditions.stream().noneMatch(Restores::isReady)) {
+    if (from == null || status.conditions.stream().noneMatch(Restores::isReady)) {
       return;
     }
+    if (status.restoreTime == null) {
+      runJob(seen, from, status);
+    }
+    if (status.restoreTime != null && Services.areClosed(seen.kube())) {
+      notReady(seen, status, "the job has finished, and the Services are opened next");
+    }
+  }
+
+  private void runJob(Observed seen, RestoreFrom from, KvClusterStatus status) {
     List<String> options = new ArrayList<>();
     if (from.time != null) {
       options.add("--to=" + from.time);
@@ -44,7 +52,12 @@ public record Restores(KubernetesClient client) {
       }
       status.restoreTime = new Workloads(client).completion(wanted);
     } catch (Workloads.Unfinished | KubernetesClientException e) {
-      status.message = "restoring: " + Workloads.why(e);
+      notReady(seen, status, Workloads.why(e));
+    }
+  }
+
+  private static void notReady(Observed seen, KvClusterStatus status, String why) {
+    status.message = "restoring: " + why;
       Condition restoring =
           ReadyCondition.of(
               seen.cluster(), seen.status().conditions, false, "Restoring", status.message);
@@ -52,7 +65,6 @@ public record Restores(KubernetesClient client) {
           status.conditions.stream()
               .map(condition -> isReady(condition) ? restoring : condition)
               .toList();
-    }
   }
 
   /// The repository and the moment that a job restores.

@@ -31,6 +31,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The workloads that run `kv backup` for a cluster, with the image of its servers.
@@ -135,7 +137,7 @@ public record BackupObjects(
                 spec.image.pullSecrets.stream().distinct().map(LocalObjectReference::new).toList())
             .withVolumes(tmp());
     if (!verb.equals("verify")) {
-      connect(pod, container);
+      connect(pod, container, verb.equals("restore") ? members() : Names.host(cluster) + ":" + Names.GRPC);
     }
     return new PodTemplateSpecBuilder()
         .withNewMetadata()
@@ -203,8 +205,16 @@ public record BackupObjects(
         .build();
   }
 
-  private void connect(PodSpecBuilder pod, ContainerBuilder container) {
-    container.addToArgs("--endpoints=" + Names.host(cluster) + ":" + Names.GRPC, "--timeout=60s");
+  /// The Service leads nowhere until the restore has finished.
+  private String members() {
+    ObjectMeta of = cluster.getMetadata();
+    return IntStream.range(0, cluster.getSpec().replicas)
+        .mapToObj(member -> "%s-%s.%s.%s.svc:%s".formatted(of.getName(), member, Names.peers(cluster), of.getNamespace(), Names.GRPC))
+        .collect(Collectors.joining(","));
+  }
+
+  private void connect(PodSpecBuilder pod, ContainerBuilder container, String endpoints) {
+    container.addToArgs("--endpoints=" + endpoints, "--timeout=60s");
     if (cluster.getSpec().tls instanceof KvClusterSpec.Tls tls) {
       pod.addNewVolume()
           .withName("tls")

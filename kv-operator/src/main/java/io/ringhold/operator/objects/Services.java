@@ -6,11 +6,18 @@ import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import io.fabric8.kubernetes.api.model.ServicePort;
 import io.fabric8.kubernetes.api.model.ServicePortBuilder;
 import io.ringhold.operator.api.KvCluster;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The names under which pods are found.
-final class Services {
+public final class Services {
+  private static final String NAME = "app.kubernetes.io/name";
+
+  /// No pod has it. An additional label would never be taken away again: see [Difference].
+  private static final String CLOSED = "ringhold-restoring";
+
   private Services() {}
 
   /// Members find each other before they are ready.
@@ -34,11 +41,25 @@ final class Services {
         .withMetadata(Names.owned(cluster, cluster.getMetadata().getName()))
         .withNewSpec()
         .withType("ClusterIP")
-        .withSelector(Names.selector(cluster))
+        .withSelector(forClients(cluster))
         .withPorts(
             grpc(cluster), port("http", Names.HTTP, cluster.getSpec().tls == null ? null : "https"))
         .endSpec()
         .build();
+  }
+
+  /// Whether a Service for clients still leads to no pod, as during a restore.
+  public static boolean areClosed(Kube kube) {
+    return kube.objects().stream()
+        .anyMatch(there -> there instanceof Service service && service.getSpec() != null && CLOSED.equals(service.getSpec().getSelector().get(NAME)));
+  }
+
+  private static Map<String, String> forClients(KvCluster cluster) {
+    Map<String, String> selector = new LinkedHashMap<>(Names.selector(cluster));
+    if (cluster.getSpec().restoreFrom != null && (cluster.getStatus() == null || cluster.getStatus().restoreTime == null)) {
+      selector.put(NAME, CLOSED);
+    }
+    return selector;
   }
 
   private static Service headless(
@@ -48,7 +69,7 @@ final class Services {
         .withNewSpec()
         .withType("ClusterIP")
         .withClusterIP("None")
-        .withSelector(Names.selector(cluster))
+        .withSelector(notReadyToo ? Names.selector(cluster) : forClients(cluster))
         .withPublishNotReadyAddresses(notReadyToo ? true : null)
         .withPorts(ports)
         .endSpec()

@@ -1,7 +1,9 @@
 package io.ringhold.operator.plan;
 
+import io.ringhold.operator.objects.Services;
 import io.ringhold.operator.observe.KvView;
 import io.ringhold.operator.observe.Observed;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -41,11 +43,12 @@ public final class Planner {
   }
 
   public static Plan next(Observed seen) {
+    Duration idle = Services.areClosed(seen.kube()) ? Plan.WHILE_RESTORING : Plan.LATER;
     return STEPS.values().stream()
         .map(step -> step.next(seen))
         .flatMap(Optional::stream)
         .findFirst()
-        .orElse(new Plan(new Action.Nothing(), Operation.NONE, Plan.LATER));
+        .orElse(new Plan(new Action.Nothing(), Operation.NONE, idle));
   }
 
   /// What is proven; steps behind [Preconditions#stateKnown] have it.

@@ -6,12 +6,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.ConditionBuilder;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.api.KvClusterStatus;
 import io.ringhold.operator.api.RestoreFrom;
 import io.ringhold.operator.api.ScratchVolume;
 import io.ringhold.operator.objects.Kube;
+import io.ringhold.operator.objects.Names;
+import io.ringhold.operator.objects.Objects;
 import io.ringhold.operator.observe.ApiServer;
 import io.ringhold.operator.observe.KvView;
 import io.ringhold.operator.observe.Observed;
@@ -25,6 +29,7 @@ final class RestoresTest {
   @AutoClose private final ApiServer kubernetes = new ApiServer();
   private final KvCluster cluster = named(new KvCluster(), "orders");
   private final RestoreFrom from = new RestoreFrom();
+  private List<HasMetadata> applied = List.of();
 
   RestoresTest() throws IOException {
     cluster.getSpec().restoreFrom = from;
@@ -37,7 +42,7 @@ final class RestoresTest {
         List.of(new ConditionBuilder().withType("Ready").withStatus(readyOtherwise).build());
     var kube =
         new Kube(
-            List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), true, Kube.Tls.NONE);
+            applied, List.of(), List.of(), List.of(), List.of(), List.of(), true, Kube.Tls.NONE);
     new Restores(kubernetes.client())
         .advance(
             new Observed(Instant.EPOCH, cluster, kube, new KvView.Unknown("not asked")), status);
@@ -45,11 +50,21 @@ final class RestoresTest {
     return status.conditions.getFirst();
   }
 
+  private List<String> applyAndListOpenServices() {
+    applied = Objects.around(cluster, List.of(), null);
+    return applied.stream()
+        .filter(one -> one instanceof Service service && service.getSpec().getSelector().equals(Names.selector(cluster)))
+        .map(service -> service.getMetadata().getName())
+        .toList();
+  }
+
   @Test
   void itBeginsWhenTheMembersAreReadyAndTheClusterIsReadyWhenItHasEnded() throws IOException {
     advance("False");
     assertThat(kubernetes.created).isEmpty();
     assertThat(advance("True").getReason()).isEqualTo("Restoring");
+    assertThat(applyAndListOpenServices()).containsExactly("orders-peers");
+    assertThat(kubernetes.created.getFirst().toString()).contains("--endpoints=orders-0.orders-peers.shop.svc:7400,orders-1.");
 
     Job job =
         kubernetes
@@ -61,6 +76,8 @@ final class RestoresTest {
     kubernetes.put(
         "jobs",
         job.edit().withNewStatus().withCompletionTime("2026-12-17T08:00:00Z").endStatus().build());
+    assertThat(advance("True").getMessage()).contains("the Services are opened next");
+    assertThat(applyAndListOpenServices()).containsExactly("orders-peers", "orders", "orders-ready");
     assertThat(advance("True").getStatus()).isEqualTo("True");
 
     kubernetes.client().resource(job).delete();
