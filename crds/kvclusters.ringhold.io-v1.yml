@@ -377,7 +377,7 @@ spec:
                     description: "A volume on which the job rebuilds the data. It is deleted with the job's pod. If not set, the job uses the disk of its machine, where Kubernetes may evict it for using too much."
                     properties:
                       size:
-                        description: "Room for one copy of all data, for example 20Gi."
+                        description: "Room for 2 shards and the log, for example 20Gi."
                         anyOf:
                         - type: "integer"
                         - type: "string"

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
         "isQuantity(string(self.size)) && quantity(string(self.size)).isGreaterThan(quantity('0'))",
     message = "scratch.size is an amount of bytes, for example 10Gi")
 public final class ScratchVolume {
-  /// Room for one copy of all data, for example 20Gi.
+  /// Room for 2 shards and the log, for example 20Gi.
   @Required public Quantity size = new Quantity("10Gi");
 
   /// Storage class of the volume. If not set, the default class of Kubernetes.
