@@ -36,14 +36,20 @@ record Borders(Nodes nodes, Consumer<String> progress) {
     ClusterResponse cluster = admin.cluster(ClusterRequest.getDefaultInstance());
     List<ShardArc> arcs = Nodes.arcs(admin);
     // The same fraction of the ring is rounded differently by a founding and by a split.
-    if (arcs.stream().anyMatch(arc -> Math.abs((arc.getStart() - border) / 0x1p64) < InstallNote.SHARE_MIN)) {
+    if (arcs.stream()
+        .anyMatch(arc -> Math.abs((arc.getStart() - border) / 0x1p64) < InstallNote.SHARE_MIN)) {
       return true;
     }
     if (cluster.getSplits() == 0 && arcs.size() == cluster.getShardsCount()) {
-      ShardArc divided = arcs.stream().filter(arc -> Coverage.arc(arc).contains(border)).findFirst().orElseThrow();
+      ShardArc divided =
+          arcs.stream().filter(arc -> Coverage.arc(arc).contains(border)).findFirst().orElseThrow();
       var _ =
           admin.splitShard(
-              SplitShardRequest.newBuilder().setShard(divided.getShard()).setBorder(border).setEpoch(cluster.getEpoch()).build());
+              SplitShardRequest.newBuilder()
+                  .setShard(divided.getShard())
+                  .setBorder(border)
+                  .setEpoch(cluster.getEpoch())
+                  .build());
     }
     return false;
   }

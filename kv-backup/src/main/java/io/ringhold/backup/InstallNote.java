@@ -28,13 +28,19 @@ record InstallNote(Arc arc, long targets, long keys) {
   }
 
   byte[] value() {
-    return ByteBuffer.allocate(BYTES).putLong(arc.start()).putLong(arc.end()).putLong(targets).putLong(keys).array();
+    return ByteBuffer.allocate(BYTES)
+        .putLong(arc.start())
+        .putLong(arc.end())
+        .putLong(targets)
+        .putLong(keys)
+        .array();
   }
 
   static Optional<InstallNote> parse(byte[] value) {
     ByteBuffer in = ByteBuffer.wrap(value);
     return value.length == BYTES
-        ? Optional.of(new InstallNote(new Arc(in.getLong(), in.getLong()), in.getLong(), in.getLong()))
+        ? Optional.of(
+            new InstallNote(new Arc(in.getLong(), in.getLong()), in.getLong(), in.getLong()))
         : Optional.empty();
   }
 }

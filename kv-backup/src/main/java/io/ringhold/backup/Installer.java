@@ -32,7 +32,12 @@ import java.util.function.Consumer;
 ///
 /// @param marker the name of the [RestoreMarker]'s keyspace
 record Installer(
-    KvClient client, Nodes nodes, SliceTables tables, String marker, Consumer<String> progress, Consumer<String> warnings) {
+    KvClient client,
+    Nodes nodes,
+    SliceTables tables,
+    String marker,
+    Consumer<String> progress,
+    Consumer<String> warnings) {
   private static final int FEATURE_LEVEL = 10;
 
   /// Less is written sooner than the shards elect their leaders after an install.
@@ -58,12 +63,14 @@ record Installer(
     }
     // A new cluster is at level 1 for a few seconds.
     long began = System.nanoTime();
-    while (nodes.cluster().getFeatureLevel() == 1 && System.nanoTime() - began < nodes.options.deadline().toNanos()) {
+    while (nodes.cluster().getFeatureLevel() == 1
+        && System.nanoTime() - began < nodes.options.deadline().toNanos()) {
       Thread.sleep(LOOK_EVERY);
     }
     boolean installs = nodes.cluster().getFeatureLevel() >= FEATURE_LEVEL;
     if (!installs) {
-      warnings.accept("not all nodes run a version that installs tables, so each key is written. That is slower");
+      warnings.accept(
+          "not all nodes run a version that installs tables, so each key is written. That is slower");
     }
     return installs;
   }
@@ -75,7 +82,8 @@ record Installer(
       List<Part> missing = missing(wave);
       List<Part> due =
           missing.stream()
-              .filter(part -> !part.isSliver() && !(last.get(part) instanceof Attempt one && one.refused()))
+              .filter(part ->
+                  !part.isSliver() && !(last.get(part) instanceof Attempt one && one.refused()))
               .toList();
       if (due.isEmpty()) {
         missing.stream().filter(part -> !part.isSliver()).forEach(this::warnOfRefusal);
@@ -83,7 +91,8 @@ record Installer(
       }
       if (round >= ATTEMPTS && last.get(due.getFirst()) instanceof Attempt failed) {
         throw new IOException(
-            "shard %d has not installed its tables: %s".formatted(failed.part().target().getShard(), failed.problem()));
+            "shard %d has not installed its tables: %s"
+                .formatted(failed.part().target().getShard(), failed.problem()));
       }
       ClusterResponse cluster = nodes.cluster();
       Ahead.ofShards(due, part -> attempt(part, cluster)).forEach(one -> last.put(one.part(), one));
@@ -92,7 +101,8 @@ record Installer(
 
   private void warnOfRefusal(Part part) {
     warnings.accept(
-        "shard %d has keys, or is watched, so each of its keys is written. That is slower".formatted(part.target().getShard()));
+        "shard %d has keys, or records its changes for a watch or a backup, so each of its keys is written. That is slower"
+            .formatted(part.target().getShard()));
   }
 
   /// Of this run and of those before it.
@@ -119,7 +129,9 @@ record Installer(
     return nodes.ask(admin -> {
       List<ShardArc> arcs = Nodes.arcs(admin);
       if (arcs.size() < shards) {
-        throw Status.UNAVAILABLE.withDescription("it has not heard of a split").asRuntimeException();
+        throw Status.UNAVAILABLE
+            .withDescription("it has not heard of a split")
+            .asRuntimeException();
       }
       return arcs;
     });
@@ -131,7 +143,9 @@ record Installer(
       List<InstallNote> notes = new ArrayList<>();
       try (Scan scan = client.scan(marker, ScanRange.all(), ReadLevel.LINEARIZABLE)) {
         scan.forEachRemaining(entry ->
-            InstallNote.parse(entry.value()).filter(note -> note.targets() == tables.targets()).ifPresent(notes::add));
+            InstallNote.parse(entry.value())
+                .filter(note -> note.targets() == tables.targets())
+                .ifPresent(notes::add));
         return notes;
       } catch (KvException e) {
         if (attempt == ATTEMPTS) {
@@ -153,10 +167,18 @@ record Installer(
       }
       Set<String> holders = upload(part, version, Maps.transformValues(addresses, replicas::at));
       progress.accept("shard %d: installing its tables".formatted(shard));
-      var install = InstallShardRequest.newBuilder().setArc(part.target()).setVersion(version).addAllNodes(holders).build();
+      var install =
+          InstallShardRequest.newBuilder()
+              .setArc(part.target())
+              .setVersion(version)
+              .addAllNodes(holders)
+              .build();
       String problem = replicas.ask(admin -> admin.installShard(install)).getProblem();
       progress.accept("shard %d: waiting for its leader".formatted(shard));
-      return new Attempt(part, false, problem.isEmpty() ? "it was written meanwhile, or lost its leader" : problem);
+      return new Attempt(
+          part,
+          false,
+          problem.isEmpty() ? "it was written meanwhile, or lost its leader" : problem);
     } catch (IOException e) {
       return new Attempt(part, false, String.valueOf(e.getMessage()));
     }
@@ -173,16 +195,21 @@ record Installer(
     return addresses;
   }
 
-  private Set<String> upload(Part part, long version, Map<String, AdminGrpc.AdminBlockingStub> replicas)
+  private Set<String> upload(
+      Part part, long version, Map<String, AdminGrpc.AdminBlockingStub> replicas)
       throws IOException {
     int shard = part.target().getShard();
     Path directory = Files.createTempDirectory(tables.replay().scratch.directory, "upload-");
-    try (var upload = new ShardUpload(replicas, shard, version);
+    try (var upload = new ShardUpload(replicas, shard, version, warnings);
         var writer =
-            new CheckpointWriter(new DiskFileSystem(), directory, EngineOptions.defaults(), file -> {
-              progress.accept("shard %d: sending %s".formatted(shard, file.getFileName()));
-              upload.send(file);
-            })) {
+            new CheckpointWriter(
+                new DiskFileSystem(),
+                directory,
+                EngineOptions.defaults(),
+                file -> {
+                  progress.accept("shard %d: sending %s".formatted(shard, file.getFileName()));
+                  upload.send(file);
+                })) {
       tables.write(part.slice(), version, writer);
       return upload.finish();
     }

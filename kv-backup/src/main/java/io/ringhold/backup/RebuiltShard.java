@@ -93,7 +93,8 @@ final class RebuiltShard {
   ///
   /// @param part of the shard's arc
   boolean restores(Bytes key, Arc part) {
-    return isIn(part, key) && (leased.isEmpty() || !leased.contains(ByteString.copyFrom(key.array())));
+    return isIn(part, key)
+        && (leased.isEmpty() || !leased.contains(ByteString.copyFrom(key.array())));
   }
 
   private static boolean isIn(Arc arc, Bytes key) {

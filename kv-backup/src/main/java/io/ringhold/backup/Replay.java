@@ -14,6 +14,7 @@ import io.ringhold.storage.Cursor;
 import io.ringhold.storage.Versioned;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -59,7 +60,11 @@ public final class Replay implements AutoCloseable {
   }
 
   private Replay(
-      Repository repository, Moment moment, Restore.Selection selection, Path scratchParent, Consumer<String> progress)
+      Repository repository,
+      Moment moment,
+      Restore.Selection selection,
+      Path scratchParent,
+      Consumer<String> progress)
       throws IOException {
     this.repository = repository;
     this.selection = selection;
@@ -87,10 +92,10 @@ public final class Replay implements AutoCloseable {
     scratch = new Scratch(scratchParent);
     try {
       openBackup();
+      checkScans();
       List<Keyspace> afterwards = readLog();
       keepOnlySelected(afterwards);
       waves = new Waves(shards, progress);
-      checkScans();
       checkShards(afterwards);
     } catch (IOException | RuntimeException e) {
       scratch.close();
@@ -110,7 +115,11 @@ public final class Replay implements AutoCloseable {
   /// @param scratchParent needs room for a wave of shards, and for the log since the backup
   /// @param progress is called by several threads
   public static Replay of(
-      Repository repository, Moment moment, Restore.Selection selection, Path scratchParent, Consumer<String> progress)
+      Repository repository,
+      Moment moment,
+      Restore.Selection selection,
+      Path scratchParent,
+      Consumer<String> progress)
       throws IOException {
     return new Replay(repository, moment, selection, scratchParent, progress);
   }
@@ -187,8 +196,8 @@ public final class Replay implements AutoCloseable {
 
   private void checkScans() throws IOException {
     for (Keyspace keyspace : backup.getKeyspacesList()) {
-      if (selection.has(keyspace) && Repository.scanOf(backup, keyspace).orElse(null) instanceof AvailableScan scan) {
-        for (String part : scan.getPartsList()) {
+      if (selection.has(keyspace)) {
+        for (String part : parts(keyspace)) {
           progress.accept("fetching " + part);
           var _ = repository.read(part);
         }
@@ -196,9 +205,30 @@ public final class Replay implements AutoCloseable {
     }
   }
 
+  /// After this, restoring these keyspaces reads nothing from the repository.
+  void fetchAll(List<Keyspace> selected) throws IOException {
+    waves.join();
+    for (Keyspace keyspace : selected) {
+      for (String part : parts(keyspace)) {
+        Files.write(local(part), repository.read(part));
+      }
+    }
+  }
+
+  private List<String> parts(Keyspace keyspace) {
+    return Repository.scanOf(backup, keyspace)
+        .orElse(AvailableScan.getDefaultInstance())
+        .getPartsList();
+  }
+
+  private Path local(String part) {
+    return scratch.directory.resolve(Path.of(part).getFileName());
+  }
+
   private void checkShards(List<Keyspace> afterwards) throws IOException {
     Set<Keyspace> withKeys = new HashSet<>();
-    waves.forEach(wave -> afterwards.stream().filter(later -> hasKeys(wave, later)).forEach(withKeys::add));
+    waves.forEach(
+        wave -> afterwards.stream().filter(later -> hasKeys(wave, later)).forEach(withKeys::add));
     for (Keyspace later : afterwards) {
       if (wasCreatedInTime(later, withKeys.contains(later))) {
         add(later);
@@ -210,8 +240,12 @@ public final class Replay implements AutoCloseable {
   private List<Keyspace> readLog() throws IOException {
     Set<Keyspace> afterwards = new LinkedHashSet<>();
     List<SegmentName> log =
-        repository.log().stream().filter(name -> name.newestAtMs() >= backup.getTakenAtMs()).toList();
-    try (var objects = new Ahead<SegmentName, byte[]>(log, SEGMENTS_AHEAD, name -> repository.read(name.toString()))) {
+        repository.log().stream()
+            .filter(name -> name.newestAtMs() >= backup.getTakenAtMs())
+            .toList();
+    try (var objects =
+        new Ahead<SegmentName, byte[]>(
+            log, SEGMENTS_AHEAD, name -> repository.read(name.toString()))) {
       for (SegmentName name : log) {
         if (completeAtMs() > atMs) {
           break;
@@ -277,7 +311,9 @@ public final class Replay implements AutoCloseable {
       throws IOException, InterruptedException {
     ByteString start = ByteString.copyFromUtf8(prefix);
     for (String part : Repository.scanOf(backup, keyspace).orElseThrow().getPartsList()) {
-      for (var entry : ScanPart.parseFrom(repository.read(part)).getEntriesList()) {
+      byte[] content =
+          Files.exists(local(part)) ? Files.readAllBytes(local(part)) : repository.read(part);
+      for (var entry : ScanPart.parseFrom(content).getEntriesList()) {
         if (entry.getKey().startsWith(start)) {
           for (ByteString value : entry.getValuesList()) {
             puts.add(

@@ -87,7 +87,7 @@ public final class Restore {
 
   /// Returns how many keys it has written. Each sibling counts as a key.
   ///
-  /// @param progress is called by several threads
+  /// @param progress is called by several threads, and so is `warnings`
   public static long run(
       Replay replay,
       Selection selection,
@@ -108,6 +108,9 @@ public final class Restore {
     prepare(keyspaces);
     String clusterId = catalog.nodes().cluster().getClusterId();
     boolean isProtected = protectBackup(clusterId);
+    if (!isProtected && selection.replaces()) {
+      replay.fetchAll(keyspaces); // else the keys could be deleted here, and then in the repository
+    }
     var _ = catalog.create(Keyspace.newBuilder().setName(marker.keyspace()).build());
     try {
       // First, because --replace deletes keys that its notes call installed.
@@ -215,7 +218,9 @@ public final class Restore {
         strong.put(keyspace, target);
       }
     }
-    if (selection.isWhole() && !selection.replaces() && Installer.suits(replay, catalog.nodes(), warnings)) {
+    if (selection.isWhole()
+        && !selection.replaces()
+        && Installer.suits(replay, catalog.nodes(), warnings)) {
       install(strong);
     } else if (!strong.isEmpty()) {
       replay.waves.forEach(wave -> copy(wave, strong));
@@ -236,7 +241,8 @@ public final class Restore {
     SortedMap<Integer, Keyspace> byId = new TreeMap<>();
     targets.forEach((saved, target) -> byId.put(target.getId(), saved));
     var tables = new SliceTables(replay, byId, notes.getId());
-    var installer = new Installer(client, catalog.nodes(), tables, notes.getName(), progress, warnings);
+    var installer =
+        new Installer(client, catalog.nodes(), tables, notes.getName(), progress, warnings);
     new Borders(catalog.nodes(), progress).add(replay.shards);
     replay.waves.forEach(wave -> copy(installer.install(wave), targets));
     progress.accept("all shards have their keys");
@@ -313,7 +319,8 @@ public final class Restore {
   }
 
   /// Nothing is deleted for keys that would then be refused.
-  private void requireRoom(Map<Keyspace, Replay.Puts> rooms) throws IOException, InterruptedException {
+  private void requireRoom(Map<Keyspace, Replay.Puts> rooms)
+      throws IOException, InterruptedException {
     Map<Keyspace, Replay.Puts> strong = new LinkedHashMap<>();
     for (var room : rooms.entrySet()) {
       if (room.getKey().hasAvailable()) {
@@ -335,17 +342,17 @@ public final class Restore {
     var size = new LongSummaryStatistics();
     KeyspaceSize quota = target.getQuota();
     return put -> {
-          size.accept(put.key().length + put.value().length);
-          if (target.getFull()
-              || put.key().length > target.getKeyBytesMax()
-              || put.value().length > target.getValueBytesMax()
-              || size.getCount() == quota.getKeys()
-              || (quota.getBytes() > 0 && size.getSum() >= quota.getBytes())) {
-            throw new BackupException(
-                "the data does not fit the limits or the quota of keyspace %s, so nothing was changed. Raise them first"
-                    .formatted(target.getName()));
-          }
-        };
+      size.accept(put.key().length + put.value().length);
+      if (target.getFull()
+          || put.key().length > target.getKeyBytesMax()
+          || put.value().length > target.getValueBytesMax()
+          || size.getCount() == quota.getKeys()
+          || (quota.getBytes() > 0 && size.getSum() >= quota.getBytes())) {
+        throw new BackupException(
+            "the data does not fit the limits or the quota of keyspace %s, so nothing was changed. Raise them first"
+                .formatted(target.getName()));
+      }
+    };
   }
 
   private KeyspaceWriter writer(Keyspace target, String done) {
@@ -387,7 +394,8 @@ public final class Restore {
     }
   }
 
-  private void copyScanned(Keyspace keyspace, Keyspace target) throws IOException, InterruptedException {
+  private void copyScanned(Keyspace keyspace, Keyspace target)
+      throws IOException, InterruptedException {
     try (var writer = writer(target, "written")) {
       replay.forEachScanned(keyspace, selection.prefix(), writer::add);
       written += writer.finish();
@@ -395,7 +403,8 @@ public final class Restore {
   }
 
   /// @param targets of the saved keyspaces
-  private void copy(List<Slice> slices, Map<Keyspace, Keyspace> targets) throws InterruptedException {
+  private void copy(List<Slice> slices, Map<Keyspace, Keyspace> targets)
+      throws InterruptedException {
     for (var target : targets.entrySet()) {
       try (var writer = writer(target.getValue(), "written")) {
         replay.forEach(slices, target.getKey(), selection.prefix(), writer::add);

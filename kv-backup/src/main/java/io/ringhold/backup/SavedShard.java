@@ -83,7 +83,11 @@ final class SavedShard {
   }
 
   void takeBeforeDigest(Segment segment) throws IOException {
-    take(segment, beforeDigest, change -> change.getVersion() <= checkpoint.getDigestVersion(), changesBeforeDigest);
+    take(
+        segment,
+        beforeDigest,
+        change -> change.getVersion() <= checkpoint.getDigestVersion(),
+        changesBeforeDigest);
   }
 
   void take(Segment segment, long untilMs) throws IOException {
@@ -122,7 +126,8 @@ final class SavedShard {
     }
     int done = 0;
     for (ShardCheckpoint.File table : tables) {
-      progress.accept("shard %d: fetching table %d of %d".formatted(number(), ++done, tables.size()));
+      progress.accept(
+          "shard %d: fetching table %d of %d".formatted(number(), ++done, tables.size()));
       download(table, directory);
     }
     scratch.engine.replaceShard(storeName(), directory);
@@ -152,7 +157,8 @@ final class SavedShard {
 
   private void download(ShardCheckpoint.File file, Path directory) throws IOException {
     // Files.write would make a system call for each 8 KiB.
-    try (var out = Files.newOutputStream(directory.resolve(Path.of(file.getName()).getFileName()))) {
+    try (var out =
+        Files.newOutputStream(directory.resolve(Path.of(file.getName()).getFileName()))) {
       out.write(repository.read(Repository.nameOf(backup, checkpoint, file)));
     }
   }

@@ -22,6 +22,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
 /// Sends files to all replicas of a shard at once, while the caller makes the next file. A replica
@@ -39,9 +40,15 @@ final class ShardUpload implements AutoCloseable {
   private final Map<String, AdminGrpc.AdminBlockingStub> replicas;
   private final int majority;
   private final UploadShardRequest blank;
+  private final Consumer<String> warnings;
 
   /// @param replicas by the names of their nodes
-  ShardUpload(Map<String, AdminGrpc.AdminBlockingStub> replicas, int shard, long version) {
+  ShardUpload(
+      Map<String, AdminGrpc.AdminBlockingStub> replicas,
+      int shard,
+      long version,
+      Consumer<String> warnings) {
+    this.warnings = warnings;
     this.replicas = new HashMap<>(replicas);
     majority = replicas.size() / 2 + 1;
     blank = UploadShardRequest.newBuilder().setShard(shard).setVersion(version).build();
@@ -80,12 +87,14 @@ final class ShardUpload implements AutoCloseable {
 
   private void begin(List<UploadShardRequest> pieces) {
     replicas.forEach((node, replica) ->
-        sending.put(node, threads.submit(() -> {
-          for (UploadShardRequest piece : pieces) {
-            call(replica, piece);
-          }
-          return true;
-        })));
+        sending.put(
+            node,
+            threads.submit(() -> {
+              for (UploadShardRequest piece : pieces) {
+                call(replica, piece);
+              }
+              return true;
+            })));
   }
 
   private static void call(AdminGrpc.AdminBlockingStub replica, UploadShardRequest piece)
@@ -112,10 +121,15 @@ final class ShardUpload implements AutoCloseable {
         throw new InterruptedIOException("interrupted");
       } catch (ExecutionException e) {
         replicas.remove(sent.getKey());
+        String cause =
+            "node %s does not take them: %s"
+                .formatted(sent.getKey(), requireNonNull(e.getCause()).getMessage());
         if (replicas.size() < majority) {
-          throw new IOException(
-              "too few replicas take the tables. Node %s: %s".formatted(sent.getKey(), requireNonNull(e.getCause()).getMessage()), e);
+          throw new IOException("too few replicas are left; " + cause, e);
         }
+        warnings.accept(
+            "a replica of shard %d has to fetch its tables from the others later; see: kv health. For now %s"
+                .formatted(blank.getShard(), cause));
       }
     }
     sending.clear();

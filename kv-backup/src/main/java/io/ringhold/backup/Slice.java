@@ -10,7 +10,9 @@ record Slice(RebuiltShard shard, Arc arc) {
   Optional<Slice> within(Arc other) {
     long start = other.contains(arc.start()) ? arc.start() : other.start();
     long end = other.contains(arc.end() - 1) ? arc.end() : other.end();
-    return arc.contains(start) ? Optional.of(new Slice(shard, new Arc(start, end))) : Optional.empty();
+    return arc.contains(start)
+        ? Optional.of(new Slice(shard, new Arc(start, end)))
+        : Optional.empty();
   }
 
   /// Moves a cursor of the shard to the next entry that is to be restored.

@@ -33,7 +33,10 @@ record SliceTables(Replay replay, SortedMap<Integer, Keyspace> saved, int marker
     for (Keyspace keyspace : saved.tailMap(markerId).values()) {
       keys += count(slice, keyspace);
     }
-    out.add(entry(new InstallNote(slice.arc(), targets(), keys), reserved + slice.shard().lastVersion() + 1));
+    out.add(
+        entry(
+            new InstallNote(slice.arc(), targets(), keys),
+            reserved + slice.shard().lastVersion() + 1));
     for (var keyspace : saved.tailMap(markerId).entrySet()) {
       var _ = copy(slice, keyspace.getValue(), keyspace.getKey(), reserved, out);
     }
@@ -49,7 +52,8 @@ record SliceTables(Replay replay, SortedMap<Integer, Keyspace> saved, int marker
         Entry old = cursor.current();
         byte[] key = ByteBuffer.wrap(old.copyOfKey()).putInt(id).array();
         long version = reserved + old.sequence();
-        long tag = old.storedAt() == old.valueAt() ? Entry.put(version) : Entry.expiringPut(version);
+        long tag =
+            old.storedAt() == old.valueAt() ? Entry.put(version) : Entry.expiringPut(version);
         moved.at(tag, key, 0, key.length, old.valueBytes(), old.storedAt(), old.storedLength());
         out.add(moved);
       }
@@ -69,7 +73,8 @@ record SliceTables(Replay replay, SortedMap<Integer, Keyspace> saved, int marker
 
   private Entry entry(InstallNote note, long version) {
     byte[] name = note.key();
-    byte[] key = ByteBuffer.allocate(Integer.BYTES + name.length).putInt(markerId).put(name).array();
+    byte[] key =
+        ByteBuffer.allocate(Integer.BYTES + name.length).putInt(markerId).put(name).array();
     byte[] value = note.value();
     var entry = new Entry();
     entry.at(Entry.put(version), key, 0, key.length, value, 0, value.length);

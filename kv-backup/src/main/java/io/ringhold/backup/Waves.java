@@ -35,6 +35,14 @@ final class Waves {
     }
   }
 
+  /// Rebuilds all shards as one wave, which stays.
+  void join() throws IOException {
+    List<SavedShard> all = waves.stream().flatMap(List::stream).toList();
+    waves.clear();
+    waves.add(all);
+    forEach(_ -> {});
+  }
+
   <E extends Exception> void forEach(Use<E> use) throws IOException, E {
     for (List<SavedShard> wave : waves) {
       if (!wave.equals(open)) {

@@ -23,6 +23,7 @@ class WavesTest extends WithFakeCluster {
     put("a2", "deleted");
     backUp();
     put("a1", "new");
+    put("a3", "new"); // a table of which half is deletes would be merged at once
     cluster.write("default", "a2", null);
     backUp();
     List<String> needed = bucket.list("tables/");
@@ -32,19 +33,16 @@ class WavesTest extends WithFakeCluster {
 
     restore(of(backup), new Restore.Selection("default", "copy", "a", false), cluster);
 
-    assertThat(cluster.content("copy")).isEqualTo(Map.of("a1", "new"));
-    assertThatThrownBy(() -> restore(of(backup), new Restore.Selection("default", null, "b", true), cluster))
+    assertThat(cluster.content("copy")).isEqualTo(Map.of("a1", "new", "a3", "new"));
+    assertThatThrownBy(
+            () -> restore(of(backup), new Restore.Selection("default", null, "b", true), cluster))
         .hasMessageContaining("is missing");
     assertThat(cluster.content("default")).containsKey("b");
   }
 
   @Test
   void largeShardsAreRebuiltTwoAtATime() throws Exception {
-    IntStream.range(0, 40).forEach(key -> put("a" + key, "saved"));
-    backUp();
-    put("b", "in a table that is spared, so that no digest is compared");
-    String backup = backUp();
-    divide(backup, Sharding.equal(5));
+    String backup = backUpFiveLargeShards();
     var selection = new Restore.Selection("default", "copy", "a", false);
     List<Long> inScratch = new ArrayList<>();
 
@@ -60,6 +58,34 @@ class WavesTest extends WithFakeCluster {
 
     assertThat(inScratch).containsExactly(1L, 2L, 2L);
     assertThat(cluster.content("copy")).hasSize(40);
+  }
+
+  @Test
+  void replaceFetchesAllOfABackupThatItCannotProtectBeforeItDeletes() throws Exception {
+    cluster.create(FakeCluster.available("carts"));
+    cluster.write("carts", "ada", "saved");
+    String backup = backUpFiveLargeShards();
+    cluster.write("carts", "ada", null);
+    bucket.hook =
+        request -> {
+          if (request.startsWith("PUT") || cluster.keyspaces().size() > 2) {
+            throw new IOException("read only, and gone once the restore has made its marker");
+          }
+        };
+
+    restore(of(backup), new Restore.Selection(null, null, "a", true), cluster);
+
+    assertThat(cluster.content("default")).hasSize(41);
+    assertThat(cluster.content("carts")).containsOnlyKeys("ada");
+  }
+
+  private String backUpFiveLargeShards() throws Exception {
+    IntStream.range(0, 40).forEach(key -> put("a" + key, "saved"));
+    backUp();
+    put("b", "in a table that is spared, so that no digest is compared");
+    String backup = backUp();
+    divide(backup, Sharding.equal(5));
+    return backup;
   }
 
   /// As if the shard had just been split, and each of its files had a GiB.

@@ -44,7 +44,9 @@ public record CheckpointEdits(FileSystem files, Path directory) {
   public void placeAt(LogPosition at, Bytes attachment) throws IOException {
     try (var manifest = Manifest.open(files, directory)) {
       long lastSequence = manifest.live().state().lastSequence();
-      var state = new DurableState(at.term(), at.index(), at.timestampMs(), lastSequence, attachment.array());
+      var state =
+          new DurableState(
+              at.term(), at.index(), at.timestampMs(), lastSequence, attachment.array());
       manifest.commit(new VersionEdit(state, List.of(), List.of()));
     }
   }

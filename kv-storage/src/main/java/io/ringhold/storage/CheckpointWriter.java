@@ -46,7 +46,14 @@ public final class CheckpointWriter implements Closeable {
   public void add(Entry put) throws IOException {
     var open = table;
     if (open == null) {
-      open = new TableWriter(files, directory, tables.size() + 1L, TableId.random(), options.blockBytesMin(), true);
+      open =
+          new TableWriter(
+              files,
+              directory,
+              tables.size() + 1L,
+              TableId.random(),
+              options.blockBytesMin(),
+              true);
       table = open;
     }
     open.add(put);
@@ -67,7 +74,8 @@ public final class CheckpointWriter implements Closeable {
   public void finish() throws IOException {
     endTable();
     int level = levelWithRoom();
-    long lastSequence = tables.stream().mapToLong(one -> one.properties().sequenceMax()).max().orElse(0);
+    long lastSequence =
+        tables.stream().mapToLong(one -> one.properties().sequenceMax()).max().orElse(0);
     try (var manifest = Manifest.create(files, directory, LiveTables.none())) {
       manifest.commit(
           new VersionEdit(
@@ -84,7 +92,9 @@ public final class CheckpointWriter implements Closeable {
   private int levelWithRoom() {
     long bytes = tables.stream().mapToLong(TableInfo::bytes).sum();
     int level = 1;
-    for (long room = options.levelOneBytesMax(); room <= bytes && level < Version.LEVELS - 1; room *= LEVEL_RATIO) {
+    for (long room = options.levelOneBytesMax();
+        room <= bytes && level < Version.LEVELS - 1;
+        room *= LEVEL_RATIO) {
       level++;
     }
     return level;

@@ -3,7 +3,12 @@ package io.ringhold.verify;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
+import io.ringhold.api.admin.v1.AdminGrpc;
+import io.ringhold.api.admin.v1.UploadShardRequest;
 import io.ringhold.backup.Backup;
 import io.ringhold.backup.Bucket;
 import io.ringhold.backup.Pace;
@@ -21,6 +26,7 @@ import io.ringhold.client.ScanRange;
 import io.ringhold.client.Scope;
 import io.ringhold.ring.Sharding;
 import io.ringhold.tooling.connection.EpochRetry;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -34,14 +40,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// A restore that installs tables. In a soak the target has three nodes, and they are killed, too.
-class RestoreIT {
+class RestoreIT extends WithUsers {
   private static final List<String> KEYSPACES = List.of("default", "orders");
   private static final int SHARDS = 3;
 
-  @RegisterExtension final Clusters clusters = new Clusters();
   private final List<String> warnings = new CopyOnWriteArrayList<>();
 
   private static final class Killed extends RuntimeException {
@@ -50,46 +54,90 @@ class RestoreIT {
 
   @Test
   void killedAtEachOfItsStepsItContinuesAndEndsRight() throws Exception {
-    var repository = new Repository(Bucket.at(clusters.directory().toString(), Map.of()), "k".repeat(32));
-    ProcessCluster target = Timeouts.FIFTH.on(clusters.prepare(Soak.or(1, 3), 1));
-    target.nodes().forEach(ServerProcess::start);
+    var repository =
+        new Repository(Bucket.at(clusters.directory().toString(), Map.of()), "k".repeat(32));
     Map<String, Entry> saved = backUp(repository);
-    target.awaitReady();
+    start(clusters, clusters.prepare(Soak.or(1, 3), 1), Timeouts.FIFTH);
 
-    try (var client = target.client(Faults.TIMEOUT)) {
+    try (var admin = admin();
+        var client = KvClient.connect(admin.options().withDeadline(Faults.TIMEOUT))) {
       // Empty, but its versions are ahead of those of the backup.
-      long used = client.batch("", Collections.nCopies(500, Operation.delete(bytes("a"))), Scope.ATOMIC).versions().getLast();
-      byte[] contested = IntStream.range(0, 100).mapToObj(RestoreIT::key).filter(key -> Sharding.equal(SHARDS).shardOf(key) == 0).findFirst().orElseThrow();
+      long used =
+          client
+              .batch("", Collections.nCopies(500, Operation.delete(new byte[1])), Scope.ATOMIC)
+              .versions()
+              .getLast();
+      byte[] contested =
+          IntStream.range(0, 100)
+              .mapToObj(RestoreIT::key)
+              .filter(key -> Sharding.equal(SHARDS).shardOf(key) == 0)
+              .findFirst()
+              .orElseThrow();
       Set<String> steps = new ConcurrentSkipListSet<>();
       List<String> lastRun = new CopyOnWriteArrayList<>();
-      Consumer<String> killer = step -> {
-        lastRun.add(step);
-        if (steps.add(kind(step))) {
-          throw new Killed();
-        }
-        // The worst moment for a client's write: all tables are on the nodes.
-        if (step.equals("shard 0: installing its tables")) {
-          client.put("", contested, bytes("of a client"), Condition.NONE);
-        }
-      };
-      long keys = untilItEnds(target, () -> {
-        lastRun.clear();
-        try (var replay = Replay.of(repository, Replay.Moment.LATEST, clusters.directory(), _ -> {})) {
-          return Restore.run(replay, Restore.Selection.ALL, client, killer, warnings::add);
-        }
-      });
+      Consumer<String> killer =
+          step -> {
+            lastRun.add(step);
+            if (steps.add(kind(step))) {
+              throw new Killed();
+            }
+            // The worst moment for a client's write: all tables are on the nodes.
+            if (step.equals("shard 0: installing its tables")) {
+              client.put("", contested, bytes("of a client"), Condition.NONE);
+            }
+          };
+      long keys =
+          untilItEnds(() -> {
+            lastRun.clear();
+            try (var replay =
+                Replay.of(repository, Replay.Moment.LATEST, clusters.directory(), _ -> {})) {
+              return Restore.run(replay, Restore.Selection.ALL, client, killer, warnings::add);
+            }
+          });
 
-      assertThat(steps).contains("making shard 3 of 3", "reserving it", "sending 000001.sst", "sending CURRENT", "installing its tables", "waiting for its leader", "all shards have their keys");
-      assertThat(lastRun).as("what is installed is not sent again").noneMatch(step -> step.contains("sending"));
-      assertThat(warnings).isNotEmpty().allMatch(warning -> warning.startsWith("shard 0 has keys"));
+      assertThat(steps)
+          .contains(
+              "making shard 3 of 3",
+              "reserving it",
+              "sending 000001.sst",
+              "sending CURRENT",
+              "installing its tables",
+              "waiting for its leader",
+              "all shards have their keys");
+      assertThat(lastRun)
+          .as("what is installed is not sent again")
+          .noneMatch(step -> step.contains("sending"));
+      assertThat(warnings)
+          .filteredOn(warning -> warning.endsWith("slower"))
+          .isNotEmpty()
+          .allMatch(warning -> warning.startsWith("shard 0 has keys"));
       assertThat(keys).isEqualTo(saved.size());
       Map<String, Entry> restored = entries(client);
       assertThat(restored.keySet()).isEqualTo(saved.keySet());
-      assertThat(requireNonNull(restored.remove("default/" + new String(contested, UTF_8))).value()).isEqualTo(bytes("of a client"));
-      restored.forEach((name, entry) -> assertRestored(entry, requireNonNull(saved.get(name)), used));
-      assertThat(client.admin().cluster().known().keyspaces()).map(Keyspace::name).hasSameElementsAs(KEYSPACES);
+      assertThat(requireNonNull(restored.remove("default/" + new String(contested, UTF_8))).value())
+          .isEqualTo(bytes("of a client"));
+      restored.forEach(
+          (name, entry) -> assertRestored(entry, requireNonNull(saved.get(name)), used));
+      assertThat(client.admin().cluster().known().keyspaces())
+          .map(Keyspace::name)
+          .hasSameElementsAs(KEYSPACES);
       assertThat(ReplicaComparison.of(client).differences()).isEmpty();
     }
+    noValueIsInTheAuditLog();
+  }
+
+  private void noValueIsInTheAuditLog() throws IOException {
+    var node = AdminGrpc.newBlockingStub(channel("admin"));
+    var stray =
+        UploadShardRequest.newBuilder()
+            .setFile("stray.sst")
+            .setPiece(ByteString.copyFromUtf8("a value"))
+            .build();
+    assertThatThrownBy(() -> node.uploadShard(stray)).hasMessageContaining("names no reservation");
+    await()
+        .atMost(Faults.TIMEOUT)
+        .until(() -> log().stream().anyMatch(line -> line.contains("stray.sst")));
+    assertThat(log()).noneMatch(line -> line.contains("piece:"));
   }
 
   private static String kind(String step) {
@@ -105,14 +153,14 @@ class RestoreIT {
     }
   }
 
-  private static long untilItEnds(ProcessCluster target, Callable<Long> restore) throws Exception {
+  private long untilItEnds(Callable<Long> restore) throws Exception {
     while (true) {
       try {
         return restore.call();
       } catch (Killed _) {
         if (Soak.isOn()) {
-          target.kill();
-          target.start();
+          cluster.kill();
+          cluster.nodes().forEach(ServerProcess::start);
         }
       }
     }
@@ -122,7 +170,9 @@ class RestoreIT {
     try (var source = clusters.running(1, SHARDS, Timeouts.FIFTH);
         var client = source.client(Faults.TIMEOUT)) {
       FeatureLevel.awaitCommon(client);
-      EpochRetry.change(client.admin(), epoch -> client.admin().createKeyspace("orders", Keyspace.Limits.UNCHANGED, epoch));
+      EpochRetry.change(
+          client.admin(),
+          epoch -> client.admin().createKeyspace("orders", Keyspace.Limits.UNCHANGED, epoch));
       var random = new Random(1);
       for (int number = 0; number < 24; number++) {
         for (String keyspace : KEYSPACES) {
@@ -144,7 +194,8 @@ class RestoreIT {
     Map<String, Entry> entries = new TreeMap<>();
     for (String keyspace : KEYSPACES) {
       try (Scan scan = client.scan(keyspace, ScanRange.all(), ReadLevel.LINEARIZABLE)) {
-        scan.forEachRemaining(entry -> entries.put(keyspace + "/" + new String(entry.key(), UTF_8), entry));
+        scan.forEachRemaining(
+            entry -> entries.put(keyspace + "/" + new String(entry.key(), UTF_8), entry));
       }
     }
     return entries;

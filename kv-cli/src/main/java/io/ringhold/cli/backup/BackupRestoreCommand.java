@@ -72,13 +72,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
         int exitCode =
             BackupCommand.warnOfUnfinishedRestores(
                 console, replay.at(), replay.unfinishedRestores());
-        long keys =
-            Restore.run(
-                replay,
-                selection,
-                client,
-                steps,
-                BackupCommand.warnings(console));
+        long keys = Restore.run(replay, selection, client, steps, BackupCommand.warnings(console));
         warnOfAvailableKeyspaces(replay);
         console.line(
             connection.json()

@@ -34,10 +34,12 @@ final class MomentOption {
   @Option(
       names = "--scratch",
       paramLabel = "DIR",
-      description = "Needs room for two shards, and for the log since the backup (default: ${DEFAULT-VALUE}).")
+      description =
+          "Needs room for two shards, and for the log since the backup (default: ${DEFAULT-VALUE}).")
   private Path scratch = Path.of(System.getProperty("java.io.tmpdir"));
 
-  Replay replay(Repository repository, Restore.Selection selection, Steps steps) throws IOException {
+  Replay replay(Repository repository, Restore.Selection selection, Steps steps)
+      throws IOException {
     var moment = new Replay.Moment(backup, to == null ? null : time(to, repository));
     return Replay.of(repository, moment, selection, scratch, steps);
   }

@@ -105,6 +105,11 @@ record AccessChanges(KubernetesClient client, Function<KvCluster, String> addres
     if (cluster.getSpec().paused || cluster.getSpec().hibernated) {
       return "the KvCluster %s is paused or hibernated".formatted(name);
     }
+    if (cluster.getSpec().restoreFrom != null
+        && cluster.getStatus() != null
+        && cluster.getStatus().restoreTime == null) {
+      return "the KvCluster %s is being restored".formatted(name);
+    }
     try {
       var credentials = TlsReader.credentials(cluster, TlsReader.certificate(client, cluster));
       var service = new AdminClient.Endpoint(name, address.apply(cluster));

@@ -58,13 +58,13 @@ public record Restores(KubernetesClient client) {
 
   private static void notReady(Observed seen, KvClusterStatus status, String why) {
     status.message = "restoring: " + why;
-      Condition restoring =
-          ReadyCondition.of(
-              seen.cluster(), seen.status().conditions, false, "Restoring", status.message);
-      status.conditions =
-          status.conditions.stream()
-              .map(condition -> isReady(condition) ? restoring : condition)
-              .toList();
+    Condition restoring =
+        ReadyCondition.of(
+            seen.cluster(), seen.status().conditions, false, "Restoring", status.message);
+    status.conditions =
+        status.conditions.stream()
+            .map(condition -> isReady(condition) ? restoring : condition)
+            .toList();
   }
 
   /// The repository and the moment that a job restores.

@@ -137,7 +137,10 @@ public record BackupObjects(
                 spec.image.pullSecrets.stream().distinct().map(LocalObjectReference::new).toList())
             .withVolumes(tmp());
     if (!verb.equals("verify")) {
-      connect(pod, container, verb.equals("restore") ? members() : Names.host(cluster) + ":" + Names.GRPC);
+      connect(
+          pod,
+          container,
+          verb.equals("restore") ? members() : Names.host(cluster) + ":" + Names.GRPC);
     }
     return new PodTemplateSpecBuilder()
         .withNewMetadata()
@@ -209,7 +212,10 @@ public record BackupObjects(
   private String members() {
     ObjectMeta of = cluster.getMetadata();
     return IntStream.range(0, cluster.getSpec().replicas)
-        .mapToObj(member -> "%s-%s.%s.%s.svc:%s".formatted(of.getName(), member, Names.peers(cluster), of.getNamespace(), Names.GRPC))
+        .mapToObj(member ->
+            "%s-%s.%s.%s.svc:%s"
+                .formatted(
+                    of.getName(), member, Names.peers(cluster), of.getNamespace(), Names.GRPC))
         .collect(Collectors.joining(","));
   }
 

@@ -1,5 +1,6 @@
 package io.ringhold.operator.objects;
 
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
@@ -50,13 +51,24 @@ public final class Services {
 
   /// Whether a Service for clients still leads to no pod, as during a restore.
   public static boolean areClosed(Kube kube) {
-    return kube.objects().stream()
-        .anyMatch(there -> there instanceof Service service && service.getSpec() != null && CLOSED.equals(service.getSpec().getSelector().get(NAME)));
+    return kube.objects().stream().anyMatch(Services::isClosed);
+  }
+
+  /// Only a new Service is closed. One that an older operator has made may have clients.
+  public static boolean wouldClose(HasMetadata wanted, HasMetadata there) {
+    return isClosed(wanted) && !isClosed(there);
+  }
+
+  private static boolean isClosed(HasMetadata object) {
+    return object instanceof Service service
+        && service.getSpec() != null
+        && CLOSED.equals(service.getSpec().getSelector().get(NAME));
   }
 
   private static Map<String, String> forClients(KvCluster cluster) {
     Map<String, String> selector = new LinkedHashMap<>(Names.selector(cluster));
-    if (cluster.getSpec().restoreFrom != null && (cluster.getStatus() == null || cluster.getStatus().restoreTime == null)) {
+    if (cluster.getSpec().restoreFrom != null
+        && (cluster.getStatus() == null || cluster.getStatus().restoreTime == null)) {
       selector.put(NAME, CLOSED);
     }
     return selector;

@@ -1,7 +1,5 @@
 package io.ringhold.operator.plan;
 
-import static org.awaitility.Awaitility.await;
-
 import java.time.Duration;
 
 /// What to do now, what it belongs to, and when to look again.
@@ -12,10 +10,10 @@ public record Plan(Action action, Operation operation, Duration lookAgain) {
   static final Duration SOON = Duration.ofSeconds(1);
   static final Duration LATER = Duration.ofSeconds(15);
 
-  /// Something is to be done.
   /// The end of a job wakes nobody, and clients wait for it.
   static final Duration WHILE_RESTORING = Duration.ofSeconds(3);
 
+  /// Something is to be done.
   static Plan act(Action action, Operation.Type type, String target, String step, String message) {
     return new Plan(
         action,

@@ -8,6 +8,7 @@ import io.ringhold.operator.objects.Kube;
 import io.ringhold.operator.objects.Names;
 import io.ringhold.operator.objects.Objects;
 import io.ringhold.operator.objects.Owner;
+import io.ringhold.operator.objects.Services;
 import io.ringhold.operator.objects.StatefulSets;
 import io.ringhold.operator.objects.TlsObjects;
 import io.ringhold.operator.objects.TlsStage;
@@ -99,7 +100,9 @@ public final class Upkeep {
   }
 
   private static boolean isAsWanted(Observed seen, HasMetadata wanted, HasMetadata there) {
-    return Difference.isNone(wanted, there) || seen.kube().unchanged().contains(wanted);
+    return Difference.isNone(wanted, there)
+        || seen.kube().unchanged().contains(wanted)
+        || Services.wouldClose(wanted, there);
   }
 
   private static Plan awaitGone(HasMetadata old) {

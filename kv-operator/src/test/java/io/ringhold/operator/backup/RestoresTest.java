@@ -53,7 +53,9 @@ final class RestoresTest {
   private List<String> applyAndListOpenServices() {
     applied = Objects.around(cluster, List.of(), null);
     return applied.stream()
-        .filter(one -> one instanceof Service service && service.getSpec().getSelector().equals(Names.selector(cluster)))
+        .filter(one ->
+            one instanceof Service service
+                && service.getSpec().getSelector().equals(Names.selector(cluster)))
         .map(service -> service.getMetadata().getName())
         .toList();
   }
@@ -64,7 +66,8 @@ final class RestoresTest {
     assertThat(kubernetes.created).isEmpty();
     assertThat(advance("True").getReason()).isEqualTo("Restoring");
     assertThat(applyAndListOpenServices()).containsExactly("orders-peers");
-    assertThat(kubernetes.created.getFirst().toString()).contains("--endpoints=orders-0.orders-peers.shop.svc:7400,orders-1.");
+    assertThat(kubernetes.created.getFirst().toString())
+        .contains("--endpoints=orders-0.orders-peers.shop.svc:7400,orders-1.");
 
     Job job =
         kubernetes
@@ -77,7 +80,8 @@ final class RestoresTest {
         "jobs",
         job.edit().withNewStatus().withCompletionTime("2026-12-17T08:00:00Z").endStatus().build());
     assertThat(advance("True").getMessage()).contains("the Services are opened next");
-    assertThat(applyAndListOpenServices()).containsExactly("orders-peers", "orders", "orders-ready");
+    assertThat(applyAndListOpenServices())
+        .containsExactly("orders-peers", "orders", "orders-ready");
     assertThat(advance("True").getStatus()).isEqualTo("True");
 
     kubernetes.client().resource(job).delete();

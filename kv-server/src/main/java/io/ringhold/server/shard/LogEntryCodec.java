@@ -112,9 +112,9 @@ public final class LogEntryCodec {
       }
       case Command.KeepHistory limits -> putLimits(limits, out.put(KEEP_HISTORY));
       case Command.Reserve(var arc, var version) ->
- out.put(RESERVE).putLong(arc.start()).putLong(arc.end()).putLong(version);
+          out.put(RESERVE).putLong(arc.start()).putLong(arc.end()).putLong(version);
       case Command.Install(var arc, var version) ->
- out.put(INSTALL).putLong(arc.start()).putLong(arc.end()).putLong(version);
+          out.put(INSTALL).putLong(arc.start()).putLong(arc.end()).putLong(version);
       case Command.Fence(var epoch) -> out.put(FENCE).putLong(epoch);
       case Command.Split(var fence, var child, var group, var border, var voters) -> {
         out.put(SPLIT).putLong(fence).putInt(child);

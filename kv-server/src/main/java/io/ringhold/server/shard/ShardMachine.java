@@ -135,9 +135,11 @@ public final class ShardMachine {
               history.keep(limits);
               yield new Outcome.Written(receipt, 0, List.of());
             }
-            case Command.Reserve(var seenArc, var version) when isUntouched(seenArc, version, nowMs) ->
+            case Command.Reserve(var seenArc, var version)
+                when isUntouched(seenArc, version, nowMs) ->
                 // No row has this key.
-                new Outcome.Written(receipt, store.write(new WriteBatch().delete(StorageKeys.HISTORY)), List.of());
+                new Outcome.Written(
+                    receipt, store.write(new WriteBatch().delete(StorageKeys.HISTORY)), List.of());
             case Command.Reserve _, Command.Install _ ->
                 new Outcome.ConditionFailed(receipt, 0, store.lastSequence());
             case Command.DigestMark() -> new Outcome.Marked(receipt);
@@ -183,14 +185,17 @@ public final class ShardMachine {
 
   /// Whoever follows the history would miss the keys that come in tables.
   private boolean isUntouched(Arc seenArc, long version, long nowMs) {
-    return store.lastSequence() == version && arc.equals(seenArc) && nowMs >= history.asked().untilMs();
+    return store.lastSequence() == version
+        && arc.equals(seenArc)
+        && nowMs >= history.asked().untilMs();
   }
 
   /// Empty if the shard has a key in this arc. It may read many deletes, so it is not done while
   /// the command is applied.
   public Optional<Command.Reserve> reservation(Arc asked) {
     try (Snapshot snapshot = store.snapshot();
-        Cursor cursor = snapshot.scan(StorageKeys.DATA, Direction.FORWARD, snapshot.position().timestampMs())) {
+        Cursor cursor =
+            snapshot.scan(StorageKeys.DATA, Direction.FORWARD, snapshot.position().timestampMs())) {
       while (cursor.next()) {
         if (StorageKeys.isIn(asked, cursor.key())) {
           return Optional.empty();

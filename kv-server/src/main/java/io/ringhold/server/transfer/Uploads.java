@@ -45,7 +45,8 @@ public record Uploads(Path root) {
     if (offset == 0) {
       new DiskFileSystem().createDirectories(arriving(version));
     }
-    try (var channel = FileChannel.open(part, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+    try (var channel =
+        FileChannel.open(part, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
       if (offset > channel.size()) {
         throw new IOException("%s lacks the piece before byte %d".formatted(name, offset));
       }
@@ -75,6 +76,16 @@ public record Uploads(Path root) {
     }
     Trees.force(arriving(version));
     rename(arriving(version), sealed(version));
+  }
+
+  /// Frees the disk of an upload that is not sealed, and will not be.
+  public void giveUp(long version) throws IOException {
+    if (Files.exists(arriving(version))) {
+      // No reservation has the version 0. Under its own name, half of it could still be sealed.
+      Trees.delete(arriving(0));
+      rename(arriving(version), arriving(0));
+      Trees.delete(arriving(0));
+    }
   }
 
   public boolean has(long version) {

@@ -28,7 +28,10 @@ class InstallTest {
       List<String> holders = TestCluster.othersThan(without);
       write(cluster, new Command.Fence(7));
       write(cluster, new Command.Reserve(Arc.ALL, 0));
-      List<Uploads> uploads = holders.stream().map(node -> cluster.raft(node).transfers().uploads(TestCluster.SHARD)).toList();
+      List<Uploads> uploads =
+          holders.stream()
+              .map(node -> cluster.raft(node).transfers().uploads(TestCluster.SHARD))
+              .toList();
       UploadsTest.send(root, 1, 50, uploads);
       for (Uploads upload : uploads) {
         upload.seal(1);
@@ -37,19 +40,28 @@ class InstallTest {
 
       // Only its repetition has an outcome.
       assertThat(write(cluster, new Command.Install(Arc.ALL, 1)))
-          .isInstanceOfSatisfying(Outcome.ConditionFailed.class, again -> assertThat(again.currentVersion()).isEqualTo(50));
+          .isInstanceOfSatisfying(
+              Outcome.ConditionFailed.class,
+              again -> assertThat(again.currentVersion()).isEqualTo(50));
       assertThat(write(cluster, new Command.Fence(1)))
-          .isInstanceOfSatisfying(Outcome.Fenced.class, fenced -> assertThat(fenced.epoch()).isEqualTo(7));
+          .isInstanceOfSatisfying(
+              Outcome.Fenced.class, fenced -> assertThat(fenced.epoch()).isEqualTo(7));
       cluster.start(holders.getFirst());
 
       for (String node : TestCluster.NAMES) {
         await()
             .atMost(TestCluster.TIMEOUT)
             .ignoreExceptions()
-            .until(() -> TestCluster.text(cluster.get(node, "restored", new ReadLevel.Stale(), TestCluster.TIMEOUT)), "restored"::equals);
+            .until(
+                () ->
+                    TestCluster.text(
+                        cluster.get(node, "restored", new ReadLevel.Stale(), TestCluster.TIMEOUT)),
+                "restored"::equals);
       }
       CatchUpTest.assertEqualReplicas(cluster);
-      assertThat(TestCluster.NAMES).filteredOn(node -> cluster.raft(node).transfers().bytesReceived() > 0).containsExactly(without);
+      assertThat(TestCluster.NAMES)
+          .filteredOn(node -> cluster.raft(node).transfers().bytesReceived() > 0)
+          .containsExactly(without);
       assertThat(uploads).allSatisfy(upload -> assertThat(upload.root()).isEmptyDirectory());
     }
   }
@@ -59,7 +71,11 @@ class InstallTest {
         .atMost(TestCluster.TIMEOUT)
         .ignoreExceptions() // a replica that is opened again is missing for a moment
         .until(
-            () -> cluster.replica(cluster.awaitLeader()).write(command, Deadline.in(Duration.ofSeconds(5))),
-            outcome -> !(outcome instanceof Outcome.Refused || outcome instanceof Outcome.Indeterminate));
+            () ->
+                cluster
+                    .replica(cluster.awaitLeader())
+                    .write(command, Deadline.in(Duration.ofSeconds(5))),
+            outcome ->
+                !(outcome instanceof Outcome.Refused || outcome instanceof Outcome.Indeterminate));
   }
 }

@@ -21,8 +21,10 @@ import org.junit.jupiter.api.io.TempDir;
 /// When tables may take the place of a shard's state.
 class ReservationTest {
   private static final Bytes KEY = StorageKeys.prefix(1).concat(Bytes.utf8("a"));
-  private static final Command PUT = new Command.Write(null, List.of(new Operation.Put(KEY, KEY, new Condition.None())));
-  private static final Command DELETE = new Command.Write(null, List.of(new Operation.Delete(KEY, new Condition.None())));
+  private static final Command PUT =
+      new Command.Write(null, List.of(new Operation.Put(KEY, KEY, new Condition.None())));
+  private static final Command DELETE =
+      new Command.Write(null, List.of(new Operation.Delete(KEY, new Condition.None())));
 
   private Engine engine;
   private ShardMachine machine;
@@ -30,7 +32,8 @@ class ReservationTest {
 
   @BeforeEach
   void open(@TempDir Path directory) {
-    engine = Engine.open(new DiskFileSystem(), directory, EngineOptions.defaults(), EngineListener.NONE);
+    engine =
+        Engine.open(new DiskFileSystem(), directory, EngineOptions.defaults(), EngineListener.NONE);
     machine = new ShardMachine(0, engine.openShard("shard"));
   }
 
@@ -79,11 +82,17 @@ class ReservationTest {
 
   @Test
   void theBytesOfBothCommandsStay() {
-    var entry = new LogEntry(7, List.of(new Command.Reserve(new Arc(1, 2), 3), new Command.Install(new Arc(4, 5), 6)), true);
-    byte[] stored = HexFormat.of().parseHex(
-        "02000000000000000700000002"
-            + "08000000000000000100000000000000020000000000000003"
-            + "09000000000000000400000000000000050000000000000006");
+    var entry =
+        new LogEntry(
+            7,
+            List.of(new Command.Reserve(new Arc(1, 2), 3), new Command.Install(new Arc(4, 5), 6)),
+            true);
+    byte[] stored =
+        HexFormat.of()
+            .parseHex(
+                "02000000000000000700000002"
+                    + "08000000000000000100000000000000020000000000000003"
+                    + "09000000000000000400000000000000050000000000000006");
     assertThat(LogEntryCodec.encode(entry)).isEqualTo(stored);
     assertThat(LogEntryCodec.decode(ByteBuffer.wrap(stored))).isEqualTo(entry);
   }

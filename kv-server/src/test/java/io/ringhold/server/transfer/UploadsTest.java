@@ -28,13 +28,25 @@ public class UploadsTest {
   @TempDir Path root;
 
   /// Sends a checkpoint with the one key `restored`, and does not seal it.
-  public static void send(Path scratch, long reserved, long version, List<Uploads> to) throws IOException {
-    CheckpointWriter.Output sending = file -> {
-      for (Uploads uploads : to) {
-        uploads.write(reserved, file.getFileName().toString(), 0, ByteBuffer.wrap(Files.readAllBytes(file)), OptionalInt.of(CheckpointFile.checksum(file)));
-      }
-    };
-    try (var writer = new CheckpointWriter(new DiskFileSystem(), Files.createTempDirectory(scratch, "tables"), EngineOptions.defaults(), sending)) {
+  public static void send(Path scratch, long reserved, long version, List<Uploads> to)
+      throws IOException {
+    CheckpointWriter.Output sending =
+        file -> {
+          for (Uploads uploads : to) {
+            uploads.write(
+                reserved,
+                file.getFileName().toString(),
+                0,
+                ByteBuffer.wrap(Files.readAllBytes(file)),
+                OptionalInt.of(CheckpointFile.checksum(file)));
+          }
+        };
+    try (var writer =
+        new CheckpointWriter(
+            new DiskFileSystem(),
+            Files.createTempDirectory(scratch, "tables"),
+            EngineOptions.defaults(),
+            sending)) {
       byte[] key = Bytes.utf8("restored").array();
       var entry = new Entry();
       entry.at(Entry.put(version), key, 0, key.length, key, 0, key.length);
@@ -54,14 +66,19 @@ public class UploadsTest {
     var zeros = ByteBuffer.allocate(Math.toIntExact(Files.size(table)));
     var checksum = OptionalInt.of(CheckpointFile.checksum(table));
     Files.delete(table);
-    assertThatThrownBy(() -> uploads.write(8, "000001.sst", 1, zeros, checksum)).hasMessageContaining("lacks the piece");
-    assertThatThrownBy(() -> uploads.write(8, "000001.sst", 0, zeros, checksum)).hasMessageContaining("damaged");
-    assertThatThrownBy(() -> uploads.write(8, "../x", 0, zeros, checksum)).isInstanceOf(IllegalArgumentException.class);
+    assertThatThrownBy(() -> uploads.write(8, "000001.sst", 1, zeros, checksum))
+        .hasMessageContaining("lacks the piece");
+    assertThatThrownBy(() -> uploads.write(8, "000001.sst", 0, zeros, checksum))
+        .hasMessageContaining("damaged");
+    assertThatThrownBy(() -> uploads.write(8, "../x", 0, zeros, checksum))
+        .isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> uploads.seal(8)).isInstanceOf(StorageException.Corruption.class);
     assertThat(List.of(7L, 8L)).noneMatch(uploads::has);
 
     uploads.dropBefore(8);
     assertThat(Trees.children(uploads.root())).containsExactly(table.getParent());
+    uploads.giveUp(8);
+    assertThat(uploads.root()).isEmptyDirectory();
   }
 
   @Test
@@ -71,8 +88,15 @@ public class UploadsTest {
     Bytes attachment = Bytes.utf8("fence and sessions");
     send(root, 1, 50, List.of(uploads));
     uploads.seal(1);
-    try (var engine = Engine.open(new DiskFileSystem(), root.resolve("shards"), EngineOptions.defaults(), EngineListener.NONE)) {
-      new CheckpointEdits(new DiskFileSystem(), uploads.root().resolve("1")).placeAt(position, attachment);
+    uploads.giveUp(1);
+    try (var engine =
+        Engine.open(
+            new DiskFileSystem(),
+            root.resolve("shards"),
+            EngineOptions.defaults(),
+            EngineListener.NONE)) {
+      new CheckpointEdits(new DiskFileSystem(), uploads.root().resolve("1"))
+          .placeAt(position, attachment);
       uploads.finish(engine, "shard");
       assertThat(engine.shardExists("shard")).as("before the commit").isFalse();
 

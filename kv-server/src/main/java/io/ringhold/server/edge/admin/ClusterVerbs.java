@@ -125,7 +125,13 @@ public final class ClusterVerbs {
 
   static ChangeResponse split(ServingNode node, SplitShardRequest request)
       throws InterruptedException {
-    return change(node, request.getEpoch(), verbs -> request.getBorder() == 0 ? verbs.split(request.getShard()) : verbs.splitAt(request.getShard(), request.getBorder()));
+    return change(
+        node,
+        request.getEpoch(),
+        verbs ->
+            request.getBorder() == 0
+                ? verbs.split(request.getShard())
+                : verbs.splitAt(request.getShard(), request.getBorder()));
   }
 
   private static RebalanceResponse planned(

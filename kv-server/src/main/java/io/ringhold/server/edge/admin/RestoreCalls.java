@@ -47,11 +47,12 @@ final class RestoreCalls {
       throw invalid("it names no reservation");
     }
     Replica replica = replica(node, request.getShard());
-    if (node.disk().refusal(node.name()) instanceof Refusal noRoom) {
-      throw Errors.refused(noRoom);
-    }
     Uploads uploads = node.raft().transfers().uploads(replica.shard());
     try {
+      if (node.disk().refusal(node.name()) instanceof Refusal noRoom) {
+        uploads.giveUp(version); // the write that would void it is refused, too
+        throw Errors.refused(noRoom);
+      }
       if (replica.lastVersion() > version) {
         throw new IOException("the shard was written since it was reserved");
       }
@@ -85,7 +86,8 @@ final class RestoreCalls {
       return InstallShardResponse.getDefaultInstance(); // installed before, or void
     }
     if (!replica.leads()) {
-      throw Errors.notReady("node %s does not lead shard %d".formatted(node.name(), replica.shard()));
+      throw Errors.notReady(
+          "node %s does not lead shard %d".formatted(node.name(), replica.shard()));
     }
     // Else the log would have an entry that the loss of one disk makes impossible to apply.
     if (!node.raft().transfers().uploads(replica.shard()).has(version)
@@ -111,7 +113,8 @@ final class RestoreCalls {
       throw invalid("it names no shard");
     }
     if (!node.view().state().allows(Feature.LARGE_DATA)) {
-      throw Errors.notReady("not all nodes have reported that they can install tables; nothing was done. Finish the upgrade");
+      throw Errors.notReady(
+          "not all nodes have reported that they can install tables; nothing was done. Finish the upgrade");
     }
     return AdminService.replica(node, shard);
   }

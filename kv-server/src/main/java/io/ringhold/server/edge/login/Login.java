@@ -18,6 +18,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.channel.Channel;
 import io.quarkus.grpc.GlobalInterceptor;
 import io.ringhold.api.admin.v1.AddPasswordRequest;
+import io.ringhold.api.admin.v1.UploadShardRequest;
 import io.ringhold.server.access.Access;
 import io.ringhold.server.access.Identity;
 import io.ringhold.server.access.Permission;
@@ -188,13 +189,15 @@ public class Login implements ServerInterceptor, Prioritized {
         new SimpleForwardingServerCall<>(call) {
           @Override
           public void close(Status status, Metadata trailers) {
-            nodes
-                .audit()
-                .done(
-                    caller,
-                    call.getMethodDescriptor().getFullMethodName(),
-                    withoutSecrets(request.get()),
-                    status.getCode().name());
+            if (!status.isOk() || !isPiece(request.get())) {
+              nodes
+                  .audit()
+                  .done(
+                      caller,
+                      call.getMethodDescriptor().getFullMethodName(),
+                      withoutSecrets(request.get()),
+                      status.getCode().name());
+            }
             super.close(status, trailers);
           }
         };
@@ -207,13 +210,20 @@ public class Login implements ServerInterceptor, Prioritized {
     };
   }
 
+  /// A GiB has thousands. The call that ends an upload stands for them.
+  private static boolean isPiece(Message request) {
+    return request instanceof UploadShardRequest upload && !upload.getFile().isEmpty();
+  }
+
   private static String withoutSecrets(Message request) {
     return TextFormat.printer()
         .emittingSingleLine(true)
         .printToString(
-            request instanceof AddPasswordRequest password
-                ? password.toBuilder().clearSha256()
-                : request);
+            switch (request) {
+              case AddPasswordRequest password -> password.toBuilder().clearSha256();
+              case UploadShardRequest upload -> upload.toBuilder().clearPiece();
+              default -> request;
+            });
   }
 
   /// What a caller says of itself goes before its certificate.

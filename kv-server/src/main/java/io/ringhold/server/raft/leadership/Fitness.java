@@ -61,6 +61,7 @@ public final class Fitness {
 
   boolean isFit(Replica replica, long lastIndex) {
     return servesClients.getAsBoolean()
+        && replica.stateMachine().halt() == null
         && lastIndex - replica.appliedIndex() <= Seat.NEAR
         && lag(replica).lasts().isZero()
         && replica.pressure() < 1;

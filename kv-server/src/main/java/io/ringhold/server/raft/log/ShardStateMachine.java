@@ -164,7 +164,8 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
     }
     try {
       LogEntry entry = entryOf(transaction, logEntry);
-      if (entry.commands().getFirst() instanceof Command.Install install && machine.isReplacedBy(install)) {
+      if (entry.commands().getFirst() instanceof Command.Install install
+          && machine.isReplacedBy(install)) {
         haltAt(install, logEntry);
         return CompletableFuture.completedFuture(WITHOUT_OUTCOME);
       }
@@ -196,7 +197,8 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
   }
 
   private void haltAt(Command.Install install, LogEntryProto entry) {
-    var position = new LogPosition(entry.getTerm(), entry.getIndex(), store.applied().timestampMs());
+    var position =
+        new LogPosition(entry.getTerm(), entry.getIndex(), store.applied().timestampMs());
     halt = new Halt(install.version(), position, machine.attachment());
     // Else they would hear it from the next leader, and need another election.
     appenders().forEach(appender -> appender.tell(entry.getIndex()));

@@ -1,7 +1,6 @@
 package io.ringhold.server.raft.replica;
 
 import io.ringhold.bytes.Bytes;
-import io.ringhold.client.Digest;
 import io.ringhold.ring.Arc;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.raft.clock.EntryStopwatch;
@@ -351,7 +350,8 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader {
 
   public boolean isMajority(List<String> nodes) {
     List<String> voters = seat.voters();
-    return 2 * voters.stream().map(ShardGroup::nodeOf).filter(nodes::contains).count() > voters.size();
+    return 2 * voters.stream().map(ShardGroup::nodeOf).filter(nodes::contains).count()
+        > voters.size();
   }
 
   /// The version of the newest change.

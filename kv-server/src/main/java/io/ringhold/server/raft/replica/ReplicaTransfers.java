@@ -183,22 +183,24 @@ public final class ReplicaTransfers implements AutoCloseable {
       Thread.startVirtualThread(() -> flush.accept(replica));
       return;
     }
-    start(replica, () -> {
-      try {
-        if (!outdated.add(replica)) {
-          throw new IOException("the tables of a restore are installed first");
-        }
-        try {
-          catchUpOnce(replica, leader, firstIndex);
-        } finally {
-          outdated.remove(replica);
-        }
-      } catch (InterruptedException _) {
-        // The node stops, and nobody waits for the answer.
-      } catch (IOException | RuntimeException e) {
-        tryLater(replica, leader, e, answer);
-      }
-    });
+    start(
+        replica,
+        () -> {
+          try {
+            if (!outdated.add(replica)) {
+              throw new IOException("the tables of a restore are installed first");
+            }
+            try {
+              catchUpOnce(replica, leader, firstIndex);
+            } finally {
+              outdated.remove(replica);
+            }
+          } catch (InterruptedException _) {
+            // The node stops, and nobody waits for the answer.
+          } catch (IOException | RuntimeException e) {
+            tryLater(replica, leader, e, answer);
+          }
+        });
   }
 
   private void start(Replica replica, Runnable work) {
@@ -232,21 +234,23 @@ public final class ReplicaTransfers implements AutoCloseable {
     if (replica.stateMachine().halt() instanceof ShardStateMachine.Halt halt
         && replica.incarnation().isOpen()
         && outdated.add(replica)) {
-      start(replica, () -> {
-        try {
-          installUpload(replica, halt);
-        } catch (InterruptedException _) {
-          // The node stops, and comes to the same log entry after its start.
-        } catch (IOException | RuntimeException e) {
-          LOG.log(
-              Level.WARNING,
-              "shard={0} the tables of a restore are not installed here yet, trying again: {1}",
-              replica.shard(),
-              String.valueOf(e.getMessage()));
-        } finally {
-          outdated.remove(replica);
-        }
-      });
+      start(
+          replica,
+          () -> {
+            try {
+              installUpload(replica, halt);
+            } catch (InterruptedException _) {
+              // The node stops, and comes to the same log entry after its start.
+            } catch (IOException | RuntimeException e) {
+              LOG.log(
+                  Level.WARNING,
+                  "shard={0} the tables of a restore are not installed here yet, trying again: {1}",
+                  replica.shard(),
+                  String.valueOf(e.getMessage()));
+            } finally {
+              outdated.remove(replica);
+            }
+          });
     }
   }
 
@@ -256,11 +260,16 @@ public final class ReplicaTransfers implements AutoCloseable {
     Uploads uploads = uploads(replica.shard());
     if (uploads.has(halt.version())) {
       LOG.log(Level.INFO, "shard={0} installs the tables of a restore", replica.shard());
-      replica.incarnation().install(() -> uploads.commit(halt.version(), halt.position(), halt.attachment()));
+      replica
+          .incarnation()
+          .install(() -> uploads.commit(halt.version(), halt.position(), halt.attachment()));
       return;
     }
+    uploads.giveUp(halt.version());
     List<String> others =
-        Stream.concat(Stream.ofNullable(replica.leader()), replica.seat().voters().stream().map(ShardGroup::nodeOf))
+        Stream.concat(
+                Stream.ofNullable(replica.leader()),
+                replica.seat().voters().stream().map(ShardGroup::nodeOf))
             .filter(node -> !node.equals(replica.seat().node()))
             .toList();
     if (others.isEmpty()) {
@@ -311,11 +320,12 @@ public final class ReplicaTransfers implements AutoCloseable {
       throws IOException, InterruptedException {
     RaftServer.Division division = replica.seat().division();
     RaftLog log = division.getRaftLog();
-    TermIndex inItsPlace = log.getTermIndex(position.index());
-    boolean keepLog = inItsPlace != null && inItsPlace.getTerm() == position.term();
     // A copy that never had a vote has an empty log, which begins behind its tables.
     TermIndex last = log.getLastEntryTermIndex();
     long end = last == null ? log.getFlushIndex() : last.getIndex();
+    // After `end`, because the log of a replica that has halted goes on growing.
+    TermIndex inItsPlace = log.getTermIndex(position.index());
+    boolean keepLog = inItsPlace != null && inItsPlace.getTerm() == position.term();
     replica
         .incarnation()
         .install(() -> {
