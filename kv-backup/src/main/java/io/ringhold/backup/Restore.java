@@ -105,6 +105,7 @@ public final class Restore {
 
   private long run() throws IOException, InterruptedException {
     List<Keyspace> keyspaces = selected();
+    requireBackup(); // the checks read it again
     prepare(keyspaces);
     String clusterId = catalog.nodes().cluster().getClusterId();
     boolean isProtected = protectBackup(clusterId);
@@ -144,6 +145,11 @@ public final class Restore {
       return false;
     }
     Retention.awaitEnd(replay.repository, progress);
+    requireBackup();
+    return true;
+  }
+
+  private void requireBackup() throws IOException {
     if (!replay
         .repository
         .bucket
@@ -153,7 +159,6 @@ public final class Restore {
           "backup %s has just been deleted, so nothing was changed. Choose another one; see: kv backup list"
               .formatted(replay.backupId()));
     }
-    return true;
   }
 
   private void releaseBackup(String clusterId) {
