@@ -1,16 +1,24 @@
 package io.ringhold.operator.objects;
 
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import io.fabric8.kubernetes.api.model.ServicePort;
 import io.fabric8.kubernetes.api.model.ServicePortBuilder;
 import io.ringhold.operator.api.KvCluster;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The names under which pods are found.
-final class Services {
+public final class Services {
+  private static final String NAME = "app.kubernetes.io/name";
+
+  /// No pod has it. An additional label would never be taken away again: see [Difference].
+  private static final String CLOSED = "ringhold-restoring";
+
   private Services() {}
 
   /// Members find each other before they are ready.
@@ -34,11 +42,36 @@ final class Services {
         .withMetadata(Names.owned(cluster, cluster.getMetadata().getName()))
         .withNewSpec()
         .withType("ClusterIP")
-        .withSelector(Names.selector(cluster))
+        .withSelector(forClients(cluster))
         .withPorts(
             grpc(cluster), port("http", Names.HTTP, cluster.getSpec().tls == null ? null : "https"))
         .endSpec()
         .build();
+  }
+
+  /// Whether a Service for clients still leads to no pod, as during a restore.
+  public static boolean areClosed(Kube kube) {
+    return kube.objects().stream().anyMatch(Services::isClosed);
+  }
+
+  /// Only a new Service is closed. One that an older operator has made may have clients.
+  public static boolean wouldClose(HasMetadata wanted, HasMetadata there) {
+    return isClosed(wanted) && !isClosed(there);
+  }
+
+  private static boolean isClosed(HasMetadata object) {
+    return object instanceof Service service
+        && service.getSpec() != null
+        && CLOSED.equals(service.getSpec().getSelector().get(NAME));
+  }
+
+  private static Map<String, String> forClients(KvCluster cluster) {
+    Map<String, String> selector = new LinkedHashMap<>(Names.selector(cluster));
+    if (cluster.getSpec().restoreFrom != null
+        && (cluster.getStatus() == null || cluster.getStatus().restoreTime == null)) {
+      selector.put(NAME, CLOSED);
+    }
+    return selector;
   }
 
   private static Service headless(
@@ -48,7 +81,7 @@ final class Services {
         .withNewSpec()
         .withType("ClusterIP")
         .withClusterIP("None")
-        .withSelector(Names.selector(cluster))
+        .withSelector(notReadyToo ? Names.selector(cluster) : forClients(cluster))
         .withPublishNotReadyAddresses(notReadyToo ? true : null)
         .withPorts(ports)
         .endSpec()

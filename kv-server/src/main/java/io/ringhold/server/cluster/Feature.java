@@ -25,8 +25,9 @@ public enum Feature {
   /// Older builds cannot read the log entry of an increment or another edit, and do not tell which
   /// keys of a batch existed.
   EDITS(9),
-  /// Older builds would not delete the keys of a dropped keyspace that the document has forgotten,
-  /// and cannot check the digest of an incremental backup.
+  /// Older builds cannot read the log entries with which a restore installs tables, or check the
+  /// digest of an incremental backup. And they would not delete the keys of a dropped keyspace that
+  /// the document has forgotten.
   LARGE_DATA(10);
 
   private final int level;

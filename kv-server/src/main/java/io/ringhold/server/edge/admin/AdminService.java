@@ -73,6 +73,9 @@ public class AdminService implements BindableService {
             .unary(AdminGrpc.getReadDigestMethod(), AdminService::readDigest)
             .unary(AdminGrpc.getDigestBackupMethod(), backups::digest)
             .unary(AdminGrpc.getFlushMethod(), (node, _) -> flush(node))
+            .unary(AdminGrpc.getReserveShardMethod(), RestoreCalls::reserve)
+            .unary(AdminGrpc.getUploadShardMethod(), RestoreCalls::upload)
+            .unary(AdminGrpc.getInstallShardMethod(), RestoreCalls::install)
             .unary(AdminGrpc.getTransferLeaderMethod(), ClusterVerbs::transferLeader)
             .atMetaLeader(AdminGrpc.getClusterMethod(), (node, _) -> ClusterAnswers.of(node))
             .atMetaLeader(AdminGrpc.getDrainNodeMethod(), ClusterVerbs::drain)
@@ -174,7 +177,7 @@ public class AdminService implements BindableService {
     backups.open(node, replica, request, answer);
   }
 
-  private static Replica replica(ServingNode node, int shard) {
+  static Replica replica(ServingNode node, int shard) {
     Replica replica = node.raft().replica(shard);
     if (replica == null) {
       throw Errors.refused(
