@@ -139,8 +139,11 @@ class SplitTest {
       allowSplits(cluster);
       var values = new TreeMap<String, String>();
       write(cluster, values, "x".repeat(50_000));
+      // Only tables count. A follower that flushed while it was behind would be a small leader.
+      assertEqualReplicas(cluster);
       cluster.names().forEach(name -> cluster.up(name).raft().flush());
       long bytes = bytes(cluster, 0).orElseThrow();
+      assertThat(bytes).isPositive();
       var looks = new AtomicInteger();
       // A compaction may still make the shard smaller, and then it needs less.
       cluster.diskFreeBytes = () -> looks.incrementAndGet() == 1 ? 0 : bytes / 2;
