@@ -8,9 +8,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
-import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.raftlog.RaftLog;
 
 /// Hands the entries that leaders send to the log of a replica, and makes wait whatever must not
@@ -24,9 +22,8 @@ import org.apache.ratis.server.raftlog.RaftLog;
 /// - Of a request that begins like one of them and reaches further it writes nothing, and then
 ///   confirms all of it.
 ///
-/// Two more of its defects are kept out here. It counts a request that names no previous entry as
-/// one entry longer, and commits that entry unchecked. And a request that comes a second time makes
-/// it forget the changes of voters behind it, although they stay in the log.
+/// One more of its defects is kept out here. It counts a request that names no previous entry as
+/// one entry longer, and commits that entry unchecked.
 final class Appends {
   interface Log {
     CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request)
@@ -45,10 +42,6 @@ final class Appends {
 
   /// The last index that is being written.
   private long last;
-
-  /// The confirmation of the last request that changed the voters.
-  private volatile AppendEntriesReplyProto votersChanged =
-      AppendEntriesReplyProto.getDefaultInstance();
 
   /// Done when nothing is being written.
   private CompletableFuture<?> written = CompletableFuture.completedFuture(null);
@@ -74,7 +67,8 @@ final class Appends {
     long first = request.getEntries(0).getIndex();
     long end = first + request.getEntriesCount() - 1;
     boolean follows = idle || (first > last && request.getLeaderTerm() == term);
-    var turn = (follows ? handedOver : written).thenApply(_ -> write(request, end));
+    AppendEntriesRequestProto bounded = request.hasPreviousLog() ? request : upTo(end, request);
+    var turn = (follows ? handedOver : written).thenApply(_ -> handOver(bounded));
     term = request.getLeaderTerm();
     last = idle ? end : Math.max(last, end);
     handedOver = turn;
@@ -102,25 +96,6 @@ final class Appends {
     } finally {
       over.complete(null);
     }
-  }
-
-  private CompletableFuture<AppendEntriesReplyProto> write(
-      AppendEntriesRequestProto request, long end) {
-    AppendEntriesReplyProto known = votersChanged;
-    if (known.getTerm() == request.getLeaderTerm() && end <= known.getMatchIndex()) {
-      // It says no more than this leader was told already.
-      var again = known.toBuilder().setMatchIndex(end).setNextIndex(end + 1);
-      again.getServerReplyBuilder().setCallId(request.getServerRequest().getCallId());
-      return CompletableFuture.completedFuture(again.build());
-    }
-    return handOver(request.hasPreviousLog() ? request : upTo(end, request))
-        .thenApply(reply -> {
-          if (reply.getResult() == AppendResult.SUCCESS
-              && request.getEntriesList().stream().anyMatch(LogEntryProto::hasConfigurationEntry)) {
-            votersChanged = reply;
-          }
-          return reply;
-        });
   }
 
   /// The request, without the right to commit anything behind this index.

@@ -9,11 +9,13 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
 import java.util.WeakHashMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -231,8 +233,13 @@ public final class Transport implements RpcType {
     }
 
     private Appends appendsOf(RaftRpcRequestProto request) throws IOException {
-      return appends.computeIfAbsent(
-          divisionOf(request), _ -> new Appends(server::appendEntriesAsync, patience));
+      return appends.computeIfAbsent(divisionOf(request), _ -> new Appends(this::append, patience));
+    }
+
+    /// Looks the division up each time: an [Appends] that held it would never leave the map.
+    private CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request)
+        throws IOException {
+      return KnownEntries.append(divisionOf(request.getServerRequest()), request);
     }
   }
 }

@@ -189,22 +189,6 @@ class AppendsTest {
     assertThat(commits).containsExactly(-1L, 2L);
   }
 
-  @Test
-  void aLateCopyOfARequestDoesNotUndoAChangeOfVoters() {
-    var change = request(5, 6);
-    change.getEntriesBuilder(1).getConfigurationEntryBuilder();
-    send(change);
-    append(5, 5);
-    disk.getFirst()
-        .complete(AppendEntriesReplyProto.newBuilder().setTerm(term).setMatchIndex(6).build());
-    assertThat(written).containsExactly("[5, 6]");
-    assertThat(replies.getLast()).isCompletedWithValueMatching(reply -> reply.getMatchIndex() == 5);
-
-    term++;
-    append(5, 5);
-    assertThat(written).containsExactly("[5, 6]", "[5]");
-  }
-
   private void append(long first, long last) {
     send(request(first, last));
   }

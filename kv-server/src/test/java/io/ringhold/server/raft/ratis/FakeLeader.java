@@ -22,6 +22,7 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
@@ -34,8 +35,9 @@ import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 /// for its vote, as a rival of that leader.
 final class FakeLeader implements AutoCloseable {
   /// No real one gets this far.
-  private static final long TERM = 1_000;
+  static final long TERM = 1_000;
 
+  private final long term;
   private final RaftRpcRequestProto addressed;
   private final ByteString rival;
   private final ManagedChannel channel;
@@ -43,6 +45,11 @@ final class FakeLeader implements AutoCloseable {
   private final BlockingQueue<AppendEntriesReplyProto> replies = new LinkedBlockingQueue<>();
 
   FakeLeader(TestCluster cluster, String follower) {
+    this(cluster, follower, TERM);
+  }
+
+  FakeLeader(TestCluster cluster, String follower, long term) {
+    this.term = term;
     ShardGroup founders = cluster.founders(follower);
     this.addressed =
         RaftRpcRequestProto.newBuilder()
@@ -53,10 +60,8 @@ final class FakeLeader implements AutoCloseable {
                     .setId(RaftGroupId.valueOf(founders.id()).toByteString()))
             .build();
     this.rival = ByteString.copyFromUtf8(founders.members().get(1).peerId());
-    this.channel =
-        NettyChannelBuilder.forTarget(founders.members().getFirst().raftAddress())
-            .usePlaintext()
-            .build();
+    String address = founders.members().get(TestCluster.NAMES.indexOf(follower)).raftAddress();
+    this.channel = NettyChannelBuilder.forTarget(address).usePlaintext().build();
     this.requests =
         RaftServerProtocolServiceGrpc.newStub(channel)
             .appendEntries(
@@ -78,13 +83,27 @@ final class FakeLeader implements AutoCloseable {
     var request =
         AppendEntriesRequestProto.newBuilder()
             .setServerRequest(addressed)
-            .setLeaderTerm(TERM)
-            .addAllEntries(
-                LongStream.rangeClosed(first, last).mapToObj(FakeLeader::entry).toList());
+            .setLeaderTerm(term)
+            .addAllEntries(LongStream.rangeClosed(first, last).mapToObj(this::entry).toList());
     if (first > 0) {
-      request.setPreviousLog(TermIndexProto.newBuilder().setTerm(TERM).setIndex(first - 1));
+      request.setPreviousLog(TermIndexProto.newBuilder().setTerm(term).setIndex(first - 1));
     }
     requests.onNext(request.build());
+  }
+
+  /// Returns when the replica has confirmed this part of the log.
+  void replicate(FakeLog log, int first, int last, long committed) throws InterruptedException {
+    var request =
+        AppendEntriesRequestProto.newBuilder()
+            .setServerRequest(addressed)
+            .setLeaderTerm(term)
+            .setLeaderCommit(committed)
+            .addAllEntries(log.entries().subList(first, last + 1));
+    if (first > 0) {
+      request.setPreviousLog(TermIndex.valueOf(log.entries().get(first - 1)).toProto());
+    }
+    requests.onNext(request.build());
+    assertThat(confirmed()).isEqualTo(last);
   }
 
   /// Returns when the replica has taken in all that was sent: a heartbeat is answered out of turn.
@@ -97,8 +116,8 @@ final class FakeLeader implements AutoCloseable {
   RequestVoteRequestProto candidacy(long last) {
     return RequestVoteRequestProto.newBuilder()
         .setServerRequest(addressed.toBuilder().setRequestorId(rival))
-        .setCandidateTerm(TERM + 1)
-        .setCandidateLastEntry(TermIndexProto.newBuilder().setTerm(TERM).setIndex(last))
+        .setCandidateTerm(term + 1)
+        .setCandidateLastEntry(TermIndexProto.newBuilder().setTerm(term).setIndex(last))
         .build();
   }
 
@@ -118,8 +137,8 @@ final class FakeLeader implements AutoCloseable {
     var notice =
         InstallSnapshotRequestProto.newBuilder()
             .setServerRequest(addressed)
-            .setLeaderTerm(TERM - termsAgo);
-    notice.getNotificationBuilder().getFirstAvailableTermIndexBuilder().setTerm(TERM);
+            .setLeaderTerm(term - termsAgo);
+    notice.getNotificationBuilder().getFirstAvailableTermIndexBuilder().setTerm(term);
     var voters =
         notice
             .getLastRaftConfigurationLogEntryProtoBuilder()
@@ -137,6 +156,19 @@ final class FakeLeader implements AutoCloseable {
     return notice.build();
   }
 
+  /// Says that this log is cut before `first`, and names its newest voters.
+  void sendNotice(FakeLog log, int first) {
+    var notice =
+        InstallSnapshotRequestProto.newBuilder()
+            .setServerRequest(addressed)
+            .setLeaderTerm(term)
+            .setLastRaftConfigurationLogEntryProto(log.newestVoters().toBuilder().clearTerm());
+    notice
+        .getNotificationBuilder()
+        .setFirstAvailableTermIndex(TermIndex.valueOf(log.entries().get(first)).toProto());
+    send(notice.build());
+  }
+
   void send(InstallSnapshotRequestProto notice) {
     var _ =
         ClientCalls.blockingUnaryCall(
@@ -146,9 +178,9 @@ final class FakeLeader implements AutoCloseable {
             notice);
   }
 
-  private static LogEntryProto entry(long index) {
+  private LogEntryProto entry(long index) {
     return LogEntryProto.newBuilder()
-        .setTerm(TERM)
+        .setTerm(term)
         .setIndex(index)
         .setMetadataEntry(MetadataProto.getDefaultInstance())
         .build();
