@@ -20,6 +20,9 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 
 /// The directories of the shards' Raft logs.
 ///
@@ -118,6 +121,32 @@ public record LogDirectories(Path served, Path parked) {
   private static LogTailRepair.Tail mend(Segment newest, long synced) throws IOException {
     boolean closed = newest.last() != Long.MAX_VALUE;
     return LogTailRepair.mend(newest.file(), newest.first(), closed ? newest.last() : synced);
+  }
+
+  /// Makes the voters that a snapshot notice has left with a served log count as older than all its
+  /// entries.
+  ///
+  /// Ratis 3.3.0 stores them under their index in the leader's log, which this one may not have
+  /// reached. An entry before that index makes it forget them and go back to the founders. An entry
+  /// with other voters loses against them after a restart, or at the same index fails the start.
+  ///
+  /// @param durable the last index whose entry is in the tables; -1 when they are empty
+  public void backdateVoters(UUID group, long durable) throws IOException {
+    Path file = servedFiles(group).resolve(CONFIGURATION);
+    LogEntryProto voters;
+    try {
+      voters = LogEntryProto.parseFrom(Files.readAllBytes(file));
+    } catch (NoSuchFileException | InvalidProtocolBufferException _) {
+      return; // Ratis takes none from it either
+    }
+    // Those of an entry that was applied have its term.
+    if (voters.getTerm() == 0 && voters.getIndex() > durable) {
+      List<Segment> segments = segments(servedFiles(group));
+      long before = segments.isEmpty() ? durable : segments.getFirst().first() - 1;
+      // Ratis takes any index but this one.
+      long index = before == RaftLog.INVALID_LOG_INDEX ? before - 1 : before;
+      write(file, voters.toBuilder().setIndex(index).build().toByteArray());
+    }
   }
 
   /// Notes up to where a served log is synced and will never be taken back.

@@ -1,5 +1,6 @@
 package io.ringhold.server.raft.ratis;
 
+import static io.ringhold.server.raft.ratis.FakeLeader.TERM;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringhold.server.raft.TestCluster;
@@ -28,6 +29,39 @@ class SnapshotNoticeTest {
 
       cluster.server("node-0").installSnapshot(leader.notice(1, 2, "old"));
       assertThat(seat.voters()).as("control: given straight to Ratis").contains("old");
+    }
+  }
+
+  @Test
+  void theVotersOfANoticeDoNotOutliveNewerOnesInTheLog(@TempDir Path root) throws Exception {
+    try (var cluster = new TestCluster(root, TestCluster.Weakness.none(), List.of("node-0"));
+        var deposed = new FakeLeader(cluster, "node-0", TERM);
+        var next = new FakeLeader(cluster, "node-0", TERM + 1)) {
+      FakeLog common = FakeLog.founded(cluster).upTo(5);
+      deposed.replicate(common, 0, 5, 0);
+      deposed.sendNotice(common.upTo(8).voters("lost"), 0);
+      next.replicate(common.nextTerm("new"), 6, 6, 0);
+
+      cluster.stop("node-0");
+      cluster.start("node-0");
+
+      assertThat(cluster.replica("node-0").seat().voters()).contains(FakeLog.peerId("new"));
+    }
+  }
+
+  @Test
+  void aReplicaOpensWhoseLogHasOtherVotersAtTheIndexOfANotice(@TempDir Path root) throws Exception {
+    try (var cluster = new TestCluster(root, TestCluster.Weakness.none(), List.of("node-0"));
+        var deposed = new FakeLeader(cluster, "node-0", TERM);
+        var next = new FakeLeader(cluster, "node-0", TERM + 1)) {
+      FakeLog common = FakeLog.founded(cluster).upTo(5);
+      deposed.replicate(common.voters("lost"), 0, 6, 0);
+      next.sendNotice(common.nextTerm("node-1"), 0);
+
+      cluster.stop("node-0");
+      cluster.start("node-0");
+
+      assertThat(cluster.raft("node-0").quarantined()).isEmpty();
     }
   }
 }
