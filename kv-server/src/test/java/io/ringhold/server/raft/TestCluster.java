@@ -406,11 +406,14 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /// What a test does to the pieces of all transfers.
-  interface Sabotage {
+  public interface Sabotage {
     void piece(String from, String to, byte[] piece) throws IOException, InterruptedException;
   }
 
-  volatile Sabotage sabotage = (_, _, _) -> {};
+  public volatile Sabotage sabotage = (_, _, _) -> {};
+
+  /// As when only the Raft port of a node is out of reach.
+  public volatile boolean checkpointsPassCuts;
 
   /// Checkpoints of the other nodes, handed over in memory.
   private final class LocalCheckpoints implements CheckpointSource {
@@ -422,7 +425,7 @@ public final class TestCluster implements AutoCloseable {
 
     private ReplicaTransfers transfers(String node) throws IOException {
       Running there = running.get(node);
-      if (there == null || !firewall.passes(self, node)) {
+      if (there == null || !(checkpointsPassCuts || firewall.passes(self, node))) {
         throw new IOException("node " + node + " is out of reach");
       }
       return there.raft().transfers();

@@ -46,6 +46,9 @@ public final class ReplicaTransfers implements AutoCloseable {
   /// Replicas of this node that catch up at the same time; the others wait their turn.
   private static final int AT_ONCE_MAX = 2;
 
+  /// Below the term of any leader.
+  private static final long NO_NOTICE = 0;
+
   /// @param root the node's data directory
   /// @param source how other nodes are asked
   /// @param bytesPerSecond what this node may send, all transfers together; 0 means no limit
@@ -178,11 +181,17 @@ public final class ReplicaTransfers implements AutoCloseable {
   /// for the answer any more.
   void catchUp(
       Replica replica, String leader, long firstIndex, CompletableFuture<TermIndex> answer) {
-    if (replica.appliedIndex() + 1 >= firstIndex) {
+    // One that has halted does not flush, and a leader that sends notices sends no entries.
+    long firstOfUse =
+        replica.stateMachine().halt() instanceof ShardStateMachine.Halt halt
+            ? Math.max(firstIndex, halt.position().index() + 1)
+            : firstIndex;
+    if (replica.appliedIndex() + 1 >= firstOfUse) {
       answer.complete(null);
       Thread.startVirtualThread(() -> flush.accept(replica));
       return;
     }
+    long noticeTerm = replica.term();
     start(
         replica,
         () -> {
@@ -191,7 +200,7 @@ public final class ReplicaTransfers implements AutoCloseable {
               throw new IOException("the tables of a restore are installed first");
             }
             try {
-              catchUpOnce(replica, leader, firstIndex);
+              catchUpOnce(replica, leader, firstOfUse, noticeTerm);
             } finally {
               outdated.remove(replica);
             }
@@ -276,10 +285,10 @@ public final class ReplicaTransfers implements AutoCloseable {
       throw new IOException("it knows no other replica to fetch them from");
     }
     String source = others.get(ThreadLocalRandom.current().nextInt(others.size()));
-    catchUpOnce(replica, source, halt.position().index() + 1);
+    catchUpOnce(replica, source, halt.position().index() + 1, NO_NOTICE);
   }
 
-  private void catchUpOnce(Replica replica, String leader, long firstIndex)
+  private void catchUpOnce(Replica replica, String leader, long firstIndex, long noticeTerm)
       throws IOException, InterruptedException {
     LOG.log(
         Level.INFO,
@@ -298,6 +307,7 @@ public final class ReplicaTransfers implements AutoCloseable {
             staging,
             replica.store(),
             TransferProgress.NONE);
+    requireVoters(replica, position, noticeTerm);
     install(replica, staging, position);
     LOG.log(
         Level.INFO,
@@ -306,6 +316,18 @@ public final class ReplicaTransfers implements AutoCloseable {
         leader,
         position.index(),
         bytesReceived.sum() - before);
+  }
+
+  /// A checkpoint names no voters. A replica that skipped a change of them could win an election
+  /// among the old ones. So it must have them from its own log, or from the notices of a leader
+  /// that knew the checkpoint's term. The next try finds the files that have arrived.
+  private static void requireVoters(Replica replica, LogPosition position, long noticeTerm)
+      throws IOException {
+    long committed = replica.seat().division().getRaftLog().getLastCommittedIndex();
+    if (position.index() > committed && position.term() > noticeTerm) {
+      throw new IOException(
+          "no leader has told it yet who votes at log index %d".formatted(position.index()));
+    }
   }
 
   /// Puts the new state in the place of the old one. The group is closed for that, so that it opens
@@ -323,7 +345,6 @@ public final class ReplicaTransfers implements AutoCloseable {
     // A copy that never had a vote has an empty log, which begins behind its tables.
     TermIndex last = log.getLastEntryTermIndex();
     long end = last == null ? log.getFlushIndex() : last.getIndex();
-    // After `end`, because the log of a replica that has halted goes on growing.
     TermIndex inItsPlace = log.getTermIndex(position.index());
     boolean keepLog = inItsPlace != null && inItsPlace.getTerm() == position.term();
     replica
