@@ -21,8 +21,11 @@ import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
+import org.jspecify.annotations.Nullable;
 
 /// The directories of the shards' Raft logs.
 ///
@@ -132,21 +135,41 @@ public record LogDirectories(Path served, Path parked) {
   ///
   /// @param durable the last index whose entry is in the tables; -1 when they are empty
   public void backdateVoters(UUID group, long durable) throws IOException {
-    Path file = servedFiles(group).resolve(CONFIGURATION);
-    LogEntryProto voters;
-    try {
-      voters = LogEntryProto.parseFrom(Files.readAllBytes(file));
-    } catch (NoSuchFileException | InvalidProtocolBufferException _) {
-      return; // Ratis takes none from it either
-    }
     // Those of an entry that was applied have its term.
-    if (voters.getTerm() == 0 && voters.getIndex() > durable) {
+    if (storedVoters(group) instanceof LogEntryProto voters
+        && voters.getTerm() == 0
+        && voters.getIndex() > durable) {
       List<Segment> segments = segments(servedFiles(group));
       long before = segments.isEmpty() ? durable : segments.getFirst().first() - 1;
       // Ratis takes any index but this one.
       long index = before == RaftLog.INVALID_LOG_INDEX ? before - 1 : before;
-      write(file, voters.toBuilder().setIndex(index).build().toByteArray());
+      store(group, voters.toBuilder().setIndex(index).build());
     }
+  }
+
+  /// Stores these voters with a served log, unless it has them or newer ones.
+  void keepVoters(UUID group, RaftConfiguration voters) throws IOException {
+    long index = voters.getLogEntryIndex();
+    LogEntryProto stored = storedVoters(group);
+    if (index >= 0 && (stored == null || stored.getIndex() < index)) {
+      store(group, LogProtoUtils.toLogEntryProto(voters, null, index));
+    }
+  }
+
+  /// Null when Ratis would find none either.
+  private @Nullable LogEntryProto storedVoters(UUID group) throws IOException {
+    try {
+      var stored =
+          LogEntryProto.parseFrom(Files.readAllBytes(servedFiles(group).resolve(CONFIGURATION)));
+      return stored.hasConfigurationEntry() ? stored : null;
+    } catch (NoSuchFileException | InvalidProtocolBufferException _) {
+      return null;
+    }
+  }
+
+  private void store(UUID group, LogEntryProto voters) throws IOException {
+    write(servedFiles(group).resolve(CONFIGURATION), voters.toByteArray());
+    Trees.force(servedFiles(group));
   }
 
   /// Notes up to where a served log is synced and will never be taken back.

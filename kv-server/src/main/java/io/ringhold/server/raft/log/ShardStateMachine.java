@@ -28,6 +28,7 @@ import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -331,13 +332,23 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
       }
       long cut = keeping.cut(store.durable().index(), neededByNobody(division));
       if (cut > cutAt) {
+        RaftConfiguration voters = division.getRaftConf();
+        if (voters.getLogEntryIndex() <= cut) {
+          keepVoters(voters);
+        }
         cutAt = cut;
         return cut;
       }
     } catch (IOException _) {
-      // Closing.
+      // Closing, or the disk is full.
     }
     return RaftLog.INVALID_LOG_INDEX;
+  }
+
+  /// Before the log loses the entry that names them. Ratis 3.3.0 stores them too, but goes on when
+  /// that fails, and a full disk leaves its file empty. The next start would go back to old voters.
+  public synchronized void keepVoters(RaftConfiguration voters) throws IOException {
+    keeping.logs().keepVoters(keeping.group(), voters);
   }
 
   /// What does not fit stays in the log, and is flushed when there is room. Thrown at Ratis, it

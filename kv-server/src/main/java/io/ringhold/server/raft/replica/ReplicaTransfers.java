@@ -347,6 +347,9 @@ public final class ReplicaTransfers implements AutoCloseable {
     long end = last == null ? log.getFlushIndex() : last.getIndex();
     TermIndex inItsPlace = log.getTermIndex(position.index());
     boolean keepLog = inItsPlace != null && inItsPlace.getTerm() == position.term();
+    if (!keepLog) {
+      replica.stateMachine().keepVoters(division.getRaftConf());
+    }
     replica
         .incarnation()
         .install(() -> {

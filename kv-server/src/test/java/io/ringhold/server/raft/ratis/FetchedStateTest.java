@@ -83,6 +83,20 @@ class FetchedStateTest {
   }
 
   @Test
+  void theLogIsNotDiscardedBeforeTheVotersAreStored() throws Exception {
+    FakeLog log = common.voters("new").upTo(20);
+    giveToSource(log);
+    leader.replicate(log, 0, 2, -1);
+
+    StoredVotersTest.failWritesOfRatis(cluster);
+    leader.sendNotice(log, 15);
+    endFetch();
+
+    awaitState(20);
+    assertThat(seat().voters()).contains(NEW);
+  }
+
+  @Test
   void aStateOfALaterTermThanTheNoticeWaitsForTheVotersOfThatTerm() throws Exception {
     FakeLog log = common.upTo(9);
     FakeLog later = log.nextTerm("node-1").voters("new").upTo(20);
