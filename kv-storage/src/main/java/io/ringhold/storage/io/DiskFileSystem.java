@@ -85,7 +85,7 @@ public final class DiskFileSystem implements FileSystem {
     if (parent != null) {
       createDirectories(parent);
     }
-    checked(() -> Files.createDirectory(directory));
+    checked(() -> Files.createDirectories(directory)); // another thread may have been quicker
     if (parent != null) {
       syncDirectory(parent);
     }

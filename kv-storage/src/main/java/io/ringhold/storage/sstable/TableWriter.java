@@ -24,6 +24,9 @@ public final class TableWriter implements Closeable {
   /// them.
   private static final int TOMBSTONE_RUN_MAX = 1_000;
 
+  /// After so many blocks in a row that did not compress, only one in so many is tried.
+  private static final int TRY_EVERY = 16;
+
   private final FileSystem files;
   private final Path path;
   private final AppendFile file;
@@ -43,6 +46,7 @@ public final class TableWriter implements Closeable {
   /// Of all parts, in the file or not.
   private long written;
 
+  private int rawInARow;
   private long[] hashes = new long[1024];
   private int entries;
   private int tombstones;
@@ -196,8 +200,14 @@ public final class TableWriter implements Closeable {
   private void endBlock() throws IOException {
     last = block.lastKey();
     long at = written;
-    int length = compress ? appendCompressed() : append(block);
+    int length = isWorthATry() ? appendCompressed() : append(block);
     index.add(blockFrom, new ByteWriter().u64(at).u32(length).toArray());
+  }
+
+  /// A try that fails costs as much as all other work on a block. So values that are compressed or
+  /// encrypted already are only sampled.
+  private boolean isWorthATry() {
+    return compress && (rawInARow++ < TRY_EVERY || rawInARow % TRY_EVERY == 0);
   }
 
   /// As it is when compression saves less than an eighth: then reading it is quicker.
@@ -211,6 +221,7 @@ public final class TableWriter implements Closeable {
       pending.bytes(scratch.array(), 0, raw);
       return end(from, Part.RAW, raw);
     }
+    rawInARow = 0;
     pending.bytes(lz4.array(), 0, compressed);
     return end(from, Part.LZ4, raw);
   }
