@@ -27,6 +27,10 @@
       <groupId>io.ringhold</groupId>
       <artifactId>kv-storage</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-netty-shaded</artifactId>
+    </dependency>
     <!-- The version that gRPC brings: the enforcer refuses a second one. -->
     <dependency>
       <groupId>com.google.guava</groupId>

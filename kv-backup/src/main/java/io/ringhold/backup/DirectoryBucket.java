@@ -51,7 +51,7 @@ record DirectoryBucket(Path root) implements Bucket {
     Path file = root.resolve(name);
     Path folder = requireNonNull(file.getParent());
     var disk = new DiskFileSystem();
-    synchronized (this) { // of two threads that create a folder, one would fail
+    synchronized (this) { // else one thread could use a folder that another has yet to sync
       disk.createDirectories(folder);
     }
     Path unfinished = Files.createTempFile(root, "unfinished-", "");

@@ -3,8 +3,12 @@ package io.ringhold.backup;
 import static java.util.Objects.requireNonNull;
 
 import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
+import io.grpc.netty.shaded.io.netty.channel.WriteBufferWaterMark;
 import io.ringhold.api.admin.v1.AdminGrpc;
 import io.ringhold.api.admin.v1.ClusterRequest;
 import io.ringhold.api.admin.v1.ClusterResponse;
@@ -40,6 +44,10 @@ final class Nodes implements AutoCloseable {
           Status.Code.UNAUTHENTICATED,
           Status.Code.UNIMPLEMENTED);
 
+  /// No frame is larger than what a connection may have unsent, which is 64 KiB by default.
+  private static final WriteBufferWaterMark UNSENT_BYTES =
+      new WriteBufferWaterMark(1 << 20, 2 << 20);
+
   final KvClientOptions options;
   private final Map<String, ManagedChannel> channels = new HashMap<>();
   private final Deque<String> addresses;
@@ -55,8 +63,15 @@ final class Nodes implements AutoCloseable {
   }
 
   AdminGrpc.AdminBlockingStub at(String address) {
-    return AdminGrpc.newBlockingStub(
-        channels.computeIfAbsent(address, _ -> KvClient.channels(options).apply(address).build()));
+    return AdminGrpc.newBlockingStub(channels.computeIfAbsent(address, this::connect));
+  }
+
+  private ManagedChannel connect(String address) {
+    ManagedChannelBuilder<?> channel = KvClient.channels(options).apply(address);
+    if (channel instanceof NettyChannelBuilder netty) {
+      netty.withOption(ChannelOption.WRITE_BUFFER_WATER_MARK, UNSENT_BYTES);
+    }
+    return channel.build();
   }
 
   /// Asks node after node until one answers, or the client's deadline passes.

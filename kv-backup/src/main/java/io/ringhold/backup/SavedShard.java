@@ -25,6 +25,9 @@ import java.util.stream.Stream;
 /// One shard of a backup, ready to be rebuilt any number of times. The scratch directory has its
 /// manifest and its share of the log. Its tables stay in the repository.
 final class SavedShard {
+  /// One is on its way while another is decrypted.
+  private static final int TABLES_AT_ONCE = 2;
+
   private final Repository repository;
   private final Scratch scratch;
   private final String backup;
@@ -54,7 +57,7 @@ final class SavedShard {
     changes = Files.createFile(local("changes"));
     for (ShardCheckpoint.File file : checkpoint.getFilesList()) {
       if (file.getTable().isEmpty()) {
-        download(file, manifest);
+        var _ = download(file, manifest);
       } else {
         tables.add(file);
       }
@@ -124,11 +127,12 @@ final class SavedShard {
         Files.copy(file, directory.resolve(file.getFileName()));
       }
     }
-    int done = 0;
-    for (ShardCheckpoint.File table : tables) {
-      progress.accept(
-          "shard %d: fetching table %d of %d".formatted(number(), ++done, tables.size()));
-      download(table, directory);
+    try (var fetched = new Ahead<>(tables, TABLES_AT_ONCE, table -> download(table, directory))) {
+      for (int table = 1; table <= tables.size(); table++) {
+        progress.accept(
+            "shard %d: fetching table %d of %d".formatted(number(), table, tables.size()));
+        var _ = fetched.next();
+      }
     }
     scratch.engine.replaceShard(storeName(), directory);
     var shard = new RebuiltShard(scratch.engine.openShard(storeName()), checkpoint);
@@ -155,11 +159,12 @@ final class SavedShard {
     return "shard-" + number();
   }
 
-  private void download(ShardCheckpoint.File file, Path directory) throws IOException {
+  private Path download(ShardCheckpoint.File file, Path directory) throws IOException {
+    Path local = directory.resolve(Path.of(file.getName()).getFileName());
     // Files.write would make a system call for each 8 KiB.
-    try (var out =
-        Files.newOutputStream(directory.resolve(Path.of(file.getName()).getFileName()))) {
+    try (var out = Files.newOutputStream(local)) {
       out.write(repository.read(Repository.nameOf(backup, checkpoint, file)));
     }
+    return local;
   }
 }

@@ -12,10 +12,12 @@ import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -28,15 +30,21 @@ import java.util.zip.CRC32C;
 /// Sends files to all replicas of a shard at once, while the caller makes the next file. A replica
 /// that fails is left out: it fetches the tables from the others later.
 final class ShardUpload implements AutoCloseable {
-  /// From 512 KiB on, an array is costly for the garbage collector of a node.
-  private static final int PIECE_BYTES = 480 << 10;
+  /// With the rest of its request, a piece fits into one of the large frames that a node allows.
+  private static final int PIECE_BYTES = 1008 << 10;
+
+  /// A node syncs one while the next arrives.
+  private static final int FILES_AT_ONCE = 2;
 
   private static final int ATTEMPTS = 4;
   private static final Duration PAUSE = Duration.ofMillis(250);
   private static final long CALL_SECONDS_MAX = 30;
 
   private final ExecutorService threads = Executors.newCachedThreadPool();
-  private final Map<String, Future<?>> sending = new HashMap<>();
+
+  /// For each file, by the names of the nodes.
+  private final Queue<Map<String, Future<?>>> sending = new ArrayDeque<>();
+
   private final Map<String, AdminGrpc.AdminBlockingStub> replicas;
   private final int majority;
   private final UploadShardRequest blank;
@@ -56,7 +64,7 @@ final class ShardUpload implements AutoCloseable {
 
   /// Deletes the file.
   void send(Path file) throws IOException {
-    awaitSent();
+    awaitAllBut(FILES_AT_ONCE - 1);
     byte[] content = Files.readAllBytes(file);
     Files.delete(file);
     var checksum = new CRC32C();
@@ -79,15 +87,17 @@ final class ShardUpload implements AutoCloseable {
 
   /// Returns the nodes that have all files on their disks.
   Set<String> finish() throws IOException {
-    awaitSent();
+    awaitAllBut(0);
     begin(List.of(blank));
-    awaitSent();
+    awaitAllBut(0);
     return Set.copyOf(replicas.keySet());
   }
 
   private void begin(List<UploadShardRequest> pieces) {
+    Map<String, Future<?>> file = new HashMap<>();
+    sending.add(file);
     replicas.forEach((node, replica) ->
-        sending.put(
+        file.put(
             node,
             threads.submit(() -> {
               for (UploadShardRequest piece : pieces) {
@@ -112,8 +122,18 @@ final class ShardUpload implements AutoCloseable {
     }
   }
 
-  private void awaitSent() throws IOException {
-    for (var sent : sending.entrySet()) {
+  private void awaitAllBut(int files) throws IOException {
+    while (sending.size() > files) {
+      await(sending.remove());
+    }
+  }
+
+  private void await(Map<String, Future<?>> file) throws IOException {
+    for (var sent : file.entrySet()) {
+      if (!replicas.containsKey(sent.getKey())) { // it has not taken the file before
+        var _ = sent.getValue().cancel(true);
+        continue;
+      }
       try {
         var _ = sent.getValue().get();
       } catch (InterruptedException _) {
@@ -132,7 +152,6 @@ final class ShardUpload implements AutoCloseable {
                 .formatted(blank.getShard(), cause));
       }
     }
-    sending.clear();
   }
 
   @Override

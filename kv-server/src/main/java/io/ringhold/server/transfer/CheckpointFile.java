@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param checksum CRC-32C of the whole file
 public record CheckpointFile(String name, @Nullable UUID table, long bytes, int checksum) {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,99}");
-  private static final int PIECE_BYTES = 1 << 16;
+  private static final int PIECE_BYTES = 1 << 18;
 
   /// @throws IllegalArgumentException for a name that could lead out of a directory
   public CheckpointFile {

@@ -1,6 +1,7 @@
 package io.ringhold.server.edge.admin;
 
 import io.grpc.BindableService;
+import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.StreamObserver;
 import io.quarkus.grpc.GrpcService;
@@ -20,6 +21,7 @@ import io.ringhold.server.edge.calls.AnswerStream;
 import io.ringhold.server.edge.calls.Calls;
 import io.ringhold.server.edge.calls.Methods;
 import io.ringhold.server.edge.calls.OperationTimes;
+import io.ringhold.server.edge.connections.LargeFrames;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.node.ServingNode;
@@ -61,6 +63,11 @@ public class AdminService implements BindableService {
 
   @Override
   public ServerServiceDefinition bindService() {
+    return ServerInterceptors.intercept(
+        methods(), LargeFrames.after(AdminGrpc.getUploadShardMethod()));
+  }
+
+  private ServerServiceDefinition methods() {
     return new Methods(AdminGrpc.getServiceDescriptor(), nodes)
             .raw(
                 AdminGrpc.getStatusMethod(),

@@ -32,12 +32,14 @@ public class Tls implements ServerBuilderCustomizer<VertxServerBuilder> {
 
   @Override
   public void customize(GrpcServerConfiguration config, VertxServerBuilder builder) {
-    certificates.ifPresent(ours -> {
-      ProtocolNegotiator tls = InternalProtocolNegotiators.serverTls(ours.forClients());
-      builder
-          .nettyBuilder()
-          .protocolNegotiator(new Counted(tls, ours.acceptsPlaintext(), connections));
-    });
+    ProtocolNegotiator negotiator =
+        certificates.map(this::counted).orElseGet(InternalProtocolNegotiators::serverPlaintext);
+    builder.nettyBuilder().protocolNegotiator(new LargeFrames.Negotiator(negotiator));
+  }
+
+  private ProtocolNegotiator counted(Certificates ours) {
+    ProtocolNegotiator tls = InternalProtocolNegotiators.serverTls(ours.forClients());
+    return new Counted(tls, ours.acceptsPlaintext(), connections);
   }
 
   /// gRPC's stable API shows a connection only after its handshake, and cannot close it.
