@@ -45,6 +45,7 @@ public record RemoteCheckpoints(PeerClients peers, String self) implements Check
     return new CheckpointList(
         position.getCheckpoint(),
         new LogPosition(position.getTerm(), position.getIndex(), position.getWrittenAtMs()),
+        position.getVoters(),
         parts.stream().skip(1).map(part -> read(part.getFile())).toList());
   }
 

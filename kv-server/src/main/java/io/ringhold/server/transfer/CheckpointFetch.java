@@ -2,7 +2,6 @@ package io.ringhold.server.transfer;
 
 import io.ringhold.server.disk.Trees;
 import io.ringhold.storage.Checkpoint;
-import io.ringhold.storage.LogPosition;
 import io.ringhold.storage.Shard;
 import io.ringhold.storage.io.DiskFileSystem;
 import java.io.IOException;
@@ -29,8 +28,7 @@ public record CheckpointFetch(CheckpointSource source, LongAdder bytesReceived) 
   /// by an interrupt or an error, it leaves there what the next try need not bring again.
   ///
   /// @param local the store as it is, whose tables are used where they are the same
-  /// @return the position that the checkpoint holds
-  public LogPosition run(
+  public CheckpointList run(
       Wanted wanted, Staging staging, @Nullable Shard local, TransferProgress progress)
       throws IOException, InterruptedException {
     CheckpointList list =
@@ -55,7 +53,7 @@ public record CheckpointFetch(CheckpointSource source, LongAdder bytesReceived) 
       Trees.delete(own);
     }
     source.close(wanted.node(), list.id());
-    return list.position();
+    return list;
   }
 
   /// Links tables of the local store. They are taken from a checkpoint of it, because compaction

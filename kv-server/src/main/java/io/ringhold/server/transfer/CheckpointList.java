@@ -7,7 +7,9 @@ import java.util.List;
 ///
 /// @param id names it there, for as long as it is read
 /// @param position up to where it holds the shard's history
-public record CheckpointList(String id, LogPosition position, List<CheckpointFile> files) {
+/// @param voters as that node knew them at the position or later; empty from an older version
+public record CheckpointList(
+    String id, LogPosition position, String voters, List<CheckpointFile> files) {
   public CheckpointList {
     files = List.copyOf(files);
   }

@@ -223,7 +223,7 @@ final class InProcess {
       for (Checkpoint.File file : checkpoints.use(id).files()) {
         files.add(checkpoints.describe(id, file));
       }
-      return new CheckpointList(id, checkpoints.use(id).position(), files);
+      return new CheckpointList(id, checkpoints.use(id).position(), transfers.voters(shard), files);
     }
 
     @Override

@@ -441,7 +441,7 @@ public final class TestCluster implements AutoCloseable {
       for (Checkpoint.File file : checkpoints.use(id).files()) {
         files.add(checkpoints.describe(id, file));
       }
-      return new CheckpointList(id, checkpoints.use(id).position(), files);
+      return new CheckpointList(id, checkpoints.use(id).position(), transfers.voters(shard), files);
     }
 
     @Override

@@ -173,10 +173,8 @@ class StagingTest {
   private LogPosition fetch() throws IOException, InterruptedException {
     return new CheckpointFetch(new Source(), received)
         .run(
-            new CheckpointFetch.Wanted("giver", 0, GROUP, 30),
-            staging,
-            null,
-            TransferProgress.NONE);
+            new CheckpointFetch.Wanted("giver", 0, GROUP, 30), staging, null, TransferProgress.NONE)
+        .position();
   }
 
   private void install(Staging.Log log) throws IOException {
@@ -211,7 +209,7 @@ class StagingTest {
         for (Checkpoint.File file : checkpoints.use(id).files()) {
           files.add(checkpoints.describe(id, file));
         }
-        return new CheckpointList(id, checkpoints.use(id).position(), files);
+        return new CheckpointList(id, checkpoints.use(id).position(), "", files);
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }

@@ -46,7 +46,8 @@ final class CheckpointCalls {
                       .setCheckpoint(id)
                       .setTerm(position.term())
                       .setIndex(position.index())
-                      .setWrittenAtMs(position.timestampMs()))
+                      .setWrittenAtMs(position.timestampMs())
+                      .setVoters(transfers.voters(request.getShard())))
               .build());
       for (Checkpoint.File file : checkpoint.files()) {
         answer.send(

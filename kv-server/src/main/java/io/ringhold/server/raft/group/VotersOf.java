@@ -3,6 +3,7 @@ package io.ringhold.server.raft.group;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftConfiguration;
@@ -17,6 +18,11 @@ public final class VotersOf {
     return before.isEmpty()
         ? List.of(ids(conf.getCurrentPeers()))
         : List.of(ids(conf.getCurrentPeers()), ids(before));
+  }
+
+  /// Equal on two replicas exactly when they need the same majorities.
+  public static String text(RaftConfiguration conf) {
+    return halves(conf).stream().map(TreeSet::new).toList().toString();
   }
 
   public static boolean isJoint(RaftConfiguration conf) {

@@ -2,10 +2,12 @@ package io.ringhold.server.raft.replica;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.ringhold.server.raft.group.ShardGroup;
+import io.ringhold.server.raft.group.VotersOf;
 import io.ringhold.server.raft.log.ShardStateMachine;
 import io.ringhold.server.time.Time;
 import io.ringhold.server.time.Timing;
 import io.ringhold.server.transfer.CheckpointFetch;
+import io.ringhold.server.transfer.CheckpointList;
 import io.ringhold.server.transfer.CheckpointSource;
 import io.ringhold.server.transfer.Checkpoints;
 import io.ringhold.server.transfer.Staging;
@@ -114,7 +116,7 @@ public final class ReplicaTransfers implements AutoCloseable {
   public String open(int shard, UUID group, long indexMin, String reader) throws IOException {
     Replica replica = replicas.apply(shard);
     if (replica == null || replica.problem() != null || !replica.group().id().equals(group)) {
-      throw new IOException("no replica of shard %d is served here".formatted(shard));
+      throw notServed(shard);
     }
     String storeName = ShardGroup.storeName(shard);
     String existing = checkpoints.existing(storeName, indexMin, reader);
@@ -129,6 +131,18 @@ public final class ReplicaTransfers implements AutoCloseable {
     return checkpoints.open(storeName, replica.store(), () -> flush.accept(replica), reader);
   }
 
+  /// For the reader of a checkpoint that is open already: so they are no older than it.
+  public String voters(int shard) throws IOException {
+    if (replicas.apply(shard) instanceof Replica replica) {
+      return VotersOf.text(replica.seat().division().getRaftConf());
+    }
+    throw notServed(shard);
+  }
+
+  private static IOException notServed(int shard) {
+    return new IOException("no replica of shard %d is served here".formatted(shard));
+  }
+
   /// Keeps a checkpoint under a name of its own, so that a long backup does not hold the log.
   public String openForBackup(Replica replica, String reader) {
     return checkpoints.open("backup", replica.store(), () -> flush.accept(replica), reader);
@@ -138,13 +152,13 @@ public final class ReplicaTransfers implements AutoCloseable {
   public void fetch(ShardGroup group, String sourceNode, boolean votes, TransferProgress progress)
       throws IOException, InterruptedException {
     Staging staging = staging(group.shard());
-    LogPosition position = bring(group, sourceNode, 0, staging, null, progress);
-    staging.commit(position, Staging.Log.DISCARD, votes);
+    CheckpointList state = bring(group, sourceNode, 0, staging, null, progress);
+    staging.commit(state.position(), Staging.Log.DISCARD, votes);
   }
 
   /// All transfers of a shard use one directory. One that is still under way is for a replica that
   /// has been closed since; it gives way.
-  private LogPosition bring(
+  private CheckpointList bring(
       ShardGroup group,
       String sourceNode,
       long indexMin,
@@ -299,7 +313,7 @@ public final class ReplicaTransfers implements AutoCloseable {
         firstIndex);
     long before = bytesReceived.sum();
     Staging staging = staging(replica.shard());
-    LogPosition position =
+    CheckpointList state =
         bring(
             replica.group(),
             leader,
@@ -307,24 +321,31 @@ public final class ReplicaTransfers implements AutoCloseable {
             staging,
             replica.store(),
             TransferProgress.NONE);
-    requireVoters(replica, position, noticeTerm);
-    install(replica, staging, position);
+    requireVoters(replica, state, noticeTerm);
+    install(replica, staging, state.position());
     LOG.log(
         Level.INFO,
         "shard={0} installed the state of node={1} at log index {2,number,#}, {3,number,#} bytes received",
         replica.shard(),
         leader,
-        position.index(),
+        state.position().index(),
         bytesReceived.sum() - before);
   }
 
-  /// A checkpoint names no voters. A replica that skipped a change of them could win an election
-  /// among the old ones. So it must have them from its own log, or from the notices of a leader
-  /// that knew the checkpoint's term. The next try finds the files that have arrived.
-  private static void requireVoters(Replica replica, LogPosition position, long noticeTerm)
+  /// A replica that skipped a change of voters could win an election among the old ones. So it must
+  /// have them from its own log, or from the notices of a leader that knew the state's term. The
+  /// last notices may have been lost, and then the giver of the state knows other voters. The next
+  /// try finds the files that have arrived.
+  private static void requireVoters(Replica replica, CheckpointList state, long noticeTerm)
       throws IOException {
-    long committed = replica.seat().division().getRaftLog().getLastCommittedIndex();
-    if (position.index() > committed && position.term() > noticeTerm) {
+    RaftServer.Division division = replica.seat().division();
+    LogPosition position = state.position();
+    boolean isLogged = position.index() <= division.getRaftLog().getLastCommittedIndex();
+    boolean isTold =
+        position.term() <= noticeTerm
+            && (state.voters().isEmpty()
+                || state.voters().equals(VotersOf.text(division.getRaftConf())));
+    if (!isLogged && !isTold) {
       throw new IOException(
           "no leader has told it yet who votes at log index %d".formatted(position.index()));
     }

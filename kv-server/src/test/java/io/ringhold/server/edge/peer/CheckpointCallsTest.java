@@ -115,6 +115,7 @@ class CheckpointCallsTest {
     long applied = raft.replicas().iterator().next().appliedIndex();
     CheckpointList list = remote.open("a", 0, GROUP, applied);
     assertThat(list.position().index()).isGreaterThanOrEqualTo(applied);
+    assertThat(list.voters()).contains(raft.replicas().iterator().next().seat().peerId());
     for (CheckpointFile file : list.files()) {
       CRC32C crc = new CRC32C();
       long[] bytes = {0};

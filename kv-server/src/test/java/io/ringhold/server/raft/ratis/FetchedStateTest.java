@@ -115,6 +115,28 @@ class FetchedStateTest {
   }
 
   @Test
+  void aStateWaitsForANoticeThatWasLost() throws Exception {
+    FakeLog log = common.upTo(9);
+    FakeLog later = log.voters("new").upTo(20);
+    giveToSource(later);
+    leader.replicate(log, 0, 2, 2);
+
+    leader.sendNotice(log, 8);
+    endFetch();
+    assertNoNewStateWithOldVoters();
+
+    await()
+        .atMost(TestCluster.TIMEOUT)
+        .ignoreExceptions() // the first notice after a failed fetch only reports the failure
+        .until(() -> {
+          leader.sendNotice(later, 8);
+          return cluster.replica("node-0").appliedIndex() == 20;
+        });
+    awaitState(20);
+    assertThat(seat().voters()).contains(NEW);
+  }
+
+  @Test
   void aReplicaWithoutTheUploadDoesNotSkipAChangeOfVoters() throws Exception {
     giveToSource(common.voters("new").upTo(20));
     FakeLog log = restored.voters("new").upTo(20);
