@@ -21,6 +21,7 @@
     <module>kv-storage</module>
     <module>kv-ring</module>
     <module>kv-available</module>
+    <module>kv-txn</module>
     <module>kv-sql</module>
     <module>kv-api</module>
     <module>kv-server</module>
@@ -142,6 +143,11 @@
       <dependency>
         <groupId>io.ringhold</groupId>
         <artifactId>kv-available</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.ringhold</groupId>
+        <artifactId>kv-txn</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

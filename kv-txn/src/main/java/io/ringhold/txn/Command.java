@@ -1,0 +1,39 @@
+package io.ringhold.txn;
+
+import io.ringhold.bytes.Bytes;
+import java.util.List;
+
+/// What the log of a shard carries for transactions. Each may come twice, late, or never.
+public sealed interface Command {
+  Attempt attempt();
+
+  /// A whole transaction whose keys are in one shard.
+  record Commit(Attempt attempt, Txn txn) implements Command {}
+
+  /// Checks the conditions of one shard's part, reads, and leaves an intent at each key.
+  record Prepare(Attempt attempt, Txn part) implements Command {}
+
+  /// Records the answer, unless the attempt was aborted or the transaction has one.
+  ///
+  /// @param keys all of the transaction
+  record Decide(Attempt attempt, Answer answer, List<Bytes> keys) implements Command {}
+
+  /// Asks for the decision. If there is none, the attempt can never commit from now on.
+  record Abort(Attempt attempt) implements Command {}
+
+  /// Applies or drops the intents at these keys.
+  record Resolve(Attempt attempt, List<Bytes> keys, Fate fate) implements Command {}
+
+  /// Says that a committed attempt has no intent left, so that its decision may be forgotten.
+  record Settle(Attempt attempt) implements Command {}
+
+  /// The keys that a shard must own to apply it.
+  default List<Bytes> target() {
+    return switch (this) {
+      case Commit(var _, var txn) -> txn.keys();
+      case Prepare(var _, var part) -> part.keys();
+      case Resolve resolve -> resolve.keys();
+      case Decide _, Abort _, Settle _ -> List.of(attempt().anchor());
+    };
+  }
+}

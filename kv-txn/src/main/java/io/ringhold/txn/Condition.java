@@ -1,0 +1,23 @@
+package io.ringhold.txn;
+
+import io.ringhold.bytes.Bytes;
+import org.jspecify.annotations.Nullable;
+
+/// What must hold for a key, or the transaction writes nothing.
+public sealed interface Condition {
+  Bytes key();
+
+  record IfVersion(Bytes key, long version) implements Condition {}
+
+  record IfAbsent(Bytes key) implements Condition {}
+
+  record IfValue(Bytes key, Bytes value) implements Condition {}
+
+  default boolean holds(@Nullable Value current) {
+    return switch (this) {
+      case IfVersion(var _, var version) -> current != null && current.version() == version;
+      case IfAbsent _ -> current == null;
+      case IfValue(var _, var value) -> current != null && current.bytes().equals(value);
+    };
+  }
+}

@@ -1,0 +1,15 @@
+package io.ringhold.txn;
+
+/// Why a call ends without an [Answer].
+public enum Reason {
+  DEADLINE,
+
+  /// A shard has no room for more intents or open decisions.
+  FULL,
+
+  /// The values that the transaction reads are above the limit.
+  TOO_LARGE,
+
+  /// A shard has forgotten transactions of this age. An earlier call may have been applied.
+  FORGOTTEN
+}

@@ -1,0 +1,48 @@
+package io.ringhold.txn;
+
+import io.ringhold.bytes.Bytes;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/// Short ways to say what the tests of single rules need.
+final class Examples {
+  static final Bytes A = Bytes.utf8("a");
+  static final Bytes B = Bytes.utf8("b");
+  static final Bytes C = Bytes.utf8("c");
+  static final Fate ABORTED = new Fate.Aborted();
+
+  private Examples() {}
+
+  static TxnId issuedAt(long ms) {
+    return new TxnId(ms, Bytes.utf8("client"), ms);
+  }
+
+  /// The first of a transaction whose anchor is [#A].
+  static Attempt attempt(long issuedAtMs) {
+    return new Attempt(issuedAt(issuedAtMs), A, 1, 0);
+  }
+
+  static Txn putting(String value, Bytes... keys) {
+    return new Txn(
+        List.of(),
+        List.of(),
+        Stream.of(keys).<Write>map(key -> new Write.Put(key, Bytes.utf8(value))).toList());
+  }
+
+  static Txn reading(Bytes... keys) {
+    return new Txn(List.of(), List.of(keys), List.of());
+  }
+
+  static Answer.Committed committedAt(long timeMs) {
+    return new Answer.Committed(timeMs, Map.of());
+  }
+
+  static Reply decided(Attempt attempt, Answer answer, Bytes... unresolved) {
+    return new Reply.Decided(new Row.Decision(attempt, answer, List.of(unresolved), 0));
+  }
+
+  static Action send(Command command) {
+    return new Action.Send(command);
+  }
+}
