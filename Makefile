@@ -61,8 +61,8 @@ soak:
 	@$(MVN) test $(FAILSAFE) -Dringhold.soak=true $(if $(TESTS),-Dtest='$(TESTS)' -Dsurefire.failIfNoSpecifiedTests=false)
 
 # The packages whose tests need no nodes, no disk and no waiting, without the tests that are long for all that.
-PURE := bytes|ring|available|cluster|shard|routing|failure|request|health|entry|memtable|sstable|manifest|compaction|client|console|json|display|options|records|bench|plan|objects|observe|report|check|history|workload
-LONG := Architecture|AtScale|Properties|Sequences|Simulation|Gossip|Determinism|EveryStep|Memtable|ShardMachine|ScatterScan|CheckOfTheChecker|IndependentJudges|Transport|Retries|PeerClients|ClusterReader|Nodes
+PURE := bytes|ring|available|txn|cluster|shard|routing|failure|request|health|entry|memtable|sstable|manifest|compaction|client|console|json|display|options|records|bench|plan|objects|observe|report|check|history|workload
+LONG := Architecture|AtScale|Properties|Sequences|Simulation|Controls|Gossip|Determinism|EveryStep|Memtable|ShardMachine|ScatterScan|CheckOfTheChecker|IndependentJudges|Transport|Retries|PeerClients|ClusterReader|Nodes
 quick:
 	@$(MVN) -q test -Dtest='%regex[.*/($(PURE))/\w+Test.class],!%regex[.*($(LONG))Test.class]' -Dsurefire.failIfNoSpecifiedTests=false
 

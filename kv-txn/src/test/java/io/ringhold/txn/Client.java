@@ -1,0 +1,185 @@
+package io.ringhold.txn;
+
+import io.ringhold.bytes.Bytes;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Makes one request after the other: transactions, gets and puts. It retries on any node, also
+/// while an earlier call still runs, and also when it has its answer.
+final class Client {
+  private static final int CALLS_MAX = 4;
+
+  private final Stage stage;
+  private final List<Node> nodes;
+  private final Bytes name;
+  private final int skewMs;
+  private int left;
+  private @Nullable Request current;
+
+  Client(Stage stage, List<Node> nodes, int number, int requests) {
+    this.stage = stage;
+    this.nodes = nodes;
+    this.name = Bytes.utf8(Integer.toString(number));
+    this.skewMs = stage.anySkew();
+    this.left = requests;
+  }
+
+  void begin() {
+    if (left == 0) {
+      return;
+    }
+    var id = new TxnId(stage.clockMs() + skewMs, name, left--);
+    Bytes key = stage.world.any(Cluster.KEYS);
+    switch (stage.world.between(0, 5)) {
+      case 0 -> get(issue(id, new Txn(List.of(), List.of(key), List.of())), null);
+      case 1 -> put(issue(id, new Txn(List.of(), List.of(), List.of(anyWrite(id, key)))));
+      default -> call(issue(id, anyTxn(id)));
+    }
+  }
+
+  boolean isDone() {
+    return left == 0 && current == null;
+  }
+
+  private Request issue(TxnId id, Txn txn) {
+    Request request = stage.ledger.issued(id, txn, stage.world.now());
+    current = request;
+    return request;
+  }
+
+  private void end(Request request) {
+    if (request.equals(current)) {
+      current = null;
+      request.tookMs = stage.world.now() - request.issuedAtMs;
+      stage.world.after(stage.world.between(0, 3), this::begin);
+    }
+  }
+
+  private void get(Request request, @Nullable Attempt awaited) {
+    Bytes key = request.txn.reads().getFirst();
+    anyNode()
+        .ask(
+            key,
+            shard -> shard.get(key, awaited),
+            reply -> {
+              if (reply.isEmpty() || reply.get().awaited() != null) {
+                stage.afterAPause(
+                    () -> get(request, reply.isEmpty() ? awaited : reply.get().awaited()));
+                return;
+              }
+              Value value = reply.get().value();
+              request.isGet = true;
+              answered(
+                  request, new Answer.Committed(0, value == null ? Map.of() : Map.of(key, value)));
+            });
+  }
+
+  private void put(Request request) {
+    Write write = request.txn.writes().getFirst();
+    Node node = anyNode();
+    node.ask(
+        write.key(),
+        shard -> shard.put(request.id, write),
+        reply -> {
+          if (reply.orElse(null) instanceof Reply.Voted(var answer)) {
+            answered(request, answer);
+            return;
+          }
+          if (reply.orElse(null) instanceof Reply.Blocked(var younger)) {
+            younger.forEach(node::resolve);
+          }
+          stage.afterAPause(() -> put(request));
+        });
+  }
+
+  private void answered(Request request, Answer answer) {
+    stage.ledger.ended(request, new Outcome.Answered(answer));
+    end(request);
+  }
+
+  private void call(Request request) {
+    int call = ++request.calls;
+    Runnable retry =
+        () -> {
+          if (request.calls > call || !request.equals(current)) {
+            return;
+          }
+          if (call < CALLS_MAX && stage.world.chance(75)) {
+            call(request);
+          } else {
+            end(request);
+          }
+        };
+    int deadlineMs = stage.weather.deadlineMs();
+    stage.world.after(stage.strikes(stage.weather.lost()) ? 5 : deadlineMs + 40, retry);
+    long number = stage.flaw == Flaw.CALLS_SHARE_THEIR_ATTEMPTS ? 0 : call;
+    anyNode()
+        .coordinate(
+            request.id,
+            number,
+            request.txn,
+            outcome -> {
+              stage.ledger.ended(request, outcome);
+              if (outcome instanceof Outcome.NotApplied) {
+                request.deniedCalls.add((long) call);
+              }
+              if (!(outcome instanceof Outcome.Answered)) {
+                stage.afterAPause(retry);
+                return;
+              }
+              end(request);
+              if (stage.strikes(stage.weather.lost())) {
+                stage.world.after(stage.world.between(0, 200), () -> call(request));
+              }
+            });
+  }
+
+  private Txn anyTxn(TxnId id) {
+    var keys = new ArrayList<>(Cluster.KEYS);
+    Collections.shuffle(keys, stage.world.random);
+    boolean onlyReads = stage.world.chance(20);
+    List<Condition> conditions = new ArrayList<>();
+    List<Bytes> reads = new ArrayList<>();
+    List<Write> writes = new ArrayList<>();
+    for (Bytes key : keys.subList(0, stage.world.any(List.of(1, 2, 2, 2, 3, 3, 4, 6)))) {
+      boolean isWritten = !onlyReads && stage.world.chance(60);
+      boolean isChecked = stage.world.chance(25);
+      if (isWritten) {
+        writes.add(anyWrite(id, key));
+      }
+      if (isChecked) {
+        conditions.add(anyCondition(key));
+      }
+      if (!(isWritten || isChecked) || stage.world.chance(40)) {
+        reads.add(key);
+      }
+    }
+    return new Txn(conditions, reads, writes);
+  }
+
+  /// Most hold when they are made, and some are out of date.
+  private Condition anyCondition(Bytes key) {
+    List<Change> changes = stage.ledger.changesOf(key);
+    int seen = changes.size() - (stage.world.chance(25) ? 1 : 0);
+    Value value = seen <= 0 ? null : changes.get(seen - 1).value();
+    if (value == null) {
+      return new Condition.IfAbsent(key);
+    }
+    return stage.world.chance(50)
+        ? new Condition.IfVersion(key, value.version())
+        : new Condition.IfValue(key, value.bytes());
+  }
+
+  private Write anyWrite(TxnId id, Bytes key) {
+    return stage.world.chance(15)
+        ? new Write.Delete(key)
+        : new Write.Put(key, Bytes.utf8(name + "." + id.request()));
+  }
+
+  private Node anyNode() {
+    return stage.world.any(nodes);
+  }
+}

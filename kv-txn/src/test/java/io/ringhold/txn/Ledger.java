@@ -1,0 +1,66 @@
+package io.ringhold.txn;
+
+import static java.util.Objects.requireNonNull;
+
+import io.ringhold.bytes.Bytes;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// What clients asked and heard, and what shards wrote.
+final class Ledger {
+  private final SortedMap<TxnId, Request> requests = new TreeMap<>();
+  private final Map<Bytes, List<Change>> changes = new HashMap<>();
+  private final Map<Attempt, Map<Bytes, Long>> prepares = new HashMap<>();
+  private long events;
+
+  Request issued(TxnId id, Txn txn, long nowMs) {
+    var request = new Request(id, txn, nowMs, events++);
+    requests.put(id, request);
+    return request;
+  }
+
+  void ended(Request request, Outcome outcome) {
+    request.outcomes.add(outcome);
+    if (outcome instanceof Outcome.Answered) {
+      request.firstAnswered = Math.min(request.firstAnswered, events++);
+    }
+  }
+
+  void applied(Change change) {
+    changes.computeIfAbsent(change.write().key(), _ -> new ArrayList<>()).add(change);
+    request(change.txn()).changes.add(change);
+  }
+
+  void replied(Command command, Reply reply, long clockMs) {
+    Attempt attempt = command.attempt();
+    if (reply instanceof Reply.Voted(Answer.Committed _)) {
+      var times = prepares.computeIfAbsent(attempt, _ -> new HashMap<>());
+      command.target().forEach(key -> times.putIfAbsent(key, clockMs));
+    } else if (reply instanceof Reply.Decided(var decision)
+        && decision.answer() instanceof Answer.Committed) {
+      Request request = request(attempt.txn());
+      request.committedCalls.add(decision.attempt().call());
+      if (prepares.get(decision.attempt()) instanceof Map<Bytes, Long> times) {
+        request.preparedAtMs = Collections.max(times.values());
+      }
+    }
+  }
+
+  private Request request(TxnId id) {
+    return requireNonNull(requests.get(id));
+  }
+
+  List<Request> requests() {
+    return List.copyOf(requests.values());
+  }
+
+  /// In the order in which they were applied.
+  List<Change> changesOf(Bytes key) {
+    return changes.getOrDefault(key, List.of());
+  }
+}

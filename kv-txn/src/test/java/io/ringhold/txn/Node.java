@@ -1,0 +1,126 @@
+package io.ringhold.txn;
+
+import io.ringhold.bytes.Bytes;
+import io.ringhold.txn.Tally.Event;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/// The shell of coordinators and resolvers. It can be killed before any action of theirs, which
+/// ends all that it runs, and it learns of splits and moves late.
+final class Node implements Routes {
+  private final Stage stage;
+  private final Cluster cluster;
+  private final Network network;
+  private List<Shard> map;
+  private int life;
+
+  Node(Stage stage, Cluster cluster) {
+    this.stage = stage;
+    this.cluster = cluster;
+    this.network = new Network(stage);
+    this.map = cluster.shards();
+  }
+
+  @Override
+  public int shardOf(Bytes key) {
+    int id = 0;
+    while (!map.get(id).keys.contains(key)) {
+      id++;
+    }
+    return id;
+  }
+
+  void coordinate(TxnId id, long call, Txn txn, Consumer<Outcome> client) {
+    var coordinator = new Coordinator(this, id, call, txn);
+    var run = new Run(coordinator, client);
+    stage.world.after(stage.weather.deadlineMs(), () -> run.step(coordinator::expire));
+    run.step(coordinator::start);
+  }
+
+  void resolve(Holder holder) {
+    resolve(new Resolver(this, holder));
+  }
+
+  private void resolve(Resolver resolver) {
+    new Run(
+            resolver,
+            outcome -> {
+              throw new AssertionError("a resolver reports " + outcome);
+            })
+        .step(resolver::start);
+  }
+
+  /// The caller hears nothing if the shard is silent or elsewhere.
+  <R> void ask(Bytes key, Function<Shard, R> request, Consumer<Optional<R>> caller) {
+    Shard address = map.get(shardOf(key));
+    network.<Optional<R>>call(
+        () -> cluster.ask(address, key, request.andThen(Optional::of), Optional.empty()),
+        reply -> {
+          Optional<R> served = reply.flatMap(inner -> inner);
+          if (served.isEmpty()) {
+            hearOfChanges();
+          }
+          caller.accept(served);
+        });
+  }
+
+  private void hearOfChanges() {
+    if (!stage.strikes(30)) {
+      map = cluster.shards();
+    }
+  }
+
+  /// One machine, for as long as the node lives.
+  private final class Run {
+    private final int born = life;
+    private final Machine machine;
+    private final Consumer<Outcome> client;
+
+    Run(Machine machine, Consumer<Outcome> client) {
+      this.machine = machine;
+      this.client = client;
+    }
+
+    void step(Supplier<List<Action>> actions) {
+      if (born != life) {
+        return;
+      }
+      for (Action action : actions.get()) {
+        if (stage.strikes(stage.weather.kills())) {
+          Sightings.killedBefore(action).ifPresent(stage.tally::count);
+          life++;
+          return;
+        }
+        switch (action) {
+          case Action.Send(var command) -> send(command);
+          case Action.SendLater(var command) ->
+              stage.afterAPause(() -> step(() -> List.of(new Action.Send(command))));
+          case Action.Run(var resolver) -> resolve(resolver);
+          case Action.Report(var outcome) -> client.accept(outcome);
+        }
+      }
+    }
+
+    private void send(Command command) {
+      Bytes key = command.target().getFirst();
+      Shard address = map.get(shardOf(key));
+      network.call(
+          () -> cluster.ask(address, key, shard -> shard.apply(command), new Reply.Elsewhere()),
+          reply -> step(() -> hear(command, reply.orElseGet(Reply.Silent::new))));
+    }
+
+    private List<Action> hear(Command sent, Reply reply) {
+      if (reply instanceof Reply.Elsewhere) {
+        hearOfChanges();
+        stage.tally.countIf(
+            sent instanceof Command.Commit && divide(sent.target()).size() > 1,
+            Event.SPLIT_BEFORE_A_ONE_SHARD_COMMIT);
+      }
+      Sightings.of(machine, sent, reply).ifPresent(stage.tally::count);
+      return stage.flaw.react(machine, sent, reply);
+    }
+  }
+}

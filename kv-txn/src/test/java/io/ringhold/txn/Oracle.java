@@ -1,0 +1,108 @@
+package io.ringhold.txn;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// Judges a history by what clients heard and shards wrote. It knows no rule of the protocol.
+final class Oracle {
+  enum Finding {
+    APPLIED_TWICE,
+    APPLIED_IN_PART,
+    TWO_ANSWERS,
+    UNTRUE_OUTCOME,
+    NOT_SERIALIZABLE,
+    CUT_TEARS_A_TRANSACTION,
+    COMMITTED_BEFORE_A_PREPARE,
+    CUT_LACKS_A_DEPENDENCY,
+    LEFT_OVER,
+    OVER_THE_LIMIT,
+    STUCK,
+    STARVED
+  }
+
+  static final class Violation extends AssertionError {
+    private static final long serialVersionUID = 1;
+
+    final Finding finding;
+
+    Violation(Finding finding, Object evidence) {
+      super(finding + ": " + evidence);
+      this.finding = finding;
+    }
+  }
+
+  private Oracle() {}
+
+  static void judge(Ledger ledger) {
+    List<Request> requests = ledger.requests();
+    requests.forEach(Oracle::judgeWrites);
+    requests.forEach(Oracle::judgeOutcomes);
+    List<Request> happened =
+        requests.stream().filter(r -> !r.changes.isEmpty() || !r.answers().isEmpty()).toList();
+    require(
+        SerialOrder.exists(ledger, happened, (a, b) -> a.firstAnswered < b.began),
+        Finding.NOT_SERIALIZABLE,
+        happened);
+    judgeCuts(ledger, happened.stream().filter(r -> !r.isGet && !hasFailed(r)).toList());
+  }
+
+  private static void judgeWrites(Request request) {
+    List<Write> written = request.changes.stream().map(Change::write).toList();
+    require(Set.copyOf(written).size() == written.size(), Finding.APPLIED_TWICE, request);
+    require(
+        written.isEmpty() || Set.copyOf(written).equals(Set.copyOf(request.txn.writes())),
+        Finding.APPLIED_IN_PART,
+        request);
+  }
+
+  private static void judgeOutcomes(Request request) {
+    require(request.answers().size() <= 1, Finding.TWO_ANSWERS, request);
+    require(
+        Collections.disjoint(request.deniedCalls, request.committedCalls),
+        Finding.UNTRUE_OUTCOME,
+        request);
+    boolean isDenied =
+        hasFailed(request) || (request.calls > 0 && request.deniedCalls.size() == request.calls);
+    boolean isConfirmed = !request.answers().isEmpty() && !hasFailed(request);
+    require(
+        request.changes.isEmpty() ? !isConfirmed || request.txn.writes().isEmpty() : !isDenied,
+        Finding.UNTRUE_OUTCOME,
+        request);
+  }
+
+  /// If one serial order follows the commit times, each cut by time is a prefix of it.
+  private static void judgeCuts(Ledger ledger, List<Request> committed) {
+    Map<Request, Long> times = new HashMap<>();
+    for (Request request : committed) {
+      var all = new TreeSet<Long>();
+      request.changes.forEach(change -> all.add(change.timeMs()));
+      request.answers().forEach(answer -> all.add(((Answer.Committed) answer).timeMs()));
+      require(all.size() == 1, Finding.CUT_TEARS_A_TRANSACTION, request);
+      require(all.first() >= request.preparedAtMs, Finding.COMMITTED_BEFORE_A_PREPARE, request);
+      times.put(request, all.first());
+    }
+    require(
+        SerialOrder.exists(
+            ledger,
+            committed,
+            (a, b) -> requireNonNull(times.get(a)) < requireNonNull(times.get(b))),
+        Finding.CUT_LACKS_A_DEPENDENCY,
+        committed);
+  }
+
+  private static boolean hasFailed(Request request) {
+    return request.answers().stream().anyMatch(Answer.Failed.class::isInstance);
+  }
+
+  static void require(boolean promise, Finding finding, Object evidence) {
+    if (!promise) {
+      throw new Violation(finding, evidence);
+    }
+  }
+}
