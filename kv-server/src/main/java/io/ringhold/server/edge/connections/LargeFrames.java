@@ -10,6 +10,8 @@ import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.InternalProtocolNegotiationEvent;
 import io.grpc.netty.InternalProtocolNegotiator.ProtocolNegotiator;
 import io.grpc.netty.ProtocolNegotiationEvent;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -26,6 +28,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 public final class LargeFrames extends ChannelInboundHandlerAdapter {
   static final int FRAME_BYTES = 1 << 20;
 
+  private static final int KEPT_BYTES_MIN = 4 << 10;
   private static final Attributes.Key<Runnable> ALLOW = Attributes.Key.create("large-frames");
 
   private final ProtocolNegotiator next;
@@ -99,11 +102,20 @@ public final class LargeFrames extends ChannelInboundHandlerAdapter {
 
   private void announce(ChannelPipeline pipeline) {
     if (pipeline.context(grpc) instanceof ChannelHandlerContext context) { // else it has closed
-      // The default copies a frame each time that it outgrows its buffer.
-      grpc.setCumulator(ByteToMessageDecoder.COMPOSITE_CUMULATOR);
+      grpc.setCumulator(LargeFrames::cumulate);
       var settings = new Http2Settings().maxFrameSize(FRAME_BYTES);
       var _ = grpc.encoder().writeSettings(context, settings, context.newPromise());
       context.flush();
     }
+  }
+
+  /// Netty's default copies a frame each time that it outgrows its buffer. But small reads are
+  /// copied, or a frame that arrives byte by byte would hold a million buffers.
+  static ByteBuf cumulate(ByteBufAllocator allocator, ByteBuf frame, ByteBuf read) {
+    ByteToMessageDecoder.Cumulator cumulator =
+        read.readableBytes() < KEPT_BYTES_MIN
+            ? ByteToMessageDecoder.MERGE_CUMULATOR
+            : ByteToMessageDecoder.COMPOSITE_CUMULATOR;
+    return cumulator.cumulate(allocator, frame, read);
   }
 }

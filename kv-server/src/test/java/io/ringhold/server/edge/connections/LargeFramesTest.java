@@ -10,6 +10,10 @@ import io.grpc.netty.InternalProtocolNegotiators;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
 import io.ringhold.api.admin.v1.AdminGrpc;
 import io.ringhold.api.admin.v1.DigestBackupRequest;
 import io.ringhold.api.admin.v1.DigestBackupResponse;
@@ -108,6 +112,24 @@ class LargeFramesTest {
     var _ = AdminGrpc.newBlockingStub(channel).digestBackup(request);
 
     assertThat(largestFrame).hasValue(USUAL_FRAME_BYTES);
+  }
+
+  @Test
+  void aFrameThatArrivesByteByByteIsKeptInFewBuffers() {
+    var bytes = new byte[100_000];
+    new Random(1).nextBytes(bytes);
+    ByteBuf frame = Unpooled.EMPTY_BUFFER;
+    for (int at = 0; at < bytes.length; ) {
+      int length = at % 20_000 < 10_000 ? 5_000 : 1;
+      frame =
+          LargeFrames.cumulate(
+              UnpooledByteBufAllocator.DEFAULT, frame, Unpooled.copiedBuffer(bytes, at, length));
+      at += length;
+    }
+
+    assertThat(frame.nioBufferCount()).isLessThan(50);
+    assertThat(ByteBufUtil.getBytes(frame)).isEqualTo(bytes);
+    frame.release();
   }
 
   private Void relay() throws IOException {
