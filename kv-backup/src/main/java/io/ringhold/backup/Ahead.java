@@ -18,9 +18,11 @@ import java.util.concurrent.Future;
 /// Works on a few items at once, and hands the results out in the order of the items. A failure
 /// shows only when its result is taken.
 final class Ahead<T, R> implements AutoCloseable {
-  /// Each holds a table twice in memory, and `kv` has 512 MiB.
-  private static final int SHARDS_AT_ONCE =
-      Math.clamp(Runtime.getRuntime().availableProcessors(), 2, 4);
+  /// Each is there twice while it is decrypted, and `kv` has 512 MiB.
+  static final int TABLES_IN_MEMORY_MAX = 4;
+
+  static final int SHARDS_AT_ONCE =
+      Math.clamp(Runtime.getRuntime().availableProcessors(), 2, TABLES_IN_MEMORY_MAX);
 
   interface Work<T, R> {
     R on(T item) throws IOException, InterruptedException;

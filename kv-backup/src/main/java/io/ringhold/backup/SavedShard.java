@@ -25,8 +25,8 @@ import java.util.stream.Stream;
 /// One shard of a backup, ready to be rebuilt any number of times. The scratch directory has its
 /// manifest and its share of the log. Its tables stay in the repository.
 final class SavedShard {
-  /// One is on its way while another is decrypted.
-  private static final int TABLES_AT_ONCE = 2;
+  /// One is on its way while another is decrypted, unless other shards need the memory.
+  private static final int TABLES_AT_ONCE = Ahead.TABLES_IN_MEMORY_MAX / Ahead.SHARDS_AT_ONCE;
 
   private final Repository repository;
   private final Scratch scratch;
