@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.ringhold.server.disk.ChecksummedFile;
 import io.ringhold.server.disk.StartRefused;
 import io.ringhold.server.disk.Trees;
+import io.ringhold.server.raft.ratis.VotersFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -24,8 +25,6 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.server.raftlog.RaftLog;
-import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
-import org.jspecify.annotations.Nullable;
 
 /// The directories of the shards' Raft logs.
 ///
@@ -35,7 +34,6 @@ import org.jspecify.annotations.Nullable;
 public record LogDirectories(Path served, Path parked) {
   private static final String FILES = "current";
   private static final String VOTES = "raft-meta";
-  private static final String CONFIGURATION = "raft-meta.conf";
   private static final String SYNCED = "synced";
   private static final String SYNCED_HEADER = "ringhold synced log 1";
 
@@ -74,7 +72,7 @@ public record LogDirectories(Path served, Path parked) {
   public void begin(UUID group, long term, byte[] configuration) throws IOException {
     Path files = parkedFiles(group);
     Files.createDirectories(files);
-    write(files.resolve(CONFIGURATION), configuration);
+    write(files.resolve(VotersFile.NAME), configuration);
     writeVotes(files.resolve(VOTES), term);
     Trees.force(files);
     Trees.force(parked.resolve(group.toString()));
@@ -126,17 +124,18 @@ public record LogDirectories(Path served, Path parked) {
     return LogTailRepair.mend(newest.file(), newest.first(), closed ? newest.last() : synced);
   }
 
-  /// Makes the voters that a snapshot notice has left with a served log count as older than all its
-  /// entries.
+  /// Brings back the voters of a served log if a full disk has cost them, and makes those that a
+  /// snapshot notice has left count as older than all its entries.
   ///
   /// Ratis 3.3.0 stores them under their index in the leader's log, which this one may not have
   /// reached. An entry before that index makes it forget them and go back to the founders. An entry
   /// with other voters loses against them after a restart, or at the same index fails the start.
   ///
   /// @param durable the last index whose entry is in the tables; -1 when they are empty
-  public void backdateVoters(UUID group, long durable) throws IOException {
+  public void mendVoters(UUID group, long durable) throws IOException {
+    votersFile(group).mend();
     // Those of an entry that was applied have its term.
-    if (storedVoters(group) instanceof LogEntryProto voters
+    if (votersFile(group).read() instanceof LogEntryProto voters
         && voters.getTerm() == 0
         && voters.getIndex() > durable) {
       List<Segment> segments = segments(servedFiles(group));
@@ -150,25 +149,18 @@ public record LogDirectories(Path served, Path parked) {
   /// Stores these voters with a served log, unless it has them or newer ones.
   void keepVoters(UUID group, RaftConfiguration voters) throws IOException {
     long index = voters.getLogEntryIndex();
-    LogEntryProto stored = storedVoters(group);
+    LogEntryProto stored = votersFile(group).read();
     if (index >= 0 && (stored == null || stored.getIndex() < index)) {
       store(group, LogProtoUtils.toLogEntryProto(voters, null, index));
     }
   }
 
-  /// Null when Ratis would find none either.
-  private @Nullable LogEntryProto storedVoters(UUID group) throws IOException {
-    try {
-      var stored =
-          LogEntryProto.parseFrom(Files.readAllBytes(servedFiles(group).resolve(CONFIGURATION)));
-      return stored.hasConfigurationEntry() ? stored : null;
-    } catch (NoSuchFileException | InvalidProtocolBufferException _) {
-      return null;
-    }
+  private VotersFile votersFile(UUID group) {
+    return new VotersFile(servedFiles(group));
   }
 
   private void store(UUID group, LogEntryProto voters) throws IOException {
-    write(servedFiles(group).resolve(CONFIGURATION), voters.toByteArray());
+    write(servedFiles(group).resolve(VotersFile.NAME), voters.toByteArray());
     Trees.force(servedFiles(group));
   }
 
@@ -205,7 +197,7 @@ public record LogDirectories(Path served, Path parked) {
 
   /// Deletes all entries of a parked log; its votes and the last known configuration stay.
   public void discardEntries(UUID group) throws IOException {
-    deleteAllBut(parkedFiles(group), Set.of(VOTES, CONFIGURATION));
+    deleteAllBut(parkedFiles(group), Set.of(VOTES, VotersFile.NAME, VotersFile.COPY));
   }
 
   /// Deletes all of a parked log but its votes: the same disk that joins again must not vote twice.

@@ -200,8 +200,10 @@ public final class Transport implements RpcType {
         case InstallSnapshotRequestProto notice -> {
           RaftServer.Division replica = divisionOf(notice.getServerRequest());
           yield appendsOf(notice.getServerRequest())
-              .between(
-                  () -> server.installSnapshot(SnapshotNotice.withoutOldVoters(replica, notice)));
+              .between(() -> {
+                VotersFile.of(replica).copy();
+                return server.installSnapshot(SnapshotNotice.withoutOldVoters(replica, notice));
+              });
         }
         case null, default -> passOn(server, method, arguments);
       };

@@ -218,8 +218,9 @@ public final class ReplicaTransfers implements AutoCloseable {
             } finally {
               outdated.remove(replica);
             }
-          } catch (InterruptedException _) {
-            // The node stops, and nobody waits for the answer.
+          } catch (InterruptedException e) {
+            // Without an answer, a replica that is still open would take no entry any more.
+            answer.completeExceptionally(e);
           } catch (IOException | RuntimeException e) {
             tryLater(replica, leader, e, answer);
           }

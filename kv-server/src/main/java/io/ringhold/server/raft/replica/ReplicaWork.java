@@ -189,7 +189,7 @@ public record ReplicaWork(
           group.shard(),
           cut);
     }
-    logs().backdateVoters(group.id(), next(durable) - 1);
+    logs().mendVoters(group.id(), next(durable) - 1);
   }
 
   /// Tables and log are two files of one history: what lies between them would be lost without a

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringhold.server.raft.TestCluster;
 import io.ringhold.server.raft.group.Seat;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -43,6 +44,28 @@ class SnapshotNoticeTest {
       next.replicate(common.nextTerm("new"), 6, 6, 0);
 
       cluster.stop("node-0");
+      cluster.start("node-0");
+
+      assertThat(cluster.replica("node-0").seat().voters()).contains(FakeLog.peerId("new"));
+    }
+  }
+
+  @Test
+  void theVotersOutliveANoticeThatEmptiesTheirFile(@TempDir Path root) throws Exception {
+    try (var cluster = new TestCluster(root, TestCluster.Weakness.none(), List.of("node-0"));
+        var leader = new FakeLeader(cluster, "node-0", TERM)) {
+      FakeLog changed = FakeLog.founded(cluster).upTo(5).voters("new");
+      leader.sendNotice(changed, 0);
+      leader.sendNotice(changed, 0);
+      Path file =
+          VotersFile.of(cluster.replica("node-0").seat().division())
+              .directory()
+              .resolve(VotersFile.NAME);
+
+      cluster.stop("node-0");
+      // What Ratis leaves of the last write on a full disk.
+      Files.delete(file);
+      Files.createFile(file);
       cluster.start("node-0");
 
       assertThat(cluster.replica("node-0").seat().voters()).contains(FakeLog.peerId("new"));
