@@ -203,7 +203,7 @@ record Installer(
     try (var upload = new ShardUpload(replicas, shard, version, warnings);
         var writer =
             new CheckpointWriter(
-                new DiskFileSystem(),
+                DiskFileSystem.forScratch(),
                 directory,
                 EngineOptions.defaults(),
                 file -> {

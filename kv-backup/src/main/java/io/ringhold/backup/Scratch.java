@@ -23,9 +23,9 @@ final class Scratch implements AutoCloseable {
     Runtime.getRuntime().addShutdownHook(onExit);
     engine =
         Engine.open(
-            new DiskFileSystem(),
+            DiskFileSystem.forScratch(),
             directory.resolve("shards"),
-            EngineOptions.defaults(),
+            EngineOptions.defaults().withoutCache(), // it is only scanned
             EngineListener.NONE);
   }
 

@@ -90,6 +90,20 @@ public record EngineOptions(
         bytesPerSecond);
   }
 
+  public EngineOptions withoutCache() {
+    return new EngineOptions(
+        memtableBytesMax,
+        memtableBudgetBytes,
+        0,
+        blockBytesMin,
+        tableBytesMax,
+        levelZeroTablesMax,
+        levelOneBytesMax,
+        diskFullPause,
+        threads,
+        bytesPerSecond);
+  }
+
   public static EngineOptions defaults() {
     return new EngineOptions(
         8 * MIB, 48 * MIB, 32 * MIB, 4 << 10, 16 * MIB, 4, 64 * MIB, Duration.ofSeconds(1));

@@ -1,6 +1,7 @@
 package io.ringhold.storage;
 
 import io.ringhold.bytes.Bytes;
+import io.ringhold.storage.entry.Entry;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -25,18 +26,17 @@ public final class StateDigest {
 
   /// Adds the entry that the cursor is at.
   public void add(Cursor cursor) {
-    byte[] key = cursor.key().array();
-    byte[] value = cursor.value().array();
+    Entry entry = cursor.current();
     checksum.reset();
-    checksum.update(value);
+    checksum.update(entry.valueBytes(), entry.valueAt(), entry.valueLength());
     numbers
         .clear()
-        .putInt(key.length)
-        .putInt(value.length)
+        .putInt(entry.keyLength())
+        .putInt(entry.valueLength())
         .putInt((int) checksum.getValue())
         .putLong(cursor.expiresAtMs());
     sha256.update(numbers.array());
-    sha256.update(key);
+    sha256.update(entry.keyBytes(), entry.keyAt(), entry.keyLength());
   }
 
   public Bytes result() {

@@ -16,10 +16,41 @@ public final class DiskFileSystem implements FileSystem {
   private static final int ZEROS_AT_ONCE = 1 << 20;
   private static final String NO_SPACE = noSpace();
 
+  private final boolean syncsFiles;
+
+  public DiskFileSystem() {
+    this(true);
+  }
+
+  private DiskFileSystem(boolean syncsFiles) {
+    this.syncsFiles = syncsFiles;
+  }
+
+  /// For files that nobody reads after a crash. One that is deleted soon never reaches the disk.
+  public static DiskFileSystem forScratch() {
+    return new DiskFileSystem(false);
+  }
+
   @Override
   public AppendFile create(Path file) throws IOException {
     checked(() -> Files.createFile(file));
-    return new DiskAppendFile(file, 0);
+    var created = new DiskAppendFile(file, 0);
+    return syncsFiles ? created : new Unsynced(created);
+  }
+
+  private record Unsynced(AppendFile file) implements AppendFile {
+    @Override
+    public void write(byte[] bytes, int length) throws IOException {
+      file.write(bytes, length);
+    }
+
+    @Override
+    public void sync() {}
+
+    @Override
+    public void close() throws IOException {
+      file.close();
+    }
   }
 
   @Override
