@@ -5,6 +5,7 @@ import io.ringhold.server.raft.clock.PeerClocks;
 import io.ringhold.server.raft.group.Candidate;
 import io.ringhold.server.raft.group.GroupReport;
 import io.ringhold.server.raft.group.Peers;
+import io.ringhold.server.raft.group.Seat;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.raft.leadership.Elections;
 import io.ringhold.server.raft.leadership.FirstElection;
@@ -324,9 +325,15 @@ public final class RaftNode implements AutoCloseable {
         new GroupChange(server, replica, seams.fences())
             .split(order, () -> flush(replica), deadline);
     if (problem == null) {
-      new FirstElection(server, peers).begin(order);
+      List<String> voters = order.voters().stream().map(Command.Voter::peerId).toList();
+      new FirstElection(server, peers).begin(order.child(), order.group(), voters);
     }
     return problem;
+  }
+
+  /// For the leader of a shard whose replicas have closed to install tables.
+  public void leadAgain(Seat closed, List<String> voters) throws InterruptedException {
+    new FirstElection(server, peers).begin(closed.shard(), closed.groupId().getUuid(), voters);
   }
 
   private void splitOff(Command.Split split, long term, Shard store, Bytes attachment)

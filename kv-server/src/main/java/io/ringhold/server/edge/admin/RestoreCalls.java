@@ -22,6 +22,7 @@ import io.ringhold.server.transfer.Uploads;
 import io.ringhold.storage.StorageException;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.OptionalInt;
 
 /// Lets a restore fill an empty shard with tables (ADR 32).
@@ -97,6 +98,7 @@ final class RestoreCalls {
           .build();
     }
     Deadline deadline = Calls.deadline();
+    List<String> voters = replica.seat().voters();
     Outcome outcome = replica.write(new Command.Install(arc(request.getArc()), version), deadline);
     if (outcome instanceof Outcome.Refused(var refusal)) {
       throw Errors.refused(refusal);
@@ -104,6 +106,9 @@ final class RestoreCalls {
     // A replica that halts has no outcome, and the caller's next read would wait for it in vain.
     while (outcome instanceof Outcome.Indeterminate && replica.leads() && !deadline.isOver()) {
       Thread.sleep(LOOK_EVERY);
+    }
+    if (replica.problem() != null) {
+      node.raft().leadAgain(replica.seat(), voters);
     }
     return InstallShardResponse.getDefaultInstance();
   }

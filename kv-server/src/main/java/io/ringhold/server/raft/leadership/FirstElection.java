@@ -1,21 +1,23 @@
 package io.ringhold.server.raft.leadership;
 
 import io.ringhold.server.raft.group.Peers;
+import io.ringhold.server.raft.group.Seat;
 import io.ringhold.server.raft.ratis.Transport;
-import io.ringhold.server.shard.Command;
 import io.ringhold.server.time.Deadline;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 
-/// Gives a shard that was just split off its first leader, as soon as a majority has opened it.
-/// Without this it would stand still until an election timeout has passed.
+/// Gives a leader to a shard that was just split off or has installed tables, as soon as a majority
+/// has opened it. Without this it would stand still until an election timeout has passed.
 public record FirstElection(RaftServer server, Peers peers) {
   private static final Logger LOG = System.getLogger(FirstElection.class.getName());
   private static final Duration POLL = Duration.ofMillis(10);
@@ -26,15 +28,14 @@ public record FirstElection(RaftServer server, Peers peers) {
 
   /// Makes this node the leader; returns when the election has begun. What goes wrong is no loss:
   /// the shard then elects a leader by itself.
-  public void begin(Command.Split order) throws InterruptedException {
+  public void begin(int shard, UUID group, List<String> voters) throws InterruptedException {
     Deadline deadline = Deadline.in(WAIT_MAX);
-    List<String> voters = order.voters().stream().map(Command.Voter::peerId).toList();
     while (!deadline.isOver()) {
-      if (isOpenAtMajority(order.child(), voters)) {
+      if (isOpenAtMajority(shard, voters)) {
         try {
-          start(RaftGroupId.valueOf(order.group()));
+          start(RaftGroupId.valueOf(group));
         } catch (IOException | RuntimeException e) {
-          LOG.log(Level.INFO, "shard={0} elects later: {1}", order.child(), e.getMessage());
+          LOG.log(Level.INFO, "shard={0} elects later: {1}", shard, e.getMessage());
         }
         return;
       }
@@ -62,11 +63,9 @@ public record FirstElection(RaftServer server, Peers peers) {
 
   private void start(RaftGroupId group) throws IOException {
     RaftServer.Division division = server.getDivision(group);
-    var _ =
-        Transport.orderElection(
-            division,
-            division.getId(),
-            self(),
-            division.getStateMachine().getLastAppliedTermIndex());
+    if (division.getInfo().getLeaderId() == null
+        && Seat.lastEntry(division) instanceof TermIndex last) {
+      var _ = Transport.orderElection(division, division.getId(), self(), last);
+    }
   }
 }
