@@ -30,15 +30,17 @@ import java.util.zip.CRC32C;
 /// Sends files to all replicas of a shard at once, while the caller makes the next file. A replica
 /// that fails is left out: it fetches the tables from the others later.
 final class ShardUpload implements AutoCloseable {
-  /// With the rest of its request, a piece fits into one of the large frames that a node allows.
-  private static final int PIECE_BYTES = 1008 << 10;
+  /// A call costs a new node as much as a MiB of its bytes. From 4 MiB on, gRPC parses more slowly.
+  private static final int PIECE_BYTES = 4000 << 10;
 
   /// A node syncs one while the next arrives.
   private static final int FILES_AT_ONCE = 2;
 
   private static final int ATTEMPTS = 4;
   private static final Duration PAUSE = Duration.ofMillis(250);
-  private static final long CALL_SECONDS_MAX = 30;
+
+  /// Up to two dozen pieces share the network. The pings of a connection find a dead node sooner.
+  private static final long CALL_SECONDS_MAX = 120;
 
   private final ExecutorService threads = Executors.newCachedThreadPool();
 

@@ -34,6 +34,10 @@ import java.util.regex.Pattern;
 /// @param root of this shard alone
 public record Uploads(Path root) {
   private static final String PART = ".part";
+
+  /// The JDK copies each write into a buffer outside the heap, and keeps that for the thread.
+  private static final int WRITE_BYTES_MAX = 256 << 10;
+
   private static final Pattern UPLOAD = Pattern.compile("(\\d{1,18})(\\.part)?");
 
   /// @param checksum of the whole file, with its last piece
@@ -52,7 +56,8 @@ public record Uploads(Path root) {
       }
       channel.position(offset);
       while (piece.hasRemaining()) {
-        channel.write(piece);
+        int bytes = Math.min(piece.remaining(), WRITE_BYTES_MAX);
+        piece.position(piece.position() + channel.write(piece.slice(piece.position(), bytes)));
       }
       if (checksum.isPresent()) {
         channel.force(true);

@@ -10,25 +10,22 @@ import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.InternalProtocolNegotiationEvent;
 import io.grpc.netty.InternalProtocolNegotiator.ProtocolNegotiator;
 import io.grpc.netty.ProtocolNegotiationEvent;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
-import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.util.AsciiString;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// Lets a connection that uploads tables send large HTTP/2 frames. With the usual 16 KiB, both ends
-/// spend more time on the frames than on their bytes.
+/// Lets a connection that uploads tables send large HTTP/2 frames, and reads them in large pieces.
+/// With the usual 16 KiB, both ends spend more time on the frames than on their bytes.
 ///
 /// Other connections keep the small ones: no limit on memory counts a frame before it is whole.
 public final class LargeFrames extends ChannelInboundHandlerAdapter {
   static final int FRAME_BYTES = 1 << 20;
 
-  private static final int KEPT_BYTES_MIN = 4 << 10;
   private static final Attributes.Key<Runnable> ALLOW = Attributes.Key.create("large-frames");
 
   private final ProtocolNegotiator next;
@@ -75,6 +72,11 @@ public final class LargeFrames extends ChannelInboundHandlerAdapter {
 
   @Override
   public void handlerAdded(ChannelHandlerContext context) {
+    Channel channel = context.channel();
+    var reads =
+        new Reads(isAllowed::get)
+            .maxMessagesPerRead(channel.metadata().defaultMaxMessagesPerRead());
+    channel.config().setRecvByteBufAllocator(reads);
     context.pipeline().addAfter(context.name(), null, next.newHandler(grpc));
   }
 
@@ -102,20 +104,9 @@ public final class LargeFrames extends ChannelInboundHandlerAdapter {
 
   private void announce(ChannelPipeline pipeline) {
     if (pipeline.context(grpc) instanceof ChannelHandlerContext context) { // else it has closed
-      grpc.setCumulator(LargeFrames::cumulate);
       var settings = new Http2Settings().maxFrameSize(FRAME_BYTES);
       var _ = grpc.encoder().writeSettings(context, settings, context.newPromise());
       context.flush();
     }
-  }
-
-  /// Netty's default copies a frame each time that it outgrows its buffer. But small reads are
-  /// copied, or a frame that arrives byte by byte would hold a million buffers.
-  static ByteBuf cumulate(ByteBufAllocator allocator, ByteBuf frame, ByteBuf read) {
-    ByteToMessageDecoder.Cumulator cumulator =
-        read.readableBytes() < KEPT_BYTES_MIN
-            ? ByteToMessageDecoder.MERGE_CUMULATOR
-            : ByteToMessageDecoder.COMPOSITE_CUMULATOR;
-    return cumulator.cumulate(allocator, frame, read);
   }
 }

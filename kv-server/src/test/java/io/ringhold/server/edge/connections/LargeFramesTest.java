@@ -11,8 +11,6 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.ringhold.api.admin.v1.AdminGrpc;
 import io.ringhold.api.admin.v1.DigestBackupRequest;
@@ -31,7 +29,10 @@ import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntSupplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -115,21 +116,23 @@ class LargeFramesTest {
   }
 
   @Test
-  void aFrameThatArrivesByteByByteIsKeptInFewBuffers() {
-    var bytes = new byte[100_000];
-    new Random(1).nextBytes(bytes);
-    ByteBuf frame = Unpooled.EMPTY_BUFFER;
-    for (int at = 0; at < bytes.length; ) {
-      int length = at % 20_000 < 10_000 ? 5_000 : 1;
-      frame =
-          LargeFrames.cumulate(
-              UnpooledByteBufAllocator.DEFAULT, frame, Unpooled.copiedBuffer(bytes, at, length));
-      at += length;
-    }
+  @SuppressWarnings("deprecation") // see Reads
+  void readsGrowOnlyOnceTheyMayBeLarge() {
+    var mayBeLarge = new AtomicBoolean();
+    var reads = new Reads(mayBeLarge::get).newHandle();
+    IntSupplier fullRead =
+        () -> {
+          ByteBuf buffer = reads.allocate(new UnpooledByteBufAllocator(false));
+          int bytes = buffer.capacity();
+          buffer.release();
+          reads.attemptedBytesRead(bytes);
+          reads.lastBytesRead(bytes);
+          return bytes;
+        };
 
-    assertThat(frame.nioBufferCount()).isLessThan(50);
-    assertThat(ByteBufUtil.getBytes(frame)).isEqualTo(bytes);
-    frame.release();
+    assertThat(IntStream.generate(fullRead).limit(5).max()).hasValue(64 << 10);
+    mayBeLarge.set(true);
+    assertThat(IntStream.generate(fullRead).limit(5).max()).hasValue(LargeFrames.FRAME_BYTES);
   }
 
   private Void relay() throws IOException {
