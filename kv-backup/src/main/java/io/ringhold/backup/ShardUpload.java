@@ -30,8 +30,9 @@ import java.util.zip.CRC32C;
 /// Sends files to all replicas of a shard at once, while the caller makes the next file. A replica
 /// that fails is left out: it fetches the tables from the others later.
 final class ShardUpload implements AutoCloseable {
-  /// A call costs a new node as much as a MiB of its bytes. From 4 MiB on, gRPC parses more slowly.
-  private static final int PIECE_BYTES = 4000 << 10;
+  /// A call costs a new node as much as a MiB of its bytes. But from 4 MiB on gRPC parses more
+  /// slowly, and the pieces of all shards must fit into the memory that a small node has for calls.
+  private static final int PIECE_BYTES = (8000 << 10) / Ahead.SHARDS_AT_ONCE;
 
   /// A node syncs one while the next arrives.
   private static final int FILES_AT_ONCE = 2;
@@ -39,7 +40,7 @@ final class ShardUpload implements AutoCloseable {
   private static final int ATTEMPTS = 4;
   private static final Duration PAUSE = Duration.ofMillis(250);
 
-  /// Up to two dozen pieces share the network. The pings of a connection find a dead node sooner.
+  /// All pieces on their way share the network. The pings of a connection find a dead node sooner.
   private static final long CALL_SECONDS_MAX = 120;
 
   private final ExecutorService threads = Executors.newCachedThreadPool();
