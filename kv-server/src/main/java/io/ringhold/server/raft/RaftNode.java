@@ -5,8 +5,8 @@ import io.ringhold.server.raft.clock.PeerClocks;
 import io.ringhold.server.raft.group.Candidate;
 import io.ringhold.server.raft.group.GroupReport;
 import io.ringhold.server.raft.group.Peers;
-import io.ringhold.server.raft.group.Seat;
 import io.ringhold.server.raft.group.ShardGroup;
+import io.ringhold.server.raft.group.VotersOf;
 import io.ringhold.server.raft.leadership.Elections;
 import io.ringhold.server.raft.leadership.FirstElection;
 import io.ringhold.server.raft.leadership.Fitness;
@@ -332,8 +332,12 @@ public final class RaftNode implements AutoCloseable {
   }
 
   /// For the leader of a shard whose replicas have closed to install tables.
-  public void leadAgain(Seat closed, List<String> voters) throws InterruptedException {
-    new FirstElection(server, peers).begin(closed.shard(), closed.groupId().getUuid(), voters);
+  public void leadAgain(Replica closed) throws InterruptedException {
+    if (closed.seat().divisionOrNull() instanceof RaftServer.Division group) {
+      List<String> voters = VotersOf.peerIds(group.getRaftConf());
+      new FirstElection(server, peers)
+          .begin(closed.shard(), closed.seat().groupId().getUuid(), voters);
+    }
   }
 
   private void splitOff(Command.Split split, long term, Shard store, Bytes attachment)

@@ -22,7 +22,6 @@ import io.ringhold.server.transfer.Uploads;
 import io.ringhold.storage.StorageException;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.OptionalInt;
 
 /// Lets a restore fill an empty shard with tables (ADR 32).
@@ -98,7 +97,6 @@ final class RestoreCalls {
           .build();
     }
     Deadline deadline = Calls.deadline();
-    List<String> voters = replica.seat().voters();
     Outcome outcome = replica.write(new Command.Install(arc(request.getArc()), version), deadline);
     if (outcome instanceof Outcome.Refused(var refusal)) {
       throw Errors.refused(refusal);
@@ -108,7 +106,7 @@ final class RestoreCalls {
       Thread.sleep(LOOK_EVERY);
     }
     if (replica.problem() != null) {
-      node.raft().leadAgain(replica.seat(), voters);
+      node.raft().leadAgain(replica);
     }
     return InstallShardResponse.getDefaultInstance();
   }
