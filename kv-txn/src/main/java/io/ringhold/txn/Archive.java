@@ -32,6 +32,13 @@ final class Archive {
     }
   }
 
+  void remove(Row row) {
+    if (contains(row)) {
+      rows.remove(row.name());
+      bytes -= row.bytes();
+    }
+  }
+
   boolean contains(Row row) {
     return row.equals(rows.get(row.name()));
   }

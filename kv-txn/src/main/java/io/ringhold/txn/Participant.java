@@ -197,6 +197,8 @@ public final class Participant {
     }
     var attempt = new Attempt(id, keys.getFirst(), 0, 0);
     locks.dropClaims(attempt);
+    // Unlike an attempt, it queues again after it was resolved. Its claim would replace this row.
+    keys.forEach(key -> archive.remove(new Row.Ended(attempt, key)));
     return Optional.ofNullable(queue(attempt, keys.stream().distinct().toList(), _ -> true));
   }
 

@@ -32,9 +32,16 @@ class SimulationTest {
   /// So a seed repeats its history, and replicas agree whenever each of them was restarted.
   @Test
   void aParticipantThatIsMadeAnewAfterEachEntryDoesTheSame() {
-    forSeeds(
-        Math.ceilDiv(HISTORIES, 100),
-        seed -> assertThat(story(seed, Flaw.ALWAYS_RESTARTED)).isEqualTo(story(seed, Flaw.NONE)));
+    forSeeds(Math.ceilDiv(HISTORIES, 100), SimulationTest::assertRestartsChangeNothing);
+  }
+
+  @Test
+  void soDoesOneWhereAPutQueuesAgainAfterItWasResolved() {
+    assertRestartsChangeNothing(8_741_063_290_071L);
+  }
+
+  private static void assertRestartsChangeNothing(long seed) {
+    assertThat(story(seed, Flaw.ALWAYS_RESTARTED)).isEqualTo(story(seed, Flaw.NONE));
   }
 
   private static String story(long seed, Flaw flaw) {
