@@ -211,6 +211,8 @@ class ElectionsTest {
       var vote =
           RequestVoteRequestProto.newBuilder()
               .setPreVote(true)
+              // Each heartbeat cancels the calls of its own term and of older ones: see VoteCalls.
+              .setCandidateTerm(Long.MAX_VALUE)
               .setCandidateLastEntry(requireNonNull(Seat.lastEntry(asked)).toProto());
       vote.getServerRequestBuilder()
           .setRequestorId(cluster.server(leader).getId().toByteString())
