@@ -116,6 +116,7 @@ public final class RaftGroups {
         .start(() -> {
           try {
             RaftServer.Division division = server.getDivision(groupId);
+            LogWriter.wakeWhileClosing(division);
             server.groupManagement(request);
             awaitClosed(division);
             removed.complete(null);

@@ -1,0 +1,56 @@
+package io.ringhold.server.raft.ratis;
+
+import java.lang.reflect.AccessibleObject;
+import java.time.Duration;
+import java.util.List;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLogBase;
+import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
+
+/// The thread that writes a log. Ratis 3.3.0 does not wake it when the log closes, and it looks by
+/// itself only once a second. A replica that reopens would be away for that long.
+record LogWriter(RaftLogBase log) {
+  private static final Duration POLL = Duration.ofMillis(10);
+  private static final long POLLS_MAX = Duration.ofSeconds(1).dividedBy(POLL);
+
+  /// For the thread that is about to close the group, and ends then.
+  static void wakeWhileClosing(RaftServer.Division group) {
+    Thread closer = Thread.currentThread();
+    try {
+      var writer = new LogWriter((RaftLogBase) group.getRaftLog());
+      Thread.startVirtualThread(() -> writer.wakeFor(closer));
+    } catch (IllegalStateException _) {
+      // The group has failed to open its log, so it has no writer.
+    }
+  }
+
+  private void wakeFor(Thread closer) {
+    try {
+      for (int poll = 0; poll < POLLS_MAX && !closer.join(POLL); poll++) {
+        if (!log.isOpened()) {
+          wake();
+        }
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /// With the task to delete no files. An interrupt could break a write, and a closed log has no
+  /// public way to its writer.
+  void wake() {
+    try {
+      Object writer = open(SegmentedRaftLog.class.getDeclaredField("fileLogWorker")).get(log);
+      var files = Class.forName(SegmentedRaftLog.class.getName() + "Cache$TruncationSegments");
+      Object none = open(files.getDeclaredConstructors()[0]).newInstance("wake", null, List.of());
+      open(writer.getClass().getDeclaredMethod("purge", files)).invoke(writer, none);
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("the log of Ratis has changed", e);
+    }
+  }
+
+  private static <T extends AccessibleObject> T open(T member) {
+    member.setAccessible(true);
+    return member;
+  }
+}
