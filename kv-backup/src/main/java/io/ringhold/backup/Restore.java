@@ -410,6 +410,9 @@ public final class Restore {
   /// @param targets of the saved keyspaces
   private void copy(List<Slice> slices, Map<Keyspace, Keyspace> targets)
       throws InterruptedException {
+    if (slices.isEmpty()) {
+      return;
+    }
     for (var target : targets.entrySet()) {
       try (var writer = writer(target.getValue(), "written")) {
         replay.forEach(slices, target.getKey(), selection.prefix(), writer::add);

@@ -30,9 +30,12 @@ import java.util.zip.CRC32C;
 /// Sends files to all replicas of a shard at once, while the caller makes the next file. A replica
 /// that fails is left out: it fetches the tables from the others later.
 final class ShardUpload implements AutoCloseable {
-  /// A call costs a new node as much as a MiB of its bytes. But from 4 MiB on gRPC parses more
-  /// slowly, and the pieces of all shards must fit into the memory that a small node has for calls.
-  private static final int PIECE_BYTES = (8000 << 10) / Ahead.SHARDS_AT_ONCE;
+  /// A larger array would bypass the young generation of a node's heap.
+  private static final int CHUNK_BYTES = 256 << 10;
+
+  /// A call costs a new node as much as a MiB of its bytes. But the pieces of all shards must fit
+  /// into the memory that a small node has for calls.
+  private static final int PIECE_BYTES = 31 / Ahead.SHARDS_AT_ONCE * CHUNK_BYTES;
 
   /// A node syncs one while the next arrives.
   private static final int FILES_AT_ONCE = 2;
@@ -70,22 +73,26 @@ final class ShardUpload implements AutoCloseable {
     awaitAllBut(FILES_AT_ONCE - 1);
     byte[] content = Files.readAllBytes(file);
     Files.delete(file);
-    var checksum = new CRC32C();
-    checksum.update(content);
     List<UploadShardRequest> pieces = new ArrayList<>();
     for (int at = 0; at < content.length; at += PIECE_BYTES) {
-      int bytes = Math.min(PIECE_BYTES, content.length - at);
-      var piece =
-          blank.toBuilder()
-              .setFile(file.getFileName().toString())
-              .setOffset(at)
-              .setPiece(UnsafeByteOperations.unsafeWrap(content, at, bytes));
-      if (at + bytes == content.length) {
-        piece.setChecksum((int) checksum.getValue());
-      }
-      pieces.add(piece.build());
+      pieces.add(piece(file, content, at, Math.min(at + PIECE_BYTES, content.length)));
     }
     begin(pieces);
+  }
+
+  private UploadShardRequest piece(Path file, byte[] content, int from, int end) {
+    var checksum = new CRC32C();
+    checksum.update(content, from, end - from);
+    var piece =
+        blank.toBuilder()
+            .setFile(file.getFileName().toString())
+            .setOffset(from)
+            .setChecksum((int) checksum.getValue())
+            .setLast(end == content.length);
+    for (int at = from; at < end; at += CHUNK_BYTES) {
+      piece.addPiece(UnsafeByteOperations.unsafeWrap(content, at, Math.min(CHUNK_BYTES, end - at)));
+    }
+    return piece.build();
   }
 
   /// Returns the nodes that have all files on their disks.

@@ -131,7 +131,7 @@ class RestoreIT extends WithUsers {
     var stray =
         UploadShardRequest.newBuilder()
             .setFile("stray.sst")
-            .setPiece(ByteString.copyFromUtf8("a value"))
+            .addPiece(ByteString.copyFromUtf8("a value"))
             .build();
     assertThatThrownBy(() -> node.uploadShard(stray)).hasMessageContaining("names no reservation");
     await()

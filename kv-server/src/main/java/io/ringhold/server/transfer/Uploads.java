@@ -10,13 +10,9 @@ import io.ringhold.storage.Engine;
 import io.ringhold.storage.LogPosition;
 import io.ringhold.storage.io.DiskFileSystem;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -24,7 +20,7 @@ import java.util.regex.Pattern;
 ///
 /// ```
 /// <shard>/<version>.part/          the upload of a reservation, on its way
-/// <shard>/<version>.part/*.part    a file whose checksum has not been compared
+/// <shard>/<version>.part/*.part    a file that lacks its last piece
 /// <shard>/<version>/               the same, complete and durable
 /// <shard>/commit/                  the same, once the log has said that it counts
 /// ```
@@ -34,42 +30,22 @@ import java.util.regex.Pattern;
 /// @param root of this shard alone
 public record Uploads(Path root) {
   private static final String PART = ".part";
-
-  /// The JDK copies each write into a buffer outside the heap, and keeps that for the thread.
-  private static final int WRITE_BYTES_MAX = 256 << 10;
-
   private static final Pattern UPLOAD = Pattern.compile("(\\d{1,18})(\\.part)?");
 
-  /// @param checksum of the whole file, with its last piece
   /// @throws IllegalArgumentException for a name that could lead out of the directory
-  public void write(long version, String name, long offset, ByteBuffer piece, OptionalInt checksum)
-      throws IOException {
-    var file = new CheckpointFile(name, null, offset + piece.remaining(), checksum.orElse(0));
-    Path part = arriving(version).resolve(name + PART);
-    if (offset == 0) {
+  public void write(long version, String name, Piece piece) throws IOException {
+    var file = new CheckpointFile(name, null, piece.offset(), 0);
+    Path part = arriving(version).resolve(file.name() + PART);
+    if (piece.offset() == 0) {
       new DiskFileSystem().createDirectories(arriving(version));
     }
-    try (var channel =
-        FileChannel.open(part, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-      if (offset > channel.size()) {
-        throw new IOException("%s lacks the piece before byte %d".formatted(name, offset));
-      }
-      channel.position(offset);
-      while (piece.hasRemaining()) {
-        int bytes = Math.min(piece.remaining(), WRITE_BYTES_MAX);
-        piece.position(piece.position() + channel.write(piece.slice(piece.position(), bytes)));
-      }
-      if (checksum.isPresent()) {
-        channel.force(true);
-      }
+    try {
+      piece.addTo(part);
     } catch (IOException e) {
       Files.deleteIfExists(part); // a second fsync would hide the failure of the first
       throw e;
     }
-    if (checksum.isPresent()) {
-      if (!file.isWhole(part)) {
-        throw new IOException("%s arrived damaged".formatted(name));
-      }
+    if (piece.isLast()) {
       Files.move(part, part.resolveSibling(name), StandardCopyOption.ATOMIC_MOVE);
     }
   }

@@ -3,6 +3,7 @@ package io.ringhold.server.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.disk.Trees;
 import io.ringhold.storage.CheckpointEdits;
@@ -16,13 +17,16 @@ import io.ringhold.storage.StorageException;
 import io.ringhold.storage.entry.Entry;
 import io.ringhold.storage.io.DiskFileSystem;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
-import java.util.OptionalInt;
+import java.util.Random;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 public class UploadsTest {
   @TempDir Path root;
@@ -34,11 +38,7 @@ public class UploadsTest {
         file -> {
           for (Uploads uploads : to) {
             uploads.write(
-                reserved,
-                file.getFileName().toString(),
-                0,
-                ByteBuffer.wrap(Files.readAllBytes(file)),
-                OptionalInt.of(CheckpointFile.checksum(file)));
+                reserved, file.getFileName().toString(), piece(0, Files.readAllBytes(file), true));
           }
         };
     try (var writer =
@@ -55,6 +55,43 @@ public class UploadsTest {
     }
   }
 
+  private static Piece piece(long offset, byte[] bytes, boolean isLast) {
+    var checksum = new CRC32C();
+    checksum.update(bytes);
+    return new Piece(offset, ByteString.copyFrom(bytes), (int) checksum.getValue(), isLast);
+  }
+
+  /// Only whole blocks at the border of a block can bypass the page cache.
+  @ParameterizedTest
+  @ValueSource(ints = {1, 4096, 4097, (1 << 20) + 1, 3 << 20})
+  void piecesOfAnySizeMakeTheFileAlsoWhenTheyComeAgain(int bytes) throws IOException {
+    var uploads = new Uploads(root);
+    byte[] content = new byte[2 * bytes + 5];
+    new Random(bytes).nextBytes(content);
+    for (int at : new int[] {0, bytes, 0, bytes}) {
+      uploads.write(8, "t", piece(at, Arrays.copyOfRange(content, at, at + bytes), false));
+    }
+    assertThat(root.resolve("8.part/t")).doesNotExist();
+
+    byte[] rest = Arrays.copyOfRange(content, 2 * bytes, content.length);
+    uploads.write(8, "t", piece(2L * bytes, rest, true));
+
+    assertThat(Files.readAllBytes(root.resolve("8.part/t"))).isEqualTo(content);
+  }
+
+  @Test
+  void aDamagedPieceLeavesNoFileThatALaterOneCouldComplete() throws IOException {
+    var uploads = new Uploads(root);
+    byte[] block = new byte[4096];
+    uploads.write(8, "t", piece(0, block, false));
+    var damaged = new Piece(4096, ByteString.copyFrom(block), 1, false);
+
+    assertThatThrownBy(() -> uploads.write(8, "t", damaged)).hasMessageContaining("damaged");
+    assertThatThrownBy(() -> uploads.write(8, "t", piece(8192, block, true)))
+        .hasMessageContaining("lacks the piece");
+    assertThat(root.resolve("8.part")).isEmptyDirectory();
+  }
+
   @Test
   void onlyAWholeUploadWithHigherVersionsIsSealed() throws IOException {
     var uploads = new Uploads(root.resolve("uploads"));
@@ -63,14 +100,8 @@ public class UploadsTest {
 
     send(root, 8, 9, List.of(uploads));
     Path table = uploads.root().resolve("8.part/000001.sst");
-    var zeros = ByteBuffer.allocate(Math.toIntExact(Files.size(table)));
-    var checksum = OptionalInt.of(CheckpointFile.checksum(table));
     Files.delete(table);
-    assertThatThrownBy(() -> uploads.write(8, "000001.sst", 1, zeros, checksum))
-        .hasMessageContaining("lacks the piece");
-    assertThatThrownBy(() -> uploads.write(8, "000001.sst", 0, zeros, checksum))
-        .hasMessageContaining("damaged");
-    assertThatThrownBy(() -> uploads.write(8, "../x", 0, zeros, checksum))
+    assertThatThrownBy(() -> uploads.write(8, "../x", piece(0, new byte[1], true)))
         .isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> uploads.seal(8)).isInstanceOf(StorageException.Corruption.class);
     assertThat(List.of(7L, 8L)).noneMatch(uploads::has);

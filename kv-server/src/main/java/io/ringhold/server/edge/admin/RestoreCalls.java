@@ -1,5 +1,6 @@
 package io.ringhold.server.edge.admin;
 
+import com.google.protobuf.ByteString;
 import io.ringhold.api.admin.v1.InstallShardRequest;
 import io.ringhold.api.admin.v1.InstallShardResponse;
 import io.ringhold.api.admin.v1.ReserveShardRequest;
@@ -18,11 +19,11 @@ import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.time.Deadline;
+import io.ringhold.server.transfer.Piece;
 import io.ringhold.server.transfer.Uploads;
 import io.ringhold.storage.StorageException;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.OptionalInt;
 
 /// Lets a restore fill an empty shard with tables (ADR 32).
 final class RestoreCalls {
@@ -59,12 +60,11 @@ final class RestoreCalls {
       if (request.getFile().isEmpty()) {
         uploads.seal(version);
       } else {
+        var bytes = ByteString.copyFrom(request.getPieceList());
         uploads.write(
             version,
             request.getFile(),
-            request.getOffset(),
-            request.getPiece().asReadOnlyByteBuffer(),
-            request.hasChecksum() ? OptionalInt.of(request.getChecksum()) : OptionalInt.empty());
+            new Piece(request.getOffset(), bytes, request.getChecksum(), request.getLast()));
       }
       return UploadShardResponse.getDefaultInstance();
     } catch (IllegalArgumentException _) {

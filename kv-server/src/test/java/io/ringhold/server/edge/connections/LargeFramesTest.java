@@ -55,7 +55,7 @@ class LargeFramesTest {
     @Override
     public void uploadShard(
         UploadShardRequest request, StreamObserver<UploadShardResponse> caller) {
-      pieces.add(request.getPiece());
+      pieces.add(ByteString.copyFrom(request.getPieceList()));
       caller.onNext(UploadShardResponse.getDefaultInstance());
       caller.onCompleted();
     }
@@ -96,13 +96,13 @@ class LargeFramesTest {
   void afterItsFirstUploadAConnectionSendsLargeFrames() {
     var bytes = new byte[2 * LargeFrames.FRAME_BYTES];
     new Random(1).nextBytes(bytes);
-    var request = UploadShardRequest.newBuilder().setPiece(ByteString.copyFrom(bytes)).build();
+    var request = UploadShardRequest.newBuilder().addPiece(ByteString.copyFrom(bytes)).build();
 
     var _ = AdminGrpc.newBlockingStub(channel).uploadShard(UploadShardRequest.getDefaultInstance());
     var _ = AdminGrpc.newBlockingStub(channel).uploadShard(request);
 
     assertThat(largestFrame).hasValueGreaterThan(USUAL_FRAME_BYTES);
-    assertThat(pieces).containsExactly(ByteString.EMPTY, request.getPiece());
+    assertThat(pieces).containsExactly(ByteString.EMPTY, request.getPiece(0));
   }
 
   @Test
