@@ -14,7 +14,7 @@ COPY kv-server/target/quarkus-app/quarkus /opt/ringhold/server/quarkus
 COPY kv-cli/target/lib /opt/ringhold/cli/lib
 COPY kv-server/target/quarkus-app/app /opt/ringhold/server/app
 COPY kv-server/target/quarkus-app/quarkus-run.jar /opt/ringhold/server/
-COPY kv-cli/target/kv-cli.jar /opt/ringhold/cli/
+COPY kv-cli/target/kv-cli.jar kv-cli/backup.jvm /opt/ringhold/cli/
 COPY kv-server/server.jvm deploy/images/kv-server/pod.jvm deploy/images/dns.security /opt/ringhold/
 COPY --chmod=755 deploy/images/kv-server/kv /usr/local/bin/kv
 

@@ -48,4 +48,5 @@ fi
 find_java
 cli=$root/lib/kv-cli
 server=$root/lib/kv-server
-kv=("$JAVA_HOME/bin/java" "@$cli/kv.jvm" -cp "$cli/kv-cli.jar:$cli/lib/*")
+flags=$cli
+kv=("$JAVA_HOME/bin/java" "@$flags/kv.jvm" -cp "$cli/kv-cli.jar:$cli/lib/*")
