@@ -4,6 +4,7 @@ import io.ringhold.storage.entry.Entry;
 import io.ringhold.storage.entry.EntryCursor;
 import io.ringhold.storage.entry.Keys;
 import io.ringhold.storage.entry.Span;
+import io.ringhold.storage.sstable.SortedRun;
 import io.ringhold.storage.sstable.Table;
 import io.ringhold.storage.sstable.TableGoneException;
 import io.ringhold.storage.sstable.TableInfo;
@@ -29,10 +30,20 @@ public final class Version {
       Comparator.comparing(Table::info, TableInfo.BY_FIRST_KEY);
 
   private final Table[][] levels;
+
+  /// The deeper levels that have tables, for gets.
+  private final SortedRun[] runs;
+
   private final AtomicInteger holders = new AtomicInteger(1);
 
   private Version(Table[][] levels) {
     this.levels = levels;
+    runs =
+        Stream.of(levels)
+            .skip(1)
+            .filter(level -> level.length > 0)
+            .map(level -> new SortedRun(List.of(level)))
+            .toArray(SortedRun[]::new);
   }
 
   /// A version that its caller holds.
@@ -87,10 +98,8 @@ public final class Version {
         return true;
       }
     }
-    for (int level = 1; level < LEVELS; level++) {
-      var tables = levels[level];
-      int at = firstNotEndingBefore(tables, key);
-      if (at < tables.length && tables[at].get(key, hash, found)) {
+    for (var run : runs) {
+      if (run.tableOf(key).get(key, hash, found)) {
         return true;
       }
     }

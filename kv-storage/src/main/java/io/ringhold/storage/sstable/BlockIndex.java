@@ -5,6 +5,7 @@ import io.ringhold.storage.entry.Keys;
 import io.ringhold.storage.io.LittleEndian;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.stream.IntStream;
 
 /// The index of a table, read through the cache a page at a time. Only the first key of each page
 /// stays in memory.
@@ -32,9 +33,12 @@ final class BlockIndex extends CacheSlots<IndexPage> {
     table = parts.id();
     blocks = whole.count();
     prefix = whole.prefix();
-    pageKeys = SortedKeys.of(whole, IndexPage.BLOCKS);
+    int pages = Math.ceilDiv(blocks, IndexPage.BLOCKS);
+    pageKeys =
+        SortedKeys.of(
+            prefix,
+            IntStream.range(0, pages).mapToObj(i -> whole.key(i * IndexPage.BLOCKS)).toList());
     long at = footer.indexAt();
-    int pages = pageKeys.count();
     int headsEnd = whole.headAt(blocks);
     heads = new Pages(parts, at, bytes, pages, i -> whole.headAt(i * IndexPage.BLOCKS), headsEnd);
     rows = new Pages(parts, at, bytes, pages, i -> whole.row(i * IndexPage.BLOCKS), end);
@@ -108,8 +112,8 @@ final class BlockIndex extends CacheSlots<IndexPage> {
       row = tailAt + tailLength + PLACE_BYTES;
     }
     offsets[count] = offsets[count - 1] + LittleEndian.getInt(rowBytes, row - Integer.BYTES);
-    var firstKeys = new SortedKeys(prefix, Arrays.copyOf(suffixes, starts[count]), starts);
-    return new IndexPage(number, firstKeys, offsets, cache, table);
+    byte[] used = Arrays.copyOf(suffixes, starts[count]);
+    return new IndexPage(number, prefix, used, starts, offsets, cache, table);
   }
 
   /// Takes its pages and their blocks out of the cache, see [CacheSlots#clear].
@@ -118,7 +122,7 @@ final class BlockIndex extends CacheSlots<IndexPage> {
     long bytes = 0;
     for (int number = 0; number < pages(); number++) {
       var page = peek(number);
-      bytes += page == null ? 0 : page.clear();
+      bytes += page == null ? 0 : page.blocks.clear();
     }
     return bytes + super.clear();
   }

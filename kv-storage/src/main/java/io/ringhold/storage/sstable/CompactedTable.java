@@ -30,7 +30,7 @@ public final class CompactedTable implements Closeable {
     for (int number = 0; number < opened.index().pages(); number++) {
       var page = opened.index().page(number, Reading.ONCE);
       for (int slot = 0; slot < page.count(); slot++) {
-        byte[] key = page.firstKey(slot);
+        byte[] key = page.key(slot);
         if (before.stream().anyMatch(other -> other.isCached(key))) {
           want(opened, number * IndexPage.BLOCKS + slot);
         }

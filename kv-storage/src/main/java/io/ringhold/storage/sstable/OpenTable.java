@@ -137,12 +137,12 @@ final class OpenTable implements Closeable {
       return false;
     }
     int slot = page.slotOf(key);
-    var block = page.peek(slot);
+    var block = page.blocks.peek(slot);
     if (block == null || !block.get(key, hash, found)) {
       return false;
     }
     index.used(number);
-    page.used(slot);
+    page.blocks.used(slot);
     cache.hit();
     return true;
   }
@@ -157,7 +157,7 @@ final class OpenTable implements Closeable {
   }
 
   Block block(IndexPage page, int slot, Reading reading) throws IOException {
-    var block = page.get(slot, reading);
+    var block = page.blocks.get(slot, reading);
     if (block == null) {
       return load(page, slot, reading);
     }
@@ -169,7 +169,7 @@ final class OpenTable implements Closeable {
 
   boolean isCached(byte[] key) {
     var page = index.peek(index.pageOf(key));
-    return page != null && page.peek(page.slotOf(key)) != null;
+    return page != null && page.blocks.peek(page.slotOf(key)) != null;
   }
 
   private Block load(IndexPage page, int slot, Reading reading) throws IOException {
@@ -180,7 +180,7 @@ final class OpenTable implements Closeable {
     if (!isAt(page, slot, block.key(0)) || !isAt(page, slot, block.key(block.count() - 1))) {
       throw new CorruptFileException(parts.path(), page.offset(slot), "keys of another block");
     }
-    page.put(slot, block, reading);
+    page.blocks.put(slot, block, reading);
     return block;
   }
 

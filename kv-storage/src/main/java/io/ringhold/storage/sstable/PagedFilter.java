@@ -6,6 +6,7 @@ import java.io.IOException;
 final class PagedFilter extends CacheSlots<byte[]> {
   private static final int PAGE_BITS = 12;
   private static final int PAGE_BYTES = 1 << PAGE_BITS;
+  private static final int IN_PAGE = PAGE_BYTES - 1;
 
   enum Answer {
     NO,
@@ -32,13 +33,20 @@ final class PagedFilter extends CacheSlots<byte[]> {
   /// @param hash of a key, any 64 bits that are well mixed
   Answer askCache(long hash) {
     long mixed = shape.mixed(hash);
-    int first = cachedAt(shape.place(mixed, 0));
-    int second = cachedAt(shape.place(mixed, 1));
-    int third = cachedAt(shape.place(mixed, 2));
-    if ((first | second | third) < 0) {
+    int first = shape.place(mixed, 0);
+    int second = shape.place(mixed, 1);
+    int third = shape.place(mixed, 2);
+    byte[] firstPage = peek(first >>> PAGE_BITS);
+    byte[] secondPage = peek(second >>> PAGE_BITS);
+    byte[] thirdPage = peek(third >>> PAGE_BITS);
+    if (firstPage == null || secondPage == null || thirdPage == null) {
       return Answer.NOT_CACHED;
     }
-    return matches(mixed, first ^ second ^ third) ? Answer.MAYBE : Answer.NO;
+    // One page stands for the three, which is quicker. Each has its turn with some keys.
+    used(((mixed & 1) == 0 ? first : third) >>> PAGE_BITS);
+    int combined =
+        firstPage[first & IN_PAGE] ^ secondPage[second & IN_PAGE] ^ thirdPage[third & IN_PAGE];
+    return matches(mixed, combined) ? Answer.MAYBE : Answer.NO;
   }
 
   /// Reads the pages that [#askCache] has missed.
@@ -52,20 +60,14 @@ final class PagedFilter extends CacheSlots<byte[]> {
     return (byte) combined == (byte) FuseFilter.fingerprint(mixed);
   }
 
-  /// The fingerprint at a place, or -1.
-  private int cachedAt(int place) {
-    byte[] page = get(place >>> PAGE_BITS, Reading.ASKED);
-    return page == null ? -1 : page[place & (PAGE_BYTES - 1)] & 0xff;
-  }
-
   private byte at(int place) throws IOException {
     int number = place >>> PAGE_BITS;
-    byte[] page = peek(number);
+    byte[] page = get(number, Reading.ASKED);
     if (page == null) {
       page = pages.read(number);
       put(number, page, Reading.ASKED);
     }
-    return page[place & (PAGE_BYTES - 1)];
+    return page[place & IN_PAGE];
   }
 
   @Override

@@ -3,10 +3,11 @@ package io.ringhold.storage.sstable;
 import io.ringhold.storage.entry.Keys;
 import io.ringhold.storage.io.ByteWriter;
 import java.util.Arrays;
+import java.util.List;
 
 /// Ascending keys, searched by the eight bytes behind what all of them share. So keys with long
 /// prefixes are told apart by numbers that lie side by side, and a search touches few cache lines.
-final class SortedKeys {
+sealed class SortedKeys permits IndexPage {
   /// Heads in a cache line.
   private static final int LINE = 8;
 
@@ -19,7 +20,9 @@ final class SortedKeys {
   /// The prefix, and what all suffixes begin with.
   private final byte[] shared;
 
-  /// Often 0, and then a search need not fetch the array.
+  /// Often all of it is in the head, and then a search need not fetch the array.
+  private final long sharedHead;
+
   private final int sharedLength;
 
   private final long[] heads;
@@ -37,22 +40,22 @@ final class SortedKeys {
     shared = Arrays.copyOf(prefix, prefixLength + common);
     System.arraycopy(suffixes, 0, shared, prefixLength, common);
     sharedLength = shared.length;
+    sharedHead = Keys.head(shared, 0, sharedLength);
     heads = new long[count];
     for (int i = 0; i < count; i++) {
       heads[i] = Keys.head(suffixes, starts[i] + common, starts[i + 1]);
     }
   }
 
-  /// Of every `step`th key of a block.
-  static SortedKeys of(Block block, int step) {
+  /// @param prefix that all keys begin with
+  static SortedKeys of(byte[] prefix, List<byte[]> keys) {
     var suffixes = new ByteWriter();
-    var starts = new int[Math.ceilDiv(block.count(), step) + 1];
-    for (int i = 1; i < starts.length; i++) {
-      byte[] key = block.key((i - 1) * step);
-      suffixes.bytes(key, block.prefixLength(), key.length - block.prefixLength());
-      starts[i] = suffixes.length();
+    var starts = new int[keys.size() + 1];
+    for (int i = 0; i < keys.size(); i++) {
+      suffixes.bytes(keys.get(i), prefix.length, keys.get(i).length - prefix.length);
+      starts[i + 1] = suffixes.length();
     }
-    return new SortedKeys(block.prefix(), suffixes.toArray(), starts);
+    return new SortedKeys(prefix, suffixes.toArray(), starts);
   }
 
   int count() {
@@ -72,29 +75,34 @@ final class SortedKeys {
 
   /// The last one that is not behind `key`; the first one when all are.
   int floor(byte[] key) {
-    int length = sharedLength;
-    int byShared =
-        length == 0
-            ? 0
-            : Arrays.compareUnsigned(shared, 0, length, key, 0, Math.min(length, key.length));
+    int byShared = compareShared(key);
     if (byShared != 0) {
       return byShared < 0 ? heads.length - 1 : 0;
     }
-    long head = Keys.head(key, length, key.length);
+    long head = Keys.head(key, sharedLength, key.length);
     int low = 1;
-    int high = heads.length;
-    if (high <= FEW) {
-      // The processor fetches these lines side by side, and those of a binary search one by one.
-      int before = 0;
-      int notBehind = 0;
-      for (int i = LINE; i < heads.length; i += LINE) {
-        int order = Long.compareUnsigned(heads[i], head);
-        before += order >>> 31;
-        notBehind += (order - 1) >>> 31;
+    if (heads.length <= FEW) {
+      // Counting has no branch to mispredict, and the processor fetches the lines side by side.
+      int line = LINE * countBefore(head, LINE, heads.length, LINE);
+      low += line + countBefore(head, line + 1, Math.min(line + LINE, heads.length), 1);
+      if (low == heads.length || heads[low] != head) {
+        return low - 1;
       }
-      low = before * LINE + 1;
-      high = Math.min(high, (notBehind + 1) * LINE);
     }
+    return search(key, head, low);
+  }
+
+  private int countBefore(long head, int from, int end, int step) {
+    int count = 0;
+    for (int i = from; i < end; i += step) {
+      count += Long.compareUnsigned(heads[i], head) >>> 31;
+    }
+    return count;
+  }
+
+  private int search(byte[] key, long head, int from) {
+    int low = from;
+    int high = heads.length;
     while (low < high) {
       int middle = (low + high) >>> 1;
       int order = Long.compareUnsigned(heads[middle], head);
@@ -110,5 +118,15 @@ final class SortedKeys {
       }
     }
     return low - 1;
+  }
+
+  /// 0 when the key begins with what all share.
+  private int compareShared(byte[] key) {
+    int length = sharedLength;
+    if (length < Long.BYTES && length <= key.length) {
+      long mask = ~(-1L >>> (Byte.SIZE * length));
+      return Long.compareUnsigned(sharedHead, Keys.head(key, 0, key.length) & mask);
+    }
+    return Arrays.compareUnsigned(shared, 0, length, key, 0, Math.min(length, key.length));
   }
 }

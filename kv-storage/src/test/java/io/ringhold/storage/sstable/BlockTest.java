@@ -43,8 +43,8 @@ class BlockTest {
     var out = new ByteWriter();
     build(entries).finish(out);
     var block = new Block(out.array(), out.length());
-    var index = SortedKeys.of(block, 1);
     List<byte[]> keys = new ArrayList<>(entries.keySet());
+    var index = SortedKeys.of(random.nextBoolean() ? block.prefix() : new byte[0], keys);
     assertThat(block.count()).isEqualTo(keys.size());
     var buffer = new KeyBuffer();
     var entry = new Entry();

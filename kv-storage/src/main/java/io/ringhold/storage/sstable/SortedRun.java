@@ -1,0 +1,21 @@
+package io.ringhold.storage.sstable;
+
+import java.util.List;
+
+/// Tables in the order of their keys, of which no two overlap.
+public final class SortedRun {
+  private final Table[] tables;
+  private final SortedKeys firstKeys;
+
+  /// @param tables at least one
+  public SortedRun(List<Table> tables) {
+    this.tables = tables.toArray(Table[]::new);
+    firstKeys =
+        SortedKeys.of(new byte[0], tables.stream().map(table -> table.info().firstKey()).toList());
+  }
+
+  /// The only table that can have the key.
+  public Table tableOf(byte[] key) {
+    return tables[firstKeys.floor(key)];
+  }
+}
