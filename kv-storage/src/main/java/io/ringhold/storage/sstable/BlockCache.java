@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.LongAdder;
 /// Checked blocks of all shards, and pages of their indexes and filters, bounded in bytes, by
 /// S3-FIFO (Yang and others 2023): new ones pass through a small queue, and only those that are
 /// asked for again, there or soon after they have left, get into the large one. So a scan of
-/// everything pushes out nothing that is used. Pages need no priority: each is asked for as often
-/// as many blocks together.
+/// everything pushes out nothing that is used. Pages stay longer than blocks: see
+/// [CacheSlots#afterUse].
 public final class BlockCache {
   private static final int SMALL_SHARE = 10;
   private static final int USES_TO_STAY = 2;

@@ -83,8 +83,14 @@ abstract class CacheSlots<T> {
   final void used(int number) {
     // Read before written: the line is shared by all readers.
     if (uses[number] < USES_MAX) {
-      uses[number]++;
+      uses[number] = afterUse(uses[number]);
     }
+  }
+
+  /// One use of a page counts as many. A page that is missed costs reads besides that of the block,
+  /// and takes little room.
+  byte afterUse(byte before) {
+    return USES_MAX;
   }
 
   /// Without being counted as a reader.

@@ -33,6 +33,11 @@ final class IndexPage extends SortedKeys {
           int bytesOf(Block block) {
             return block.bytes();
           }
+
+          @Override
+          byte afterUse(byte before) {
+            return (byte) (before + 1);
+          }
         };
   }
 
