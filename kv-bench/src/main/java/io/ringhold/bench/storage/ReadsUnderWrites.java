@@ -21,6 +21,7 @@ final class ReadsUnderWrites {
   static void report(Turns turns, List<Contender> engines, Data data, long nanos) {
     // Opened with smaller memtables than they were filled with: they may have merging to do.
     engines.forEach(Contender::settle);
+    Workload.fillCaches(engines, data);
     Map<String, Figures> quiet =
         turns.warmed(
             engines,

@@ -22,11 +22,14 @@ import picocli.CommandLine.Option;
     sortOptions = false,
     description = {
       "Our storage engine and RocksDB (JNI), in one JVM, in turns: the same records, the same bytes of cache.",
-      "Of each workload the run with the median time counts. A ratio is RocksDB's time divided by ours."
+      "Of each workload the round with the median ratio counts. A ratio is RocksDB's time divided by ours."
     })
 public final class StorageBench implements Callable<Integer> {
   static final long MEMTABLE_BYTES = 64 << 20;
   private static final List<Opener> ENGINES = List.of(Opener.RINGHOLD, Opener.ROCKSDB);
+
+  /// A load is one long turn, whatever the seconds are.
+  private static final int LOADS_MAX = 7;
 
   enum Part {
     SHAPES,
@@ -125,6 +128,7 @@ public final class StorageBench implements Callable<Integer> {
             engine.apply(data, 0, data.count());
             engine.settle();
           }
+          Workload.fillCaches(engines, data);
           for (Workload workload : Workload.values()) {
             System.out.println(line(workload, workload.title(), engines, data));
           }
@@ -153,7 +157,8 @@ public final class StorageBench implements Callable<Integer> {
         cache,
         ReadsUnderWrites.MEMTABLE_BYTES,
         engines -> ReadsUnderWrites.report(turns(), engines, data, nanos()));
-    new BulkLoad(directory, data, cache, MEMTABLE_BYTES).report(turns(), ENGINES);
+    new BulkLoad(directory, data, cache, MEMTABLE_BYTES)
+        .report(new Turns(Math.min(rounds, LOADS_MAX)), ENGINES);
     measureLogged(directory, data, cache, MEMTABLE_BYTES);
   }
 

@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/// Engines measured one after the other, again and again; of each, the median counts.
+/// Two engines measured one after the other, again and again. The round with the median ratio
+/// counts: the speed of a machine drifts, but little within a round.
 ///
 /// @param rounds that count
 record Turns(int rounds) {
@@ -22,22 +23,24 @@ record Turns(int rounds) {
   }
 
   <E> Map<String, Figures> cold(List<E> engines, Function<E, String> nameOf, Turn<E> turn) {
-    Map<String, List<Figures>> all = new LinkedHashMap<>();
+    List<Round> all = new ArrayList<>();
     for (int round = 1; round <= rounds; round++) {
-      for (E engine : engines) {
-        all.computeIfAbsent(nameOf.apply(engine), _ -> new ArrayList<>())
-            .add(turn.of(engine, round));
+      // The second one meets what the first has left in the caches, and to be written.
+      if (round % 2 == 1) {
+        Figures first = turn.of(engines.getFirst(), round);
+        all.add(new Round(first, turn.of(engines.getLast(), round)));
+      } else {
+        Figures last = turn.of(engines.getLast(), round);
+        all.add(new Round(turn.of(engines.getFirst(), round), last));
       }
     }
-    Map<String, Figures> medians = new LinkedHashMap<>();
-    all.forEach((name, runs) -> medians.put(name, median(runs)));
-    return medians;
+    all.sort(Comparator.comparingDouble(round -> round.last.mean() / round.first.mean()));
+    Round median = all.get((rounds - 1) / 2);
+    Map<String, Figures> figures = new LinkedHashMap<>();
+    figures.put(nameOf.apply(engines.getFirst()), median.first);
+    figures.put(nameOf.apply(engines.getLast()), median.last);
+    return figures;
   }
 
-  private static Figures median(List<Figures> runs) {
-    return runs.stream()
-        .sorted(Comparator.comparingDouble(Figures::mean))
-        .toList()
-        .get((runs.size() - 1) / 2);
-  }
+  private record Round(Figures first, Figures last) {}
 }

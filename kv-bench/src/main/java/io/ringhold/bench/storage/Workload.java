@@ -48,6 +48,15 @@ enum Workload {
     this.rowsOfOne = rowsOfOne;
   }
 
+  /// A short first turn would not.
+  static void fillCaches(List<Contender> engines, Data data) {
+    for (int i = 0; i < data.count(); i++) {
+      for (Contender engine : engines) {
+        var _ = GET_HIT.run(engine, data, i);
+      }
+    }
+  }
+
   String title() {
     return title;
   }
