@@ -33,36 +33,47 @@ public record Piece(long offset, ByteString bytes, int checksum, boolean isLast)
   /// Makes it durable in a file that has all pieces before it. After a failure the file is of no
   /// use.
   void addTo(Path file) throws IOException {
-    try {
-      // Past the page cache it takes a tenth of the processor time, and evicts nothing.
-      write(file, CREATE, WRITE, DIRECT);
-    } catch (IOException | UnsupportedOperationException _) {
-      // The file system cannot do that, or the piece is no whole number of its blocks.
-      write(file, CREATE, WRITE);
+    // First: a call that was given up may still run after its retry has written the piece.
+    var crc = new CRC32C();
+    bytes.asReadOnlyByteBufferList().forEach(crc::update);
+    if ((int) crc.getValue() != checksum) {
+      throw new IOException("a piece of %s arrived damaged".formatted(file));
+    }
+    try (var channel = written(file)) {
+      // Each piece: nobody reads the file again to see whether a crash has left a hole.
+      channel.force(false);
     }
   }
 
-  private void write(Path file, OpenOption... how) throws IOException {
-    try (var channel = FileChannel.open(file, how);
-        var memory = Arena.ofConfined()) {
+  private FileChannel written(Path file) throws IOException {
+    if (offset % BLOCK_BYTES == 0 && bytes.size() % BLOCK_BYTES == 0) {
+      try {
+        // Past the page cache it takes a tenth of the processor time, and evicts nothing.
+        return writtenTo(FileChannel.open(file, CREATE, WRITE, DIRECT), file);
+      } catch (IOException | UnsupportedOperationException _) {
+        // Some file systems cannot do that, or have larger blocks.
+      }
+    }
+    return writtenTo(FileChannel.open(file, CREATE, WRITE), file);
+  }
+
+  private FileChannel writtenTo(FileChannel channel, Path file) throws IOException {
+    try (var memory = Arena.ofConfined()) {
       if (offset > channel.size()) {
         throw new IOException("%s lacks the piece before byte %d".formatted(file, offset));
       }
       ByteBuffer buffer = memory.allocate(WRITE_BYTES_MAX, BLOCK_BYTES).asByteBuffer();
-      var crc = new CRC32C();
       channel.position(offset);
       for (int at = 0; at < bytes.size(); at += WRITE_BYTES_MAX) {
         bytes.substring(at, Math.min(at + WRITE_BYTES_MAX, bytes.size())).copyTo(buffer.clear());
-        crc.update(buffer.flip());
-        for (buffer.rewind(); buffer.hasRemaining(); ) {
+        for (buffer.flip(); buffer.hasRemaining(); ) {
           var _ = channel.write(buffer);
         }
       }
-      if ((int) crc.getValue() != checksum) {
-        throw new IOException("%s arrived damaged".formatted(file));
-      }
-      // Each piece: nobody reads the file again to see whether a crash has left a hole.
-      channel.force(false);
+      return channel;
+    } catch (IOException | RuntimeException e) {
+      channel.close();
+      throw e;
     }
   }
 }

@@ -80,6 +80,18 @@ public class UploadsTest {
   }
 
   @Test
+  void aDamagedCopyOfAPieceOverwritesNothing() throws IOException {
+    Path file = root.resolve("t");
+    byte[] block = new byte[4096];
+    Piece sound = piece(0, block, false);
+    sound.addTo(file);
+    var damaged = new Piece(0, ByteString.copyFromUtf8("x".repeat(4096)), sound.checksum(), false);
+
+    assertThatThrownBy(() -> damaged.addTo(file)).hasMessageContaining("damaged");
+    assertThat(file).hasBinaryContent(block);
+  }
+
+  @Test
   void aDamagedPieceLeavesNoFileThatALaterOneCouldComplete() throws IOException {
     var uploads = new Uploads(root);
     byte[] block = new byte[4096];

@@ -1,6 +1,8 @@
 package io.ringhold.server.raft.ratis;
 
 import java.lang.reflect.AccessibleObject;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.List;
 import org.apache.ratis.server.RaftServer;
@@ -12,6 +14,22 @@ import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
 record LogWriter(RaftLogBase log) {
   private static final Duration POLL = Duration.ofMillis(10);
   private static final long POLLS_MAX = Duration.ofSeconds(1).dividedBy(POLL);
+  private static final Field WRITER;
+  private static final Method PURGE;
+  private static final Object NO_FILES;
+
+  static {
+    try {
+      var files = Class.forName(SegmentedRaftLog.class.getName() + "Cache$TruncationSegments");
+      var constructor = files.getDeclaredConstructors()[0];
+      WRITER = SegmentedRaftLog.class.getDeclaredField("fileLogWorker");
+      PURGE = WRITER.getType().getDeclaredMethod("purge", files);
+      AccessibleObject.setAccessible(new AccessibleObject[] {constructor, WRITER, PURGE}, true);
+      NO_FILES = constructor.newInstance("wake", null, List.of());
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("the log of Ratis has changed", e);
+    }
+  }
 
   /// For the thread that is about to close the group, and ends then.
   static void wakeWhileClosing(RaftServer.Division group) {
@@ -40,17 +58,9 @@ record LogWriter(RaftLogBase log) {
   /// public way to its writer.
   void wake() {
     try {
-      Object writer = open(SegmentedRaftLog.class.getDeclaredField("fileLogWorker")).get(log);
-      var files = Class.forName(SegmentedRaftLog.class.getName() + "Cache$TruncationSegments");
-      Object none = open(files.getDeclaredConstructors()[0]).newInstance("wake", null, List.of());
-      open(writer.getClass().getDeclaredMethod("purge", files)).invoke(writer, none);
+      PURGE.invoke(WRITER.get(log), NO_FILES);
     } catch (ReflectiveOperationException e) {
       throw new LinkageError("the log of Ratis has changed", e);
     }
-  }
-
-  private static <T extends AccessibleObject> T open(T member) {
-    member.setAccessible(true);
-    return member;
   }
 }
