@@ -16,26 +16,27 @@ public final class DiskFileSystem implements FileSystem {
   private static final int ZEROS_AT_ONCE = 1 << 20;
   private static final String NO_SPACE = noSpace();
 
-  private final boolean syncsFiles;
+  private final boolean isScratch;
 
   public DiskFileSystem() {
-    this(true);
+    this(false);
   }
 
-  private DiskFileSystem(boolean syncsFiles) {
-    this.syncsFiles = syncsFiles;
+  private DiskFileSystem(boolean isScratch) {
+    this.isScratch = isScratch;
   }
 
-  /// For files that nobody reads after a crash. One that is deleted soon never reaches the disk.
+  /// For files that are scanned, and that nobody reads after a crash. One that is deleted soon
+  /// never reaches the disk.
   public static DiskFileSystem forScratch() {
-    return new DiskFileSystem(false);
+    return new DiskFileSystem(true);
   }
 
   @Override
   public AppendFile create(Path file) throws IOException {
     checked(() -> Files.createFile(file));
     var created = new DiskAppendFile(file, 0);
-    return syncsFiles ? created : new Unsynced(created);
+    return isScratch ? new Unsynced(created) : created;
   }
 
   private record Unsynced(AppendFile file) implements AppendFile {
@@ -75,6 +76,10 @@ public final class DiskFileSystem implements FileSystem {
 
   @Override
   public ReadFile open(Path file) throws IOException {
+    if (isScratch) {
+      long size = Files.size(file);
+      return new ReadAhead(new DiskReadFile(file), size);
+    }
     return new DiskReadFile(file);
   }
 

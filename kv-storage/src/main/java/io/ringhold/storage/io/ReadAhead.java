@@ -1,0 +1,52 @@
+package io.ringhold.storage.io;
+
+import java.io.IOException;
+import java.lang.ref.WeakReference;
+import java.util.Arrays;
+
+/// Serves reads that follow each other from one larger read. The file must not change.
+final class ReadAhead implements ReadFile {
+  static final int WINDOW_BYTES = 128 << 10;
+
+  private final ReadFile file;
+  private final long size;
+
+  /// Weak, because files stay open after their scan.
+  private WeakReference<byte[]> window = new WeakReference<>(null);
+
+  private long windowAt;
+  private long lastEnd;
+
+  ReadAhead(ReadFile file, long size) {
+    this.file = file;
+    this.size = size;
+  }
+
+  @Override
+  public long size() {
+    return size;
+  }
+
+  @Override
+  public synchronized byte[] read(long offset, int length) throws IOException {
+    boolean follows = offset == lastEnd;
+    lastEnd = offset + length;
+    byte[] bytes = window.get();
+    if (bytes == null || offset < windowAt || lastEnd > windowAt + bytes.length) {
+      long ahead = Math.min(WINDOW_BYTES, size - offset);
+      if (!follows || ahead <= length) {
+        return file.read(offset, length);
+      }
+      bytes = file.read(offset, (int) ahead);
+      window = new WeakReference<>(bytes);
+      windowAt = offset;
+    }
+    int from = (int) (offset - windowAt);
+    return Arrays.copyOfRange(bytes, from, from + length);
+  }
+
+  @Override
+  public void close() throws IOException {
+    file.close();
+  }
+}
