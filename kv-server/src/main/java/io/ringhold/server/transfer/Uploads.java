@@ -11,6 +11,7 @@ import io.ringhold.storage.LogPosition;
 import io.ringhold.storage.io.DiskFileSystem;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.regex.Matcher;
@@ -25,7 +26,7 @@ import java.util.regex.Pattern;
 /// <shard>/commit/                  the same, once the log has said that it counts
 /// ```
 ///
-/// While `commit` is there, [#finish] must run before the shard is opened; it can be repeated.
+/// [#finish] must run before the shard is opened; it can be repeated.
 ///
 /// @param root of this shard alone
 public record Uploads(Path root) {
@@ -83,8 +84,20 @@ public record Uploads(Path root) {
     return Files.exists(committed());
   }
 
-  /// Puts a committed state in its place; does nothing when there is none.
+  /// Puts a committed state in its place, if there is one. Also deletes the files that lack their
+  /// last piece: a crash may have left holes in them.
   public void finish(Engine engine, String shard) throws IOException {
+    if (Files.exists(root)) {
+      for (Path upload : Trees.children(root)) {
+        try (var unfinished = Files.newDirectoryStream(upload, "*" + PART)) {
+          for (Path file : unfinished) {
+            Files.deleteIfExists(file);
+          }
+        } catch (NoSuchFileException _) {
+          // It has just been dropped.
+        }
+      }
+    }
     if (isCommitted()) {
       engine.replaceShard(shard, committed());
       Trees.force(root);

@@ -105,6 +105,29 @@ public class UploadsTest {
   }
 
   @Test
+  void aFileCannotBeContinuedAfterARestart() throws IOException {
+    var uploads = new Uploads(root.resolve("uploads"));
+    byte[] block = new byte[4096];
+    uploads.write(8, "whole", piece(0, block, true));
+    uploads.write(8, "t", piece(0, block, false));
+    try (var engine = engine()) {
+      uploads.finish(engine, "shard");
+    }
+
+    assertThatThrownBy(() -> uploads.write(8, "t", piece(4096, block, true)))
+        .hasMessageContaining("lacks the piece");
+    assertThat(uploads.root().resolve("8.part/whole")).hasBinaryContent(block);
+  }
+
+  private Engine engine() {
+    return Engine.open(
+        new DiskFileSystem(),
+        root.resolve("shards"),
+        EngineOptions.defaults(),
+        EngineListener.NONE);
+  }
+
+  @Test
   void onlyAWholeUploadWithHigherVersionsIsSealed() throws IOException {
     var uploads = new Uploads(root.resolve("uploads"));
     send(root, 7, 7, List.of(uploads));
@@ -132,12 +155,7 @@ public class UploadsTest {
     send(root, 1, 50, List.of(uploads));
     uploads.seal(1);
     uploads.giveUp(1);
-    try (var engine =
-        Engine.open(
-            new DiskFileSystem(),
-            root.resolve("shards"),
-            EngineOptions.defaults(),
-            EngineListener.NONE)) {
+    try (var engine = engine()) {
       new CheckpointEdits(new DiskFileSystem(), uploads.root().resolve("1"))
           .placeAt(position, attachment);
       uploads.finish(engine, "shard");
