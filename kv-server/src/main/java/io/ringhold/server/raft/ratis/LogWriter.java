@@ -31,24 +31,17 @@ record LogWriter(RaftLogBase log) {
     }
   }
 
-  /// For the thread that is about to close the group, and ends then.
-  static void wakeWhileClosing(RaftServer.Division group) {
-    Thread closer = Thread.currentThread();
+  /// Keeps it awake while another thread closes the group.
+  static void wakeFor(RaftServer.Division group, Thread closer) {
     try {
-      var writer = new LogWriter((RaftLogBase) group.getRaftLog());
-      Thread.startVirtualThread(() -> writer.wakeFor(closer));
-    } catch (IllegalStateException _) {
-      // The group has failed to open its log, so it has no writer.
-    }
-  }
-
-  private void wakeFor(Thread closer) {
-    try {
+      var log = (RaftLogBase) group.getRaftLog();
       for (int poll = 0; poll < POLLS_MAX && !closer.join(POLL); poll++) {
         if (!log.isOpened()) {
-          wake();
+          new LogWriter(log).wake();
         }
       }
+    } catch (IllegalStateException _) {
+      // The group has failed to open its log, so it has no writer.
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }

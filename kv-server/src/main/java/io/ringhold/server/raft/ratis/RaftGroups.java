@@ -116,7 +116,8 @@ public final class RaftGroups {
         .start(() -> {
           try {
             RaftServer.Division division = server.getDivision(groupId);
-            LogWriter.wakeWhileClosing(division);
+            Thread closer = Thread.currentThread();
+            Thread.startVirtualThread(() -> LogWriter.wakeFor(division, closer));
             server.groupManagement(request);
             awaitClosed(division);
             removed.complete(null);
