@@ -62,7 +62,7 @@ final class PagedFilter extends CacheSlots<byte[]> {
 
   private byte at(int place) throws IOException {
     int number = place >>> PAGE_BITS;
-    byte[] page = get(number, Reading.ASKED);
+    byte[] page = peek(number);
     if (page == null) {
       page = pages.read(number);
       put(number, page, Reading.ASKED);

@@ -77,6 +77,26 @@ class PagedTableTest {
   }
 
   @Test
+  void aPageThatWasUsedAgainOutlastsAScanOfAllOthers() throws IOException {
+    var keys = numbered(5_000);
+    var table = write(keys, new BlockCache(100_000));
+    bytesToSeek(table, keys.get(0));
+    bytesToSeek(table, keys.get(10));
+    var scan = table.cursor(new Span(keys.get(100).array(), null, Span.Way.ASCENDING));
+    for (var key : keys.subList(100, keys.size())) {
+      assertThat(scan.next() && scan.compareKey(key.array()) == 0).isTrue();
+    }
+    assertThat(bytesToSeek(table, keys.get(20))).as("blocks alone").isLessThan(1_000);
+    assertThat(bytesToSeek(table, keys.get(200))).as("a page, too").isGreaterThan(1_900);
+  }
+
+  private long bytesToSeek(Table table, Bytes key) throws IOException {
+    long before = files.bytesRead();
+    assertThat(firstTwo(table, new Span(key.array(), null, Span.Way.ASCENDING))).startsWith(key);
+    return files.bytesRead() - before;
+  }
+
+  @Test
   void pagesLeaveTheCacheWithTheirTable() throws IOException {
     var cache = new BlockCache(100_000);
     var keys = numbered(200);
