@@ -75,7 +75,10 @@ public final class StorageBench implements Callable<Integer> {
       description = "Of each turn. Default: ${DEFAULT-VALUE}.")
   private double seconds;
 
-  @Option(names = "--data", paramLabel = "DIR", description = "Default: a temporary directory.")
+  @Option(
+      names = "--data",
+      paramLabel = "DIR",
+      description = "Gets a temporary directory. Default: that of the system.")
   private @Nullable Path data;
 
   public static void main(String[] arguments) {
@@ -87,7 +90,10 @@ public final class StorageBench implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    Path directory = data == null ? Files.createTempDirectory("storage-bench") : create(data);
+    Path directory =
+        data == null
+            ? Files.createTempDirectory("storage-bench")
+            : Files.createTempDirectory(create(data), "storage-bench");
     try {
       if (parts.contains(Part.SHAPES)) {
         for (Data.Shape shape : shapes) {
@@ -109,7 +115,7 @@ public final class StorageBench implements Callable<Integer> {
     long cache = cacheMib << 20;
     System.out.printf(
         Locale.ROOT,
-        "%n%s: %,d records of %d + %d B, cache %d MiB, %d processors; median of %d turns of %.1f s, ns%n",
+        "%n%s: %,d records of %d + %d B, cache %d MiB, %d processors; %d rounds with turns of %.2f s, ns%n",
         directory.getFileName(),
         data.count(),
         data.key(0).length,
