@@ -75,8 +75,19 @@ public final class Families {
       for (String detail : List.of("com.google.rpc.ErrorInfo", "com.google.rpc.RetryInfo")) {
         families.needs.put(new Need(Kind.METHODS, detail, Need.ALL), "a refusal by a peer");
       }
+      families.addLogWriter();
       return families.needs;
     }
+  }
+
+  /// For a replica that closes while its node runs on. In a short run none has to.
+  private void addLogWriter() {
+    String log = "org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog";
+    List.of(
+            new Need(Kind.FIELDS, log, "fileLogWorker"),
+            new Need(Kind.METHODS, log + "Worker", "purge"),
+            new Need(Kind.METHODS, log + "Cache$TruncationSegments", Need.CONSTRUCTOR))
+        .forEach(need -> needs.put(need, "LogWriter"));
   }
 
   private static List<String> classes(Path root) throws IOException {
