@@ -12,6 +12,7 @@ import io.ringhold.storage.io.DiskFileSystem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.regex.Matcher;
@@ -22,7 +23,7 @@ import java.util.regex.Pattern;
 /// ```
 /// <shard>/<version>.part/          the upload of a reservation, on its way
 /// <shard>/<version>.part/*.part    a file that lacks its last piece
-/// <shard>/<version>/               the same, complete and durable
+/// <shard>/<version>/               the upload, complete and durable
 /// <shard>/commit/                  the same, once the log has said that it counts
 /// ```
 ///
@@ -93,8 +94,8 @@ public record Uploads(Path root) {
           for (Path file : unfinished) {
             Files.deleteIfExists(file);
           }
-        } catch (NoSuchFileException _) {
-          // It has just been dropped.
+        } catch (NoSuchFileException | NotDirectoryException _) {
+          // It has just been dropped, or is somebody else's file.
         }
       }
     }

@@ -110,6 +110,7 @@ public class UploadsTest {
     byte[] block = new byte[4096];
     uploads.write(8, "whole", piece(0, block, true));
     uploads.write(8, "t", piece(0, block, false));
+    Files.createFile(uploads.root().resolve(".DS_Store"));
     try (var engine = engine()) {
       uploads.finish(engine, "shard");
     }

@@ -3,7 +3,7 @@ package io.ringhold.storage.sstable;
 /// The first keys and the places of neighbouring blocks, and those of them that are in the cache.
 /// When a page leaves the cache, nobody finds its blocks any more, and they follow it.
 ///
-/// It is its keys, and does not have them: that spares a get a miss in the processor's cache.
+/// Extending [SortedKeys], instead of holding one, saves a get one miss in the processor's cache.
 final class IndexPage extends SortedKeys {
   static final int BLOCKS = 64;
 

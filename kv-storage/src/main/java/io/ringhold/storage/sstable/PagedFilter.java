@@ -42,7 +42,7 @@ final class PagedFilter extends CacheSlots<byte[]> {
     if (firstPage == null || secondPage == null || thirdPage == null) {
       return Answer.NOT_CACHED;
     }
-    // One page stands for the three, which is quicker. Each has its turn with some keys.
+    // Only the first or the third page is marked as used, which is quicker.
     used(((mixed & 1) == 0 ? first : third) >>> PAGE_BITS);
     int combined =
         firstPage[first & IN_PAGE] ^ secondPage[second & IN_PAGE] ^ thirdPage[third & IN_PAGE];
