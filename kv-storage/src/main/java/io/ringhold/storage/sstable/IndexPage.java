@@ -50,11 +50,6 @@ final class IndexPage extends SortedKeys {
     return OVERHEAD_BYTES + super.bytes() + count() * (Long.BYTES + Integer.BYTES + 1);
   }
 
-  /// Which of its blocks has a key, or would have it.
-  int slotOf(byte[] key) {
-    return floor(key);
-  }
-
   long offset(int slot) {
     return offsets[slot];
   }

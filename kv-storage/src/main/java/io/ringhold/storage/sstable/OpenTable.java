@@ -128,7 +128,7 @@ final class OpenTable implements Closeable {
       }
     }
     var page = index.page(number, Reading.ASKED);
-    return block(page, page.slotOf(key), Reading.ASKED).get(key, hash, found);
+    return block(page, page.floor(key), Reading.ASKED).get(key, hash, found);
   }
 
   private boolean getIfCached(int number, byte[] key, long hash, Entry found) {
@@ -136,7 +136,7 @@ final class OpenTable implements Closeable {
     if (page == null) {
       return false;
     }
-    int slot = page.slotOf(key);
+    int slot = page.floor(key);
     var block = page.blocks.peek(slot);
     if (block == null || !block.get(key, hash, found)) {
       return false;
@@ -169,7 +169,7 @@ final class OpenTable implements Closeable {
 
   boolean isCached(byte[] key) {
     var page = index.peek(index.pageOf(key));
-    return page != null && page.blocks.peek(page.slotOf(key)) != null;
+    return page != null && page.blocks.peek(page.floor(key)) != null;
   }
 
   private Block load(IndexPage page, int slot, Reading reading) throws IOException {
@@ -186,7 +186,7 @@ final class OpenTable implements Closeable {
 
   /// Whether a key belongs there. If the ends of each block do, the table is sorted as a whole.
   private boolean isAt(IndexPage page, int slot, byte[] key) {
-    return info.covers(key) && index.pageOf(key) == page.number() && page.slotOf(key) == slot;
+    return info.covers(key) && index.pageOf(key) == page.number() && page.floor(key) == slot;
   }
 
   @Override

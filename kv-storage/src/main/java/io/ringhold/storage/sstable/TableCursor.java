@@ -25,7 +25,7 @@ final class TableCursor extends EntryCursor {
     byte[] start = span.ascending() ? span.from() : span.to();
     var pages = table.index();
     page = pages.page(start == null ? pages.pages() - 1 : pages.pageOf(start), reading);
-    int slot = start == null ? page.count() - 1 : page.slotOf(start);
+    int slot = start == null ? page.count() - 1 : page.floor(start);
     number = page.number() * IndexPage.BLOCKS + slot;
     block = table.block(page, slot, reading);
     int before = start == null ? block.count() : block.lowerBound(start);
