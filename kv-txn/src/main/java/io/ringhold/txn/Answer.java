@@ -1,40 +1,63 @@
 package io.ringhold.txn;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ringhold.bytes.Bytes;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// What a transaction comes to. Once the anchor's shard has recorded one, each retry gets it.
 public sealed interface Answer {
   /// @param timeMs of all its writes, in all shards
-  /// @param found the keys that it read, without the absent ones
-  record Committed(long timeMs, Map<Bytes, Value> found) implements Answer {
+  /// @param found the keys that it read, without the absent ones. Null if they were too large to be
+  ///   recorded
+  record Committed(long timeMs, @Nullable Map<Bytes, Value> found) implements Answer {
     public Committed {
-      found = Collections.unmodifiableSortedMap(new TreeMap<>(found));
+      found = found == null ? null : Collections.unmodifiableSortedMap(new TreeMap<>(found));
     }
 
     /// Of two parts together. The later time is not before the prepare of either.
     Committed and(Committed other) {
-      var both = new TreeMap<>(found);
-      both.putAll(other.found);
+      var both = new TreeMap<>(requireNonNull(found));
+      both.putAll(requireNonNull(other.found));
       return new Committed(Math.max(timeMs, other.timeMs), both);
     }
   }
 
-  /// A condition on this key did not hold, and nothing was written. Others may have failed, too.
+  /// Nothing was written, because of this key. Others may have failed, too.
   ///
+  /// @param place of the condition among those of the key, or [#ENDS_A_LEASE]
   /// @param version of the key's value, 0 when it had none
-  record Failed(Bytes key, long version) implements Answer {}
+  record Failed(Bytes key, int place, long version) implements Answer {
+    /// The write of the key would delete the keys that are attached to it, which it has not locked.
+    public static final int ENDS_A_LEASE = -1;
+  }
+
+  default Fate fate() {
+    return this instanceof Committed(var timeMs, var _)
+        ? new Fate.Committed(timeMs)
+        : new Fate.Aborted();
+  }
 
   /// Of its keys and values.
   default long bytes() {
     return switch (this) {
       case Committed(var _, var found) ->
-          found.entrySet().stream()
-              .mapToLong(read -> read.getKey().length() + read.getValue().bytes().length())
-              .sum();
-      case Failed(var key, var _) -> key.length();
+          found == null
+              ? 0
+              : found.entrySet().stream()
+                  .mapToLong(read -> read.getKey().length() + read.getValue().bytes().length())
+                  .sum();
+      case Failed failed -> failed.key().length();
     };
+  }
+
+  /// What a shard records of it. Without this limit, reads could fill the disk.
+  default Answer recorded(Limits limits) {
+    return this instanceof Committed(var timeMs, var _) && bytes() > limits.recordedBytes()
+        ? new Committed(timeMs, null)
+        : this;
   }
 }

@@ -1,15 +1,21 @@
 package io.ringhold.txn;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ringhold.bytes.Bytes;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Carries out one call of a transaction: in one log entry if its keys are in one shard, otherwise
-/// by prepares and a decision. It makes attempts until there is an answer, or it gives up.
+/// by prepares and a decision. It makes attempts until there is an answer, or it gives up. It
+/// reports a commit when all shards have applied the writes, so that reads of every level find
+/// them.
 ///
 /// It begins another attempt, or says "not applied", only if the present one can never commit. A
 /// refusal does not prove that, because another copy of the command may still be under way.
@@ -18,6 +24,7 @@ public final class Coordinator implements Machine {
     COMMITTING,
     PREPARING,
     DECIDING,
+    RESOLVING,
     ABORTING,
     DONE
   }
@@ -25,6 +32,7 @@ public final class Coordinator implements Machine {
   private static final Answer.Committed NO_VOTES = new Answer.Committed(Long.MIN_VALUE, Map.of());
 
   private final Routes routes;
+  private final Limits limits;
   private final Txn txn;
   private final List<Bytes> keys;
   private final Set<Bytes> unprepared = new HashSet<>();
@@ -32,7 +40,7 @@ public final class Coordinator implements Machine {
   private Phase phase = Phase.PREPARING;
   private Answer.Committed votes = NO_VOTES;
 
-  /// Whether this attempt has sent prepares.
+  /// Whether this attempt may have locks that its decision does not take away.
   private boolean mayHoldKeys;
 
   /// Whether this attempt has sent a command that commits it.
@@ -40,9 +48,16 @@ public final class Coordinator implements Machine {
 
   private @Nullable Reason givenUp;
 
+  private final Map<Bytes, Written> written = new HashMap<>();
+  private @Nullable Finishing finishing;
+
+  /// A transaction that has committed, and whose other shards have not all told their versions.
+  private record Finishing(Answer answer, Resolver resolver, Set<Bytes> unheard) {}
+
   /// @param call no other coordinator of this transaction has had this number, or will
-  public Coordinator(Routes routes, TxnId id, long call, Txn txn) {
+  public Coordinator(Routes routes, Limits limits, TxnId id, long call, Txn txn) {
     this.routes = routes;
+    this.limits = limits;
     this.txn = txn;
     this.keys = txn.keys();
     // From the transaction alone, so that each retry finds the same decision.
@@ -67,13 +82,16 @@ public final class Coordinator implements Machine {
 
   @Override
   public List<Action> on(Command sent, Reply reply) {
+    if (phase == Phase.RESOLVING && sent instanceof Command.Resolve) {
+      return hear(requireNonNull(finishing), sent, reply);
+    }
     if (!awaits(sent)) {
       return List.of();
     }
     return switch (reply) {
       case Reply.Voted(Answer.Committed vote) -> count(sent.target(), vote);
       case Reply.Voted(Answer.Failed failed) -> decide(failed);
-      case Reply.Decided(var decision) -> end(new Outcome.Answered(decision.answer()), reply);
+      case Reply.Decided(var decision) -> finish(decision);
       case Reply.Blocked(var younger) ->
           both(younger.stream().map(holder -> run(holder, null)).toList(), repeat(sent));
       case Reply.Aborted aborted ->
@@ -88,6 +106,12 @@ public final class Coordinator implements Machine {
 
   /// The call's time is nearly over. The outcome follows after one more reply at most.
   public List<Action> expire() {
+    if (phase == Phase.RESOLVING) {
+      phase = Phase.DONE;
+      return List.of(
+          run(requireNonNull(finishing).resolver().holder(), null),
+          new Action.Report(new Outcome.Unknown(Reason.DEADLINE)));
+    }
     return phase == Phase.DONE || givenUp != null ? List.of() : giveUp(Reason.DEADLINE);
   }
 
@@ -98,12 +122,15 @@ public final class Coordinator implements Machine {
           case PREPARING -> sent instanceof Command.Prepare;
           case DECIDING -> sent instanceof Command.Decide;
           case ABORTING -> sent instanceof Command.Abort;
-          case DONE -> false;
+          case RESOLVING, DONE -> false;
         };
   }
 
   private List<Action> count(List<Bytes> prepared, Answer.Committed vote) {
     votes = votes.and(vote);
+    if (votes.bytes() > limits.readBytes()) {
+      return giveUp(Reason.TOO_LARGE);
+    }
     prepared.forEach(unprepared::remove);
     return unprepared.isEmpty() ? decide(votes) : List.of();
   }
@@ -112,7 +139,53 @@ public final class Coordinator implements Machine {
   private List<Action> decide(Answer answer) {
     phase = Phase.DECIDING;
     mayCommit = answer instanceof Answer.Committed;
-    return send(new Command.Decide(attempt, answer, keys));
+    return send(new Command.Decide(attempt, answer.recorded(limits), keys));
+  }
+
+  /// The decision may be that of another attempt, or of an earlier call.
+  private List<Action> finish(Row.Decision decision) {
+    var verdict = new Reply.Decided(decision);
+    boolean isOwn = decision.attempt().equals(attempt);
+    boolean commits = decision.answer() instanceof Answer.Committed;
+    Answer answer = isOwn && commits && phase == Phase.DECIDING ? votes : decision.answer();
+    written.putAll(decision.written());
+    var unheard = new TreeSet<>(txn.writesByKey().keySet());
+    unheard.removeAll(written.keySet());
+    if (!commits || unheard.isEmpty()) {
+      return end(outcome(answer), verdict);
+    }
+    if (givenUp != null) {
+      return end(new Outcome.Unknown(givenUp), verdict);
+    }
+    // A settled decision names no keys, but their shards still know the versions.
+    unheard.addAll(decision.unresolved());
+    var holder = new Holder(decision.attempt(), List.copyOf(unheard));
+    var resolver =
+        new Resolver(routes, holder, new Reply.Decided(decision.withUnresolved(holder.keys())));
+    finishing = new Finishing(answer, resolver, unheard);
+    phase = Phase.RESOLVING;
+    return both(isOwn ? List.of() : resolveOwn(verdict), resolver.start());
+  }
+
+  private List<Action> hear(Finishing rest, Command sent, Reply reply) {
+    List<Action> next = rest.resolver().on(sent, reply);
+    if (reply instanceof Reply.Done(var more)) {
+      written.putAll(more);
+      sent.target().forEach(rest.unheard()::remove);
+    }
+    if (!rest.unheard().isEmpty()) {
+      return next;
+    }
+    phase = Phase.DONE;
+    return both(next, List.of(new Action.Report(outcome(rest.answer()))));
+  }
+
+  private Outcome outcome(Answer answer) {
+    return answer instanceof Answer.Committed(var _, var found)
+            && (found == null
+                || !txn.writes().stream().map(Write::key).allMatch(written::containsKey))
+        ? new Outcome.Unknown(Reason.ANSWER_LOST)
+        : new Outcome.Answered(answer, Map.copyOf(written));
   }
 
   private List<Action> repeat(Command sent) {
@@ -139,6 +212,8 @@ public final class Coordinator implements Machine {
 
   private List<Action> abort() {
     phase = Phase.ABORTING;
+    // One that was to commit in one shard may have claims, which a split has divided.
+    mayHoldKeys = true;
     return send(new Command.Abort(attempt));
   }
 

@@ -3,7 +3,11 @@ package io.ringhold.txn;
 /// All replicas of a shard must apply a log entry with the same limits.
 ///
 /// @param patienceMs a lock or an open decision of this age is taken for abandoned
+/// @param keepMs a transaction is remembered for so long after it was issued, and refused
+///   afterwards
 /// @param readBytes of the keys and values that one transaction reads
-/// @param openBytes of a shard's locks, and again of its open decisions. These are in memory
-/// @param finishedBytes of its finished rows, which are only in the store
-public record Limits(long patienceMs, long readBytes, long openBytes, long finishedBytes) {}
+/// @param recordedBytes of those that are recorded for a retry
+/// @param openBytes of a shard's locks, and again of its open decisions, which are in memory. One
+///   more transaction is let in while there are fewer, so that a large one is not left waiting
+public record Limits(
+    long patienceMs, long keepMs, long readBytes, long recordedBytes, long openBytes) {}

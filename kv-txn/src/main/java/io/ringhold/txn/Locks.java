@@ -3,11 +3,12 @@ package io.ringhold.txn;
 import static java.util.Objects.requireNonNull;
 
 import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.NavigableMap;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -21,8 +22,12 @@ import org.jspecify.annotations.Nullable;
 final class Locks {
   private final Rows rows;
   private final long bytesMax;
-  private final Map<Bytes, SortedMap<Attempt, Row.Lock>> byKey = new HashMap<>();
+  private final NavigableMap<Bytes, SortedMap<Attempt, Row.Lock>> byKey = new TreeMap<>();
   private final SortedMap<Attempt, SortedMap<Bytes, Row.Lock>> byAttempt = new TreeMap<>();
+
+  /// How many staged writes were prepared at each time.
+  private final SortedMap<Long, Integer> staged = new TreeMap<>();
+
   private long bytes;
 
   Locks(Rows rows, long bytesMax) {
@@ -34,43 +39,77 @@ final class Locks {
   void load(Row.Lock lock) {
     byKey.computeIfAbsent(lock.key(), _ -> new TreeMap<>()).put(lock.attempt(), lock);
     byAttempt.computeIfAbsent(lock.attempt(), _ -> new TreeMap<>()).put(lock.key(), lock);
-    bytes += lock.bytes();
+    count(lock, 1);
   }
 
-  boolean isEmpty() {
-    return byKey.isEmpty();
+  private void count(Row.Lock lock, int more) {
+    bytes += more * lock.bytes();
+    if (lock instanceof Row.Intent intent && intent.writes()) {
+      staged.merge(intent.timeMs(), more, (one, other) -> one + other == 0 ? null : one + other);
+    }
+  }
+
+  /// The oldest first.
+  Set<Attempt> attempts() {
+    return byAttempt.keySet();
   }
 
   /// Null if the attempt may have these keys now. Otherwise it has claimed them, if there is room.
   /// Its earlier claims must have been dropped.
-  Reply.@Nullable Blocked queue(Attempt attempt, List<Row.Claim> claims) {
-    List<Row.Lock> obstacles = claims.stream().flatMap(this::obstacles).toList();
-    if (obstacles.isEmpty()) {
+  Reply.@Nullable Blocked queue(Attempt attempt, List<Row.Claim> claims, long nowMs) {
+    if (!mustWait(claims, nowMs)) {
       return null;
     }
+    List<Holder> younger = younger(attempt, claims, nowMs).map(this::holder).toList();
     take(claims);
-    return new Reply.Blocked(
-        obstacles.stream()
-            .map(Row::attempt)
-            .filter(attempt::isOlderThan)
-            .distinct()
-            .map(this::holder)
-            .toList());
+    return new Reply.Blocked(younger);
   }
 
-  private Stream<Row.Lock> obstacles(Row.Claim claim) {
-    return has(claim)
+  boolean mustWait(List<Row.Claim> claims, long nowMs) {
+    return !byKey.isEmpty()
+        && claims.stream()
+            .anyMatch(
+                claim -> awaitsALease(claim) || obstacles(claim, nowMs).findAny().isPresent());
+  }
+
+  /// A lease that is due gets no new intent, or it might never end.
+  private boolean awaitsALease(Row.Claim claim) {
+    return rows.isDue(claim.key()) && !hasIntent(claim);
+  }
+
+  private Stream<Attempt> younger(Attempt attempt, List<Row.Claim> claims, long nowMs) {
+    // An intent at any key of a lease puts off its end.
+    Stream<Row.Intent> onDueLeases =
+        claims.stream().anyMatch(this::awaitsALease)
+            ? intents(KeyRange.all()).filter(intent -> rows.isDue(intent.key()))
+            : Stream.empty();
+    return Stream.concat(claims.stream().flatMap(claim -> obstacles(claim, nowMs)), onDueLeases)
+        .map(Row::attempt)
+        .filter(attempt::isOlderThan)
+        .distinct();
+  }
+
+  private Stream<Row.Lock> obstacles(Row.Claim claim, long nowMs) {
+    return hasIntent(claim)
         ? Stream.empty()
         : at(claim.key()).values().stream()
-            .filter(other -> other.writes() || claim.writes())
-            .filter(other ->
-                other instanceof Row.Intent || other.attempt().isOlderThan(claim.attempt()));
+            .filter(other -> hasExpired(other, nowMs) || conflict(claim, other));
+  }
+
+  private static boolean conflict(Row.Claim claim, Row.Lock other) {
+    return (other.writes() || claim.writes())
+        && (other instanceof Row.Intent || other.attempt().isOlderThan(claim.attempt()));
+  }
+
+  /// Its attempt has seen the value, so it comes before everybody who sees it gone.
+  static boolean hasExpired(Row.Lock lock, long nowMs) {
+    return lock instanceof Row.Intent intent && intent.expiresAtMs() <= nowMs;
   }
 
   /// Takes all that their attempt does not have yet, or none if there is no room.
   boolean take(List<? extends Row.Lock> locks) {
-    var missing = locks.stream().filter(lock -> !has(lock)).toList();
-    if (bytes + missing.stream().mapToLong(Row::bytes).sum() > bytesMax) {
+    var missing = locks.stream().filter(lock -> !hasIntent(lock)).toList();
+    if (bytes >= bytesMax && !missing.isEmpty()) {
       return false;
     }
     for (Row.Lock lock : missing) {
@@ -80,26 +119,33 @@ final class Locks {
     return true;
   }
 
+  List<Row.Claim> claimsOf(Attempt attempt) {
+    return only(Row.Claim.class, of(attempt).values().stream()).toList();
+  }
+
   void dropClaims(Attempt attempt) {
-    for (Row.Lock lock : List.copyOf(of(attempt).values())) {
-      if (lock instanceof Row.Claim) {
-        remove(lock);
-      }
+    if (byAttempt.containsKey(attempt)) {
+      claimsOf(attempt).forEach(this::remove);
     }
   }
 
-  /// Frees the key, and returns the write that was staged there, if any.
-  @Nullable Write release(Attempt attempt, Bytes key) {
+  /// Whether a value has expired under an intent of this attempt.
+  boolean hasOutlivedAValue(Attempt attempt, long nowMs) {
+    return of(attempt).values().stream().anyMatch(lock -> hasExpired(lock, nowMs));
+  }
+
+  /// Frees the key, and returns the lock that the attempt had there.
+  Row.@Nullable Lock release(Attempt attempt, Bytes key) {
     Row.Lock lock = at(key).get(attempt);
     if (lock != null) {
       remove(lock);
     }
-    return lock instanceof Row.Intent intent ? intent.write() : null;
+    return lock;
   }
 
   private void remove(Row.Lock lock) {
     rows.remove(lock.name());
-    bytes -= lock.bytes();
+    count(lock, -1);
     unlist(byKey, lock.key(), lock.attempt());
     unlist(byAttempt, lock.attempt(), lock.key());
   }
@@ -112,29 +158,38 @@ final class Locks {
     }
   }
 
-  /// The attempt that has staged a write of the key.
-  Optional<Attempt> writer(Bytes key) {
-    for (Row.Lock lock : at(key).values()) {
-      if (lock instanceof Row.Intent && lock.writes()) {
-        return Optional.of(lock.attempt());
-      }
-    }
-    return Optional.empty();
+  Stream<Row.Intent> intents(KeyRange range) {
+    var within =
+        range.to() instanceof Bytes to
+            ? byKey.subMap(range.from(), to)
+            : byKey.tailMap(range.from());
+    return only(Row.Intent.class, within.values().stream().flatMap(at -> at.values().stream()));
   }
 
-  Stream<Holder> heldSince(long elapsedMs) {
-    return byAttempt.keySet().stream()
-        .filter(
-            attempt -> of(attempt).values().stream().anyMatch(lock -> lock.sinceMs() <= elapsedMs))
-        .map(this::holder);
+  /// No write that is staged here gets an earlier time.
+  long stagedFromMs() {
+    return staged.isEmpty() ? Long.MAX_VALUE : staged.firstKey();
+  }
+
+  /// Those with a lock of this age, and those that an older claim waits for.
+  Stream<Holder> inTheWay(long sinceMs, long nowMs) {
+    var abandoned =
+        attempts().stream()
+            .filter(one -> of(one).values().stream().anyMatch(lock -> lock.sinceMs() <= sinceMs));
+    var wounded = attempts().stream().flatMap(one -> younger(one, claimsOf(one), nowMs));
+    return Stream.concat(abandoned, wounded).distinct().map(this::holder);
   }
 
   private Holder holder(Attempt attempt) {
     return new Holder(attempt, List.copyOf(of(attempt).keySet()));
   }
 
-  private boolean has(Row.Lock wanted) {
-    return at(wanted.key()).containsKey(wanted.attempt());
+  boolean has(Attempt attempt, Bytes key) {
+    return at(key).containsKey(attempt);
+  }
+
+  private boolean hasIntent(Row.Lock wanted) {
+    return at(wanted.key()).get(wanted.attempt()) instanceof Row.Intent;
   }
 
   private SortedMap<Attempt, Row.Lock> at(Bytes key) {
@@ -143,5 +198,9 @@ final class Locks {
 
   private SortedMap<Bytes, Row.Lock> of(Attempt attempt) {
     return byAttempt.getOrDefault(attempt, Collections.emptySortedMap());
+  }
+
+  private static <L> Stream<L> only(Class<L> kind, Stream<Row.Lock> locks) {
+    return locks.filter(kind::isInstance).map(kind::cast);
   }
 }

@@ -1,11 +1,12 @@
 package io.ringhold.txn;
 
 /// The state of a [Participant] that lies under no key. Both halves of a split begin with it. None
-/// of the three ever falls.
+/// of the three times ever falls.
 ///
-/// @param timeMs the latest of the shard's time and all commit times that it has seen
+/// @param nowMs the shard's own time, by which values expire and transactions are forgotten
+/// @param timeMs the latest of that and all commit times that it has seen. Writes get this one
 /// @param elapsedMs the sum of the elapsed times of its log entries
-/// @param forgottenMs rows of transactions that were issued up to this time may be gone
-public record Marks(long timeMs, long elapsedMs, long forgottenMs) {
-  public static final Marks NEW = new Marks(0, 0, Long.MIN_VALUE);
+/// @param openFromMs no transaction with a lock or an open decision was issued earlier
+public record Marks(long nowMs, long timeMs, long elapsedMs, long openFromMs) {
+  public static final Marks NEW = new Marks(0, 0, 0, Long.MAX_VALUE);
 }

@@ -1,8 +1,12 @@
 package io.ringhold.txn;
 
+import io.ringhold.bytes.Bytes;
+import java.util.Map;
+
 /// How one call of a transaction ends.
 public sealed interface Outcome {
-  record Answered(Answer answer) implements Outcome {}
+  /// @param written each write of a committed transaction. All shards have applied theirs
+  record Answered(Answer answer, Map<Bytes, Written> written) implements Outcome {}
 
   /// This call has applied nothing, and never will.
   record NotApplied(Reason reason) implements Outcome {}

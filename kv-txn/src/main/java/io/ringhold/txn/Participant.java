@@ -1,12 +1,18 @@
 package io.ringhold.txn;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.function.Predicate;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -15,11 +21,14 @@ import org.jspecify.annotations.Nullable;
 /// All that it has in memory follows from its rows and marks. After a restart, a transfer or a
 /// split, the shard makes a new one from those.
 public final class Participant {
+  /// A plain write that has no place in a queue yet comes after everybody.
+  private static final TxnId NEWCOMER = new TxnId(Long.MAX_VALUE, Bytes.EMPTY, 0);
+
   private final Rows rows;
   private final Limits limits;
   private final Locks locks;
-  private final Archive archive;
-  private final Decisions decisions;
+  private final Decisions open = new Decisions();
+  private long nowMs;
   private long timeMs;
   private long elapsedMs;
 
@@ -27,27 +36,26 @@ public final class Participant {
     this.rows = rows;
     this.limits = limits;
     this.locks = new Locks(rows, limits.openBytes());
-    this.archive = new Archive(rows, limits.finishedBytes(), marks.forgottenMs());
-    this.decisions = new Decisions(rows, archive, limits.openBytes());
+    this.nowMs = marks.nowMs();
     this.timeMs = marks.timeMs();
     this.elapsedMs = marks.elapsedMs();
     rows.scan(
-        Long.MIN_VALUE,
+        marks.openFromMs(),
         row -> {
           switch (row) {
             case Row.Lock lock -> locks.load(lock);
-            case Row.Decision decision when !decision.isFinished() -> decisions.load(decision);
-            case Row.Decision _, Row.Ended _ -> archive.load(row);
+            case Row.Decision decision when !decision.isFinished() -> open.add(decision);
+            case Row.Decision _, Row.Ended _ -> {}
           }
-          return true;
         });
   }
 
   /// Begins a log entry.
   ///
-  /// @param nowMs the shard's time, which may be wrong
+  /// @param shardTimeMs may be wrong
   /// @param sinceLastEntryMs by a clock that nobody can set, so that patience ends in any case
-  public void advance(long nowMs, long sinceLastEntryMs) {
+  public void advance(long shardTimeMs, long sinceLastEntryMs) {
+    nowMs = Math.max(nowMs, shardTimeMs);
     timeMs = Math.max(timeMs, nowMs);
     elapsedMs += sinceLastEntryMs;
   }
@@ -59,90 +67,119 @@ public final class Participant {
     }
     Attempt attempt = command.attempt();
     List<Bytes> anchor = List.of(attempt.anchor());
-    Reply reply =
-        switch (command) {
-          case Command.Commit(var _, var txn) ->
-              unlessOver(attempt, anchor, () -> commit(attempt, txn));
-          case Command.Prepare(var _, var part) ->
-              unlessOver(attempt, target, () -> prepare(attempt, part));
-          case Command.Decide(var _, var answer, var keys) ->
-              unlessOver(attempt, anchor, () -> decide(attempt, answer, keys));
-          case Command.Abort _ ->
-              unlessOver(
-                  attempt,
-                  anchor,
-                  () -> {
-                    resolve(attempt, anchor, new Fate.Aborted());
-                    return new Reply.Aborted();
-                  });
-          case Command.Resolve(var _, var keys, var fate) -> {
-            resolve(attempt, keys, fate);
-            yield new Reply.Done();
-          }
-          case Command.Settle _ -> {
-            decisions.settle(attempt);
-            yield new Reply.Done();
-          }
-        };
-    archive.trim();
-    return reply;
+    return switch (command) {
+      case Command.Commit(var _, var txn) ->
+          unlessOver(attempt, anchor, () -> commit(attempt, txn, target));
+      case Command.Prepare(var _, var part) ->
+          unlessOver(attempt, target, () -> prepare(attempt, part, target));
+      case Command.Decide(var _, var answer, var keys) ->
+          unlessOver(attempt, anchor, () -> decide(attempt, answer, keys));
+      case Command.Abort _ ->
+          unlessOver(
+              attempt,
+              anchor,
+              () -> {
+                var _ = resolve(attempt, anchor, new Fate.Aborted());
+                return new Reply.Aborted();
+              });
+      case Command.Resolve(var _, var keys, var fate) ->
+          new Reply.Done(resolve(attempt, keys, fate));
+      case Command.Settle _ -> {
+        if (open.remove(attempt) instanceof Row.Decision decision) {
+          rows.put(decision.withUnresolved(List.of()));
+        }
+        yield new Reply.Done(Map.of());
+      }
+    };
   }
 
-  /// The order matters: a commit ends its keys, too, and its decision may be forgotten first.
+  /// The order matters: a commit ends its keys, too, and an open decision is never forgotten.
   private Reply unlessOver(Attempt attempt, List<Bytes> keys, Supplier<Reply> step) {
     // An attempt that still has to wait claims its keys again.
     locks.dropClaims(attempt);
-    if (decisions.find(attempt) instanceof Row.Decision decision) {
+    // A split leaves rows behind, and each replica drops them at another time.
+    if (rows.owns(attempt.anchor())
+        && find(Row.Name.ofDecision(attempt)) instanceof Row.Decision decision) {
       return new Reply.Decided(decision);
     }
-    if (archive.mayHaveForgotten(attempt.txn())) {
+    if (isForgotten(attempt.txn())) {
       return new Reply.Refused(Reason.FORGOTTEN);
     }
-    if (keys.stream().anyMatch(key -> archive.contains(new Row.Ended(attempt, key)))) {
+    if (keys.stream().anyMatch(key -> find(Row.Name.of(attempt, key)) instanceof Row.Ended)) {
       return new Reply.Aborted();
     }
     return step.get();
   }
 
-  private Reply commit(Attempt attempt, Txn txn) {
-    Reply vote = vote(attempt, txn);
+  /// What is forgotten is not found, whether the store still has it or not.
+  private @Nullable Row find(Row.Name name) {
+    Row row = rows.get(name);
+    return row != null && row.isFinished() && isForgotten(name.txn()) ? null : row;
+  }
+
+  private boolean isForgotten(TxnId txn) {
+    return txn.issuedAtMs() <= nowMs - limits.keepMs();
+  }
+
+  private Reply commit(Attempt attempt, Txn txn, List<Bytes> keys) {
+    Reply vote = vote(attempt, txn, keys);
     if (!(vote instanceof Reply.Voted(var answer))) {
       return vote;
     }
-    if (answer instanceof Answer.Committed) {
-      txn.writes().forEach(write -> rows.write(write, attempt.txn(), timeMs));
-    }
-    var decision = new Row.Decision(attempt, answer, List.of(), elapsedMs);
-    decisions.add(decision);
-    return new Reply.Decided(decision);
+    var written =
+        write(answer instanceof Answer.Committed ? txn.writes() : List.of(), attempt, timeMs);
+    rows.put(new Row.Decision(attempt, answer.recorded(limits), written, List.of(), elapsedMs));
+    return new Reply.Decided(new Row.Decision(attempt, answer, written, List.of(), elapsedMs));
   }
 
-  private Reply prepare(Attempt attempt, Txn part) {
-    Reply vote = vote(attempt, part);
+  private Reply prepare(Attempt attempt, Txn part, List<Bytes> keys) {
+    // A second vote would differ from the first, and nobody here knows which one counts.
+    if (locks.hasOutlivedAValue(attempt, nowMs)) {
+      return new Reply.Aborted();
+    }
+    Reply vote = vote(attempt, part, keys);
     if (!(vote instanceof Reply.Voted(Answer.Committed _))) {
       return vote;
     }
     Map<Bytes, Write> writes = part.writesByKey();
     List<Row.Intent> intents =
-        part.keys().stream()
-            .map(key -> new Row.Intent(attempt, key, writes.get(key), elapsedMs))
+        keys.stream()
+            .map(key ->
+                new Row.Intent(attempt, key, writes.get(key), elapsedMs, timeMs, expiry(key)))
             .toList();
     return locks.take(intents) ? vote : new Reply.Refused(Reason.FULL);
   }
 
+  private long expiry(Bytes key) {
+    return rows.value(key) instanceof Value value ? value.expiresAtMs() : Value.NEVER;
+  }
+
   /// Locks come first: behind an intent, even a condition that fails may have seen an old value.
-  private Reply vote(Attempt attempt, Txn txn) {
-    if (queue(attempt, txn.keys(), txn.writesByKey()::containsKey) instanceof Reply blocked) {
+  private Reply vote(Attempt attempt, Txn txn, List<Bytes> keys) {
+    if (hasLocks()
+        && locks.queue(attempt, claims(attempt, keys, txn.writesByKey().keySet()), nowMs)
+            instanceof Reply blocked) {
       return blocked;
     }
+    Map<Bytes, Integer> checked = new HashMap<>();
     for (Condition condition : txn.conditions()) {
-      Value current = rows.value(condition.key());
-      if (!condition.holds(current)) {
-        return new Reply.Voted(
-            new Answer.Failed(condition.key(), current == null ? 0 : current.version()));
+      Bytes key = condition.key();
+      int place = checked.merge(key, 1, Integer::sum) - 1;
+      if (!condition.holds(rows.value(key), rows.isLease(key))) {
+        return failed(key, place);
+      }
+    }
+    for (Write write : txn.writes()) {
+      if (rows.hasAttachedKeys(write.key())) {
+        return failed(write.key(), Answer.Failed.ENDS_A_LEASE);
       }
     }
     return read(txn.reads());
+  }
+
+  private Reply failed(Bytes key, int place) {
+    long version = rows.value(key) instanceof Value value ? value.version() : 0;
+    return new Reply.Voted(new Answer.Failed(key, place, version));
   }
 
   private Reply read(List<Bytes> keys) {
@@ -162,76 +199,149 @@ public final class Participant {
   /// The same entry resolves the keys of this shard.
   private Reply decide(Attempt attempt, Answer answer, List<Bytes> keys) {
     boolean commits = answer instanceof Answer.Committed;
-    if (commits && answer.bytes() > limits.readBytes()) {
-      return new Reply.Refused(Reason.TOO_LARGE);
-    }
-    List<Bytes> unresolved = keys.stream().filter(key -> commits && !rows.owns(key)).toList();
-    var decision = new Row.Decision(attempt, answer, unresolved, elapsedMs);
-    if (!decisions.haveRoomFor(decision)) {
+    Map<Boolean, List<Bytes>> here =
+        keys.stream().collect(Collectors.partitioningBy(key -> locks.has(attempt, key)));
+    List<Bytes> unresolved = commits ? requireNonNull(here.get(false)) : List.of();
+    if (!unresolved.isEmpty() && open.bytes() >= limits.openBytes()) {
       return new Reply.Refused(Reason.FULL);
     }
-    decisions.add(decision);
-    resolve(attempt, keys.stream().filter(rows::owns).toList(), decision.fateOf(attempt));
+    var written = resolve(attempt, requireNonNull(here.get(true)), answer.fate());
+    var decision = new Row.Decision(attempt, answer, written, unresolved, elapsedMs);
+    rows.put(decision);
+    if (!decision.isFinished()) {
+      open.add(decision);
+    }
     return new Reply.Decided(decision);
   }
 
-  private void resolve(Attempt attempt, List<Bytes> keys, Fate fate) {
+  private Map<Bytes, Written> resolve(Attempt attempt, List<Bytes> keys, Fate fate) {
+    List<Write> staged = new ArrayList<>();
+    List<Bytes> deletedTooLate = new ArrayList<>();
     for (Bytes key : keys) {
-      Write staged = locks.release(attempt, key);
-      if (fate instanceof Fate.Committed(var commitMs)) {
-        // Also for a key that was only read: whoever has it next must not get an earlier time.
-        timeMs = Math.max(timeMs, commitMs);
-        if (staged != null) {
-          rows.write(staged, attempt.txn(), commitMs);
+      if (locks.release(attempt, key) instanceof Row.Intent intent
+          && intent.write() instanceof Write write) {
+        staged.add(write);
+        if (write instanceof Write.Delete && Locks.hasExpired(intent, nowMs)) {
+          deletedTooLate.add(key);
         }
       }
-      archive.keep(new Row.Ended(attempt, key));
     }
-  }
-
-  /// Comes before each write that is no transaction. Empty if it may be applied now, at the time of
-  /// [#marks]. Otherwise it waits by its age, as a transaction does.
-  public Optional<Reply.Blocked> beforeWrite(TxnId id, List<Bytes> keys) {
-    if (locks.isEmpty()) {
-      return Optional.empty();
+    Map<Bytes, Written> written = new TreeMap<>();
+    if (fate instanceof Fate.Committed(var commitMs)) {
+      // Also for a key that was only read: whoever has it next must not get an earlier time.
+      timeMs = Math.max(timeMs, commitMs);
+      written.putAll(write(staged, attempt, commitMs));
+      // The transaction comes before the expiry, which the store does not know.
+      for (Bytes key : deletedTooLate) {
+        written.computeIfPresent(key, (_, gone) -> new Written(gone.version(), true, Value.NEVER));
+      }
     }
-    var attempt = new Attempt(id, keys.getFirst(), 0, 0);
-    locks.dropClaims(attempt);
-    // Unlike an attempt, it queues again after it was resolved. Its claim would replace this row.
-    keys.forEach(key -> archive.remove(new Row.Ended(attempt, key)));
-    return Optional.ofNullable(queue(attempt, keys.stream().distinct().toList(), _ -> true));
+    for (Bytes key : keys) {
+      if (find(Row.Name.of(attempt, key)) instanceof Row.Ended earlier) {
+        if (earlier.written() instanceof Written before) {
+          written.put(key, before);
+        }
+      } else if (!isForgotten(attempt.txn())) {
+        rows.put(new Row.Ended(attempt, key, written.get(key)));
+      }
+    }
+    return written;
   }
 
-  private Reply.@Nullable Blocked queue(
-      Attempt attempt, List<Bytes> keys, Predicate<Bytes> writes) {
-    return locks.queue(
-        attempt,
-        keys.stream()
-            .map(key -> new Row.Claim(attempt, key, writes.test(key), elapsedMs))
-            .toList());
+  private Map<Bytes, Written> write(List<Write> writes, Attempt attempt, long commitMs) {
+    Map<Bytes, Written> written = new TreeMap<>();
+    if (!writes.isEmpty()) {
+      var results = rows.write(writes, attempt.txn(), commitMs).iterator();
+      writes.forEach(write -> written.put(write.key(), results.next()));
+    }
+    return written;
   }
 
-  /// Comes before each linearizable get, in the state that it reads. Empty if the key's value may
-  /// be returned. Otherwise the get waits for this attempt, which may have committed.
+  private List<Row.Claim> claims(Attempt attempt, Collection<Bytes> keys, Set<Bytes> written) {
+    return keys.stream()
+        .map(key -> new Row.Claim(attempt, key, written.contains(key), elapsedMs))
+        .toList();
+  }
+
+  /// Comes before each write that is no transaction. True if it may be applied now, at [#timeMs].
   ///
-  /// @param awaited what an earlier look of the same get has returned. Any other attempt was
-  ///   prepared after the get began, so a get waits for one at most
-  public Optional<Attempt> beforeGet(Bytes key, @Nullable Attempt awaited) {
-    return locks.writer(key).filter(writer -> awaited == null || awaited.equals(writer));
+  /// @param place null at its first try. With one, it waits by its age as a transaction does
+  /// @param keys all that it reads or writes
+  public boolean admits(@Nullable Attempt place, Set<Bytes> keys, Set<Bytes> written) {
+    if (place == null) {
+      var newcomer = new Attempt(NEWCOMER, Bytes.EMPTY, 0, 0);
+      return !locks.mustWait(claims(newcomer, keys, written), nowMs);
+    }
+    locks.dropClaims(place);
+    return locks.queue(place, claims(place, keys, written), nowMs) == null;
   }
 
-  /// What seems abandoned. The shard's leader runs a [Resolver] for each.
+  /// Whether it is worth asking again for an attempt that was blocked. False if it has no claims.
+  public boolean isTurnOf(Attempt attempt) {
+    List<Row.Claim> claims = locks.claimsOf(attempt);
+    return !claims.isEmpty() && !locks.mustWait(claims, nowMs);
+  }
+
+  /// Comes before each linearizable read, in the state that it reads. Empty if the values may be
+  /// returned. Otherwise the read waits for these attempts, which may have committed.
+  ///
+  /// @param awaited what an earlier look of the same read has returned. Any other writer was
+  ///   prepared after the read began, so a read waits for one writer of a key at most. Each key is
+  ///   then linearizable by itself; the keys of a range together are so only with null
+  public Set<Attempt> beforeRead(KeyRange range, @Nullable Set<Attempt> awaited) {
+    return locks
+        .intents(range)
+        .filter(intent ->
+            Locks.hasExpired(intent, nowMs)
+                || (intent.writes() && (awaited == null || awaited.contains(intent.attempt()))))
+        .map(Row::attempt)
+        .collect(Collectors.toSet());
+  }
+
+  public Stream<Row.Intent> intents(KeyRange range) {
+    return locks.intents(range);
+  }
+
+  /// Those that have committed here, and may have intents in other shards.
+  public Set<Attempt> unsettled() {
+    return Set.copyOf(open.attempts());
+  }
+
+  /// What a committed attempt wrote at a key. Null before the resolve, and when it is forgotten.
+  public @Nullable Written writtenBy(Attempt attempt, Bytes key) {
+    return find(Row.Name.of(attempt, key)) instanceof Row.Ended ended ? ended.written() : null;
+  }
+
+  /// What seems abandoned, or keeps an older one waiting. The leader runs a [Resolver] for each.
   public List<Holder> overdue() {
     long sinceMs = elapsedMs - limits.patienceMs();
-    return Stream.concat(locks.heldSince(sinceMs), decisions.openSince(sinceMs)).toList();
+    return Stream.concat(locks.inTheWay(sinceMs, nowMs), open.openSince(sinceMs)).toList();
+  }
+
+  public boolean hasLocks() {
+    return !locks.attempts().isEmpty();
   }
 
   /// While it is not, an idle leader writes empty entries, or nothing would become overdue.
   public boolean isAtRest() {
-    return locks.isEmpty() && decisions.areSettled();
+    return !hasLocks() && open.attempts().isEmpty();
+  }
+
+  /// See [Marks#timeMs].
+  public long timeMs() {
+    return timeMs;
+  }
+
+  /// No later write of this shard gets an earlier time.
+  public long completeAtMs() {
+    return Math.min(timeMs, locks.stagedFromMs());
   }
 
   public Marks marks() {
-    return new Marks(timeMs, elapsedMs, archive.forgottenMs());
+    long openFromMs =
+        Stream.concat(locks.attempts().stream().limit(1), open.attempts().stream().limit(1))
+            .mapToLong(attempt -> attempt.txn().issuedAtMs())
+            .reduce(Long.MAX_VALUE, Math::min);
+    return new Marks(nowMs, timeMs, elapsedMs, openFromMs);
   }
 }

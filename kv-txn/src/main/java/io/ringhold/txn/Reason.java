@@ -11,5 +11,8 @@ public enum Reason {
   TOO_LARGE,
 
   /// A shard has forgotten transactions of this age. An earlier call may have been applied.
-  FORGOTTEN
+  FORGOTTEN,
+
+  /// It has committed, but the values that it read or the versions that it wrote are not known.
+  ANSWER_LOST
 }

@@ -1,6 +1,8 @@
 package io.ringhold.txn;
 
+import io.ringhold.bytes.Bytes;
 import java.util.List;
+import java.util.Map;
 
 /// What a shard says to a [Command].
 public sealed interface Reply {
@@ -15,11 +17,14 @@ public sealed interface Reply {
   /// The transaction has its answer, from this attempt or another.
   record Decided(Row.Decision decision) implements Reply {}
 
-  /// The attempt has ended here. If the anchor's shard says so, it has not committed and cannot.
+  /// The attempt cannot go on here. To anything but a prepare, this proves that it has not
+  /// committed and cannot.
   record Aborted() implements Reply {}
 
   /// Resolved, or settled.
-  record Done() implements Reply {}
+  ///
+  /// @param written at the resolved keys, now or earlier
+  record Done(Map<Bytes, Written> written) implements Reply {}
 
   record Refused(Reason reason) implements Reply {}
 

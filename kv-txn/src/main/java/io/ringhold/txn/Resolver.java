@@ -26,6 +26,16 @@ public final class Resolver implements Machine {
     this.verdict = verdict;
   }
 
+  /// Two resolvers with the same holder do the same work.
+  public Holder holder() {
+    return holder;
+  }
+
+  /// If so, it does not need the anchor's shard.
+  public boolean knowsFate() {
+    return verdict != null;
+  }
+
   @Override
   public List<Action> start() {
     var abort = new Command.Abort(holder.attempt());
@@ -41,10 +51,12 @@ public final class Resolver implements Machine {
             case Fate.Committed fate -> resolve(decision.unresolved(), fate);
             case Fate.Aborted fate -> resolve(holder.keys(), fate);
           };
-      // The anchor refuses only what it has forgotten, and that has no intent to commit.
-      case Reply.Aborted _, Reply.Refused _ -> resolve(holder.keys(), new Fate.Aborted());
+      case Reply.Aborted _ -> resolve(holder.keys(), new Fate.Aborted());
+      // What the anchor has forgotten has no intent to commit. No other refusal proves anything.
+      case Reply.Refused(var reason) when reason == Reason.FORGOTTEN ->
+          resolve(holder.keys(), new Fate.Aborted());
       case Reply.Done _ -> sent instanceof Command.Resolve resolve ? resolved(resolve) : List.of();
-      case Reply.Elsewhere _, Reply.Silent _ ->
+      case Reply.Elsewhere _, Reply.Silent _, Reply.Refused _ ->
           sent instanceof Command.Resolve(var _, var keys, var fate)
               ? commands(keys, fate).<Action>map(Action.SendLater::new).toList()
               : List.of(new Action.SendLater(sent));

@@ -1,8 +1,9 @@
 package io.ringhold.txn;
 
 import io.ringhold.bytes.Bytes;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What a shard stores for transactions. Each row lies under a key, and goes where that key goes.
@@ -14,22 +15,14 @@ public sealed interface Row {
 
   Bytes key();
 
-  /// Ordered by the age of the transaction first.
-  ///
   /// @param attempt null for the decision, which all attempts share
-  record Name(TxnId txn, Bytes key, @Nullable Attempt attempt) implements Comparable<Name> {
-    private static final Comparator<Name> ORDER =
-        Comparator.comparing(Name::txn)
-            .thenComparing(Name::key)
-            .thenComparing(Name::attempt, Comparator.nullsFirst(Comparator.naturalOrder()));
+  record Name(TxnId txn, Bytes key, @Nullable Attempt attempt) {
+    public static Name of(Attempt attempt, Bytes key) {
+      return new Name(attempt.txn(), key, attempt);
+    }
 
     static Name ofDecision(Attempt attempt) {
       return new Name(attempt.txn(), attempt.anchor(), null);
-    }
-
-    @Override
-    public int compareTo(Name other) {
-      return ORDER.compare(this, other);
     }
   }
 
@@ -47,7 +40,16 @@ public sealed interface Row {
   /// Keeps a key as it was prepared, until the attempt is resolved.
   ///
   /// @param write null if the key is only read, or has a condition
-  record Intent(Attempt attempt, Bytes key, @Nullable Write write, long sinceMs) implements Lock {
+  /// @param timeMs of the prepare. The commit time is not earlier
+  /// @param expiresAtMs of the value that it found. Nobody may see it gone before the resolve
+  record Intent(
+      Attempt attempt,
+      Bytes key,
+      @Nullable Write write,
+      long sinceMs,
+      long timeMs,
+      long expiresAtMs)
+      implements Lock {
     @Override
     public boolean writes() {
       return write != null;
@@ -56,13 +58,21 @@ public sealed interface Row {
 
   /// The attempt was resolved at this key, and must not be prepared here again. At the anchor, and
   /// without a decision, this is the record of its abort.
-  record Ended(Attempt attempt, Bytes key) implements Row {}
+  ///
+  /// @param written null unless it has written the key
+  record Ended(Attempt attempt, Bytes key, @Nullable Written written) implements Row {}
 
   /// The answer to a transaction, and the attempt that brought it.
   ///
+  /// @param written by the entry that decided
   /// @param unresolved keys that may still have its intents. While there are any, it is *open*
   /// @param sinceMs in the shard's elapsed time
-  record Decision(Attempt attempt, Answer answer, List<Bytes> unresolved, long sinceMs)
+  record Decision(
+      Attempt attempt,
+      Answer answer,
+      Map<Bytes, Written> written,
+      List<Bytes> unresolved,
+      long sinceMs)
       implements Row {
     @Override
     public Bytes key() {
@@ -70,19 +80,17 @@ public sealed interface Row {
     }
 
     Fate fateOf(Attempt asked) {
-      return asked.equals(attempt) && answer instanceof Answer.Committed(var timeMs, var _)
-          ? new Fate.Committed(timeMs)
-          : new Fate.Aborted();
+      return asked.equals(attempt) ? answer.fate() : new Fate.Aborted();
     }
 
-    Decision settled() {
-      return new Decision(attempt, answer, List.of(), sinceMs);
+    Decision withUnresolved(List<Bytes> keys) {
+      return new Decision(attempt, answer, written, keys, sinceMs);
     }
   }
 
   default Name name() {
     return switch (this) {
-      case Lock _, Ended _ -> new Name(attempt().txn(), key(), attempt());
+      case Lock _, Ended _ -> Name.of(attempt(), key());
       case Decision _ -> Name.ofDecision(attempt());
     };
   }
@@ -102,8 +110,11 @@ public sealed interface Row {
         switch (this) {
           case Intent intent when intent.write() instanceof Write.Put put -> put.value().length();
           case Lock _, Ended _ -> 0;
-          case Decision(var _, var answer, var unresolved, var _) ->
-              answer.bytes() + unresolved.stream().mapToLong(Bytes::length).sum();
+          case Decision(var _, var answer, var written, var unresolved, var _) ->
+              answer.bytes()
+                  + Stream.concat(written.keySet().stream(), unresolved.stream())
+                      .mapToLong(key -> OVERHEAD_BYTES + key.length())
+                      .sum();
         };
     return OVERHEAD_BYTES + attempt().anchor().length() + key().length() + content;
   }

@@ -1,21 +1,33 @@
 package io.ringhold.txn;
 
 import io.ringhold.bytes.Bytes;
-import java.util.function.Predicate;
+import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The store of one shard. Reads see all earlier writes. What one log entry has changed survives
 /// whole or not at all, together with the [Marks] behind it.
 public interface Rows {
-  /// A split ends this for some keys, and nothing ever begins it.
+  /// A split ends this for some keys, and nothing ever begins it. It may be true of keys that were
+  /// never the shard's own: nobody sends those to it.
   boolean owns(Bytes key);
 
-  /// Null if the key is absent.
+  /// Null if the key is absent, or has expired by [Marks#nowMs].
   @Nullable Value value(Bytes key);
 
-  /// Changes a key for all to see, and gives it a higher version.
-  void write(Write write, TxnId txn, long timeMs);
+  boolean isLease(Bytes key);
 
+  /// Whether a write of the key would delete others.
+  boolean hasAttachedKeys(Bytes key);
+
+  /// Whether the key goes with a lease whose time is over. The shard ends such a lease as soon as
+  /// none of its keys has an intent.
+  boolean isDue(Bytes key);
+
+  /// Changes the keys for all to see at once, and gives them higher versions.
+  List<Written> write(List<Write> writes, TxnId txn, long timeMs);
+
+  /// A finished row may be gone once [Limits#keepMs] have passed since it was issued.
   @Nullable Row get(Row.Name name);
 
   /// Replaces the row of the same name.
@@ -23,7 +35,6 @@ public interface Rows {
 
   void remove(Row.Name name);
 
-  /// Shows the rows under the shard's own keys, of transactions that were issued later than this,
-  /// in the order of their names, until the visitor returns false.
-  void scan(long issuedAfterMs, Predicate<Row> visitor);
+  /// Shows the rows under the shard's own keys, of transactions that were issued from this time on.
+  void scan(long issuedFromMs, Consumer<Row> visitor);
 }

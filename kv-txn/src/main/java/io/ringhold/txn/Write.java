@@ -6,7 +6,8 @@ import io.ringhold.bytes.Bytes;
 public sealed interface Write {
   Bytes key();
 
-  record Put(Bytes key, Bytes value) implements Write {}
+  /// @param ttlMs counted from when its shard applies it; 0 = for ever
+  record Put(Bytes key, Bytes value, long ttlMs) implements Write {}
 
   record Delete(Bytes key) implements Write {}
 }

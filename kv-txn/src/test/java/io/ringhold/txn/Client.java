@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Makes one request after the other: transactions, gets and puts. It retries on any node, also
@@ -35,7 +36,7 @@ final class Client {
     Bytes key = stage.world.any(Cluster.KEYS);
     switch (stage.world.between(0, 5)) {
       case 0 -> get(issue(id, new Txn(List.of(), List.of(key), List.of())), null);
-      case 1 -> put(issue(id, new Txn(List.of(), List.of(), List.of(anyWrite(id, key)))));
+      case 1 -> put(issue(id, new Txn(List.of(), List.of(), List.of(anyWrite(id, key)))), null);
       default -> call(issue(id, anyTxn(id)));
     }
   }
@@ -58,45 +59,44 @@ final class Client {
     }
   }
 
-  private void get(Request request, @Nullable Attempt awaited) {
+  private void get(Request request, @Nullable Set<Attempt> awaited) {
     Bytes key = request.txn.reads().getFirst();
     anyNode()
         .ask(
             key,
             shard -> shard.get(key, awaited),
             reply -> {
-              if (reply.isEmpty() || reply.get().awaited() != null) {
+              if (reply.isEmpty() || !reply.get().awaited().isEmpty()) {
                 stage.afterAPause(
                     () -> get(request, reply.isEmpty() ? awaited : reply.get().awaited()));
                 return;
               }
               Value value = reply.get().value();
               request.isGet = true;
-              answered(
-                  request, new Answer.Committed(0, value == null ? Map.of() : Map.of(key, value)));
+              var answer = new Answer.Committed(0, value == null ? Map.of() : Map.of(key, value));
+              answered(request, new Outcome.Answered(answer, Map.of()));
             });
   }
 
-  private void put(Request request) {
+  /// It takes a place in the queue once it has met a lock.
+  private void put(Request request, @Nullable Attempt place) {
     Write write = request.txn.writes().getFirst();
-    Node node = anyNode();
-    node.ask(
-        write.key(),
-        shard -> shard.put(request.id, write),
-        reply -> {
-          if (reply.orElse(null) instanceof Reply.Voted(var answer)) {
-            answered(request, answer);
-            return;
-          }
-          if (reply.orElse(null) instanceof Reply.Blocked(var younger)) {
-            younger.forEach(node::resolve);
-          }
-          stage.afterAPause(() -> put(request));
-        });
+    anyNode()
+        .ask(
+            write.key(),
+            shard -> shard.put(request.id, write, place),
+            reply -> {
+              if (reply.isPresent() && reply.get().isPresent()) {
+                answered(request, reply.get().get());
+                return;
+              }
+              Attempt next = reply.isEmpty() ? place : new Attempt(request.id, write.key(), 0, 0);
+              stage.afterAPause(() -> put(request, next));
+            });
   }
 
-  private void answered(Request request, Answer answer) {
-    stage.ledger.ended(request, new Outcome.Answered(answer));
+  private void answered(Request request, Outcome.Answered outcome) {
+    stage.ledger.ended(request, outcome);
     end(request);
   }
 
@@ -174,9 +174,10 @@ final class Client {
   }
 
   private Write anyWrite(TxnId id, Bytes key) {
+    int ttlMs = stage.world.chance(stage.weather.mortal()) ? stage.world.between(5, 50) : 0;
     return stage.world.chance(15)
         ? new Write.Delete(key)
-        : new Write.Put(key, Bytes.utf8(name + "." + id.request()));
+        : new Write.Put(key, Bytes.utf8(name + "." + id.request()), ttlMs);
   }
 
   private Node anyNode() {

@@ -28,7 +28,7 @@ final class Cluster {
     Collections.shuffle(ring, stage.world.random);
     for (int id = 0; id < count; id++) {
       int from = id * ring.size() / count;
-      shards.add(new Shard(stage, id, ring.subList(from, (id + 1) * ring.size() / count)));
+      shards.add(Shard.found(stage, id, ring.subList(from, (id + 1) * ring.size() / count)));
     }
   }
 

@@ -21,7 +21,7 @@ class ControlsTest {
 
   @Test
   void aConditionThatFailsBehindAnIntentIsCaught() {
-    assertCaught(Flaw.CONDITION_FAILS_BEHIND_AN_INTENT, Finding.NOT_SERIALIZABLE);
+    assertNotSerializableAcrossManyShards(Flaw.CONDITION_FAILS_BEHIND_AN_INTENT);
   }
 
   @Test
@@ -31,12 +31,27 @@ class ControlsTest {
 
   @Test
   void aGetThatIgnoresIntentsIsCaught() {
-    assertCaught(Flaw.GET_IGNORES_INTENTS, Finding.NOT_SERIALIZABLE);
+    assertNotSerializableAcrossManyShards(Flaw.GET_IGNORES_INTENTS);
   }
 
   @Test
   void aPutThatIgnoresIntentsIsCaught() {
     assertCaught(Flaw.PUT_IGNORES_INTENTS, Finding.NOT_SERIALIZABLE);
+  }
+
+  @Test
+  void aValueThatExpiresUnderAReaderIsCaught() {
+    assertNotSerializableAcrossManyShards(Flaw.READERS_IGNORE_EXPIRY);
+  }
+
+  @Test
+  void aShardThatCallsItselfCompleteDespiteItsIntentsIsCaught() {
+    assertCaught(Flaw.COMPLETE_DESPITE_INTENTS, Finding.WRITTEN_INTO_THE_PAST);
+  }
+
+  @Test
+  void versionsThatWereNotWrittenAreCaught() {
+    assertCaught(Flaw.VERSIONS_GUESSED, Finding.UNTRUE_VERSIONS);
   }
 
   @Test
@@ -75,8 +90,8 @@ class ControlsTest {
   }
 
   @Test
-  void forgettingWithoutAWatermarkIsCaught() {
-    assertCaught(Flaw.FORGOTTEN_WITHOUT_A_WATERMARK, Finding.APPLIED_TWICE);
+  void servingWhatIsForgottenIsCaught() {
+    assertCaught(Flaw.FORGOTTEN_AND_NOT_REFUSED, Finding.APPLIED_TWICE);
   }
 
   @Test
@@ -115,8 +130,8 @@ class ControlsTest {
   }
 
   @Test
-  void aShardThatForgetsNothingIsCaught() {
-    assertCaught(Flaw.NOTHING_FORGOTTEN, Finding.OVER_THE_LIMIT);
+  void aShardThatIsNeverFullIsCaught() {
+    assertCaught(Flaw.NEVER_FULL, Finding.OVER_THE_LIMIT);
   }
 
   @Test
@@ -132,6 +147,11 @@ class ControlsTest {
   @Test
   void waitingWithoutAClaimIsCaughtStarving() {
     assertCaught(seed -> History.inACrowd(seed, Flaw.NO_CLAIMS), Finding.STARVED);
+  }
+
+  /// These show only between two shards' steps of one transaction, and so seldom with few shards.
+  private static void assertNotSerializableAcrossManyShards(Flaw flaw) {
+    assertCaught(seed -> History.amongFleetingValues(seed, flaw), Finding.NOT_SERIALIZABLE);
   }
 
   private static void assertCaught(Flaw flaw, Finding expected) {

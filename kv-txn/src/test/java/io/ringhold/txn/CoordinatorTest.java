@@ -3,15 +3,20 @@ package io.ringhold.txn;
 import static io.ringhold.txn.Examples.A;
 import static io.ringhold.txn.Examples.ABORTED;
 import static io.ringhold.txn.Examples.B;
+import static io.ringhold.txn.Examples.DONE;
+import static io.ringhold.txn.Examples.LIMITS;
 import static io.ringhold.txn.Examples.attempt;
 import static io.ringhold.txn.Examples.committedAt;
 import static io.ringhold.txn.Examples.decided;
 import static io.ringhold.txn.Examples.putting;
+import static io.ringhold.txn.Examples.reading;
 import static io.ringhold.txn.Examples.send;
+import static io.ringhold.txn.Examples.version;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringhold.bytes.Bytes;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -23,17 +28,23 @@ class CoordinatorTest {
   private static final Command PREPARE_B = new Command.Prepare(FIRST, putting("x", B));
   private static final Command DECIDE = new Command.Decide(FIRST, committedAt(9), List.of(A, B));
   private static final Command ABORT = new Command.Abort(FIRST);
+  private static final Command RESOLVE_B =
+      new Command.Resolve(FIRST, List.of(B), new Fate.Committed(9));
+  private static final Attempt EARLIER = new Attempt(FIRST.txn(), A, 77, 0);
+  private static final Map<Bytes, Written> AT_A = Map.of(A, version(1));
+  private static final Map<Bytes, Written> AT_B = Map.of(B, version(2));
+  private static final Map<Bytes, Written> AT_BOTH = Map.of(A, version(1), B, version(2));
+  private static final Action LOST = new Action.Report(new Outcome.Unknown(Reason.ANSWER_LOST));
 
   private int shardOfB = 1;
-  private final Coordinator coordinator =
-      new Coordinator(key -> key.equals(B) ? shardOfB : 0, FIRST.txn(), FIRST.call(), TXN);
+  private final Coordinator coordinator = coordinator(TXN);
 
   @Test
   void oneShardTakesOneCommand() {
     shardOfB = 0;
 
     assertThat(coordinator.start()).containsExactly(send(COMMIT));
-    assertThat(coordinator.on(COMMIT, decided(FIRST, committedAt(9))))
+    assertThat(coordinator.on(COMMIT, decided(FIRST, committedAt(9), AT_BOTH)))
         .containsExactly(answered(committedAt(9)));
   }
 
@@ -43,20 +54,83 @@ class CoordinatorTest {
     assertThat(coordinator.on(PREPARE_B, new Reply.Voted(committedAt(9)))).isEmpty();
     assertThat(coordinator.on(PREPARE_A, new Reply.Voted(committedAt(4))))
         .containsExactly(send(DECIDE));
+  }
 
-    assertThat(withResolvers(coordinator.on(DECIDE, decided(FIRST, committedAt(9), B))))
-        .containsExactly(resolve(B, new Fate.Committed(9)), answered(committedAt(9)));
+  @Test
+  void itReportsWhenAllShardsHaveToldTheirVersions() {
+    prepareBoth();
+
+    assertThat(coordinator.on(DECIDE, decided(FIRST, committedAt(9), AT_A, B)))
+        .containsExactly(send(RESOLVE_B));
+    assertThat(coordinator.on(RESOLVE_B, new Reply.Silent()))
+        .containsExactly(new Action.SendLater(RESOLVE_B));
+    assertThat(coordinator.on(RESOLVE_B, new Reply.Done(AT_B)))
+        .containsExactly(send(new Command.Settle(FIRST)), answered(committedAt(9)));
+  }
+
+  @Test
+  void atItsDeadlineItLeavesTheResolvesToAResolver() {
+    prepareBoth();
+    coordinator.on(DECIDE, decided(FIRST, committedAt(9), AT_A, B));
+
+    assertThat(withResolvers(coordinator.expire()))
+        .containsExactly(send(ABORT), new Action.Report(new Outcome.Unknown(Reason.DEADLINE)));
+    assertThat(coordinator.on(RESOLVE_B, new Reply.Done(AT_B))).isEmpty();
+  }
+
+  @Test
+  void aRetryAsksForTheVersionsThatASettledDecisionLacks() {
+    assertThat(coordinator.on(retryUpToTheResolve(), new Reply.Done(AT_B)))
+        .endsWith(answered(committedAt(2)));
+  }
+
+  @Test
+  void ifAShardHasForgottenThemTheAnswerIsLost() {
+    assertThat(coordinator.on(retryUpToTheResolve(), DONE)).endsWith(LOST);
+  }
+
+  @Test
+  void largeValuesAreReportedButNotRecorded() {
+    var large = new Answer.Committed(9, Map.of(B, value(10)));
+    var recorded = new Answer.Committed(9, null);
+    var decide = new Command.Decide(FIRST, recorded, List.of(A, B));
+    Coordinator reader = coordinator(reading(A, B));
+    reader.start();
+    reader.on(new Command.Prepare(FIRST, reading(A)), new Reply.Voted(committedAt(9)));
+
+    assertThat(reader.on(new Command.Prepare(FIRST, reading(B)), new Reply.Voted(large)))
+        .containsExactly(send(decide));
+    assertThat(reader.on(decide, decided(FIRST, recorded, B)))
+        .endsWith(new Action.Report(new Outcome.Answered(large, Map.of())));
+  }
+
+  @Test
+  void aRetryThatFindsNoValuesRecordedSaysThatTheAnswerIsLost() {
+    coordinator.start();
+
+    assertThat(coordinator.on(PREPARE_A, decided(EARLIER, new Answer.Committed(9, null), AT_BOTH)))
+        .endsWith(LOST);
+  }
+
+  @Test
+  void readsThatAreTooLargeOnlyTogetherAreNotApplied() {
+    coordinator.start();
+    coordinator.on(PREPARE_A, new Reply.Voted(new Answer.Committed(9, Map.of(A, value(10)))));
+    var second = new Reply.Voted(new Answer.Committed(9, Map.of(B, value(10))));
+
+    assertThat(coordinator.on(PREPARE_B, second)).containsExactly(send(ABORT));
+    assertThat(coordinator.on(ABORT, new Reply.Aborted()))
+        .endsWith(new Action.Report(new Outcome.NotApplied(Reason.TOO_LARGE)));
   }
 
   @Test
   void aFailedConditionYieldsToTheAnswerOfAnEarlierCall() {
-    var failed = new Answer.Failed(B, 3);
+    var failed = new Answer.Failed(B, 0, 3);
     var decide = new Command.Decide(FIRST, failed, List.of(A, B));
-    var earlier = new Attempt(FIRST.txn(), A, 77, 0);
     coordinator.start();
 
     assertThat(coordinator.on(PREPARE_B, new Reply.Voted(failed))).containsExactly(send(decide));
-    assertThat(withResolvers(coordinator.on(decide, decided(earlier, committedAt(2)))))
+    assertThat(withResolvers(coordinator.on(decide, decided(EARLIER, committedAt(2), AT_BOTH))))
         .containsExactly(resolve(A, ABORTED), resolve(B, ABORTED), answered(committedAt(2)));
   }
 
@@ -93,9 +167,13 @@ class CoordinatorTest {
     shardOfB = 1;
 
     assertThat(coordinator.on(COMMIT, new Reply.Elsewhere())).containsExactly(send(ABORT));
-    assertThat(coordinator.on(ABORT, new Reply.Aborted()))
-        .first()
-        .isEqualTo(send(new Command.Prepare(FIRST.next(), putting("x", A))));
+    // Without the resolves, its next attempt would wait for its own claims.
+    assertThat(withResolvers(coordinator.on(ABORT, new Reply.Aborted())))
+        .containsExactly(
+            resolve(A, ABORTED),
+            resolve(B, ABORTED),
+            send(new Command.Prepare(FIRST.next(), putting("x", A))),
+            send(new Command.Prepare(FIRST.next(), putting("x", B))));
   }
 
   @Test
@@ -131,11 +209,32 @@ class CoordinatorTest {
         .endsWith(new Action.Report(new Outcome.NotApplied(Reason.DEADLINE)));
   }
 
+  private Coordinator coordinator(Txn txn) {
+    return new Coordinator(
+        key -> key.equals(B) ? shardOfB : 0, LIMITS, FIRST.txn(), FIRST.call(), txn);
+  }
+
+  private Command retryUpToTheResolve() {
+    var resolve = new Command.Resolve(EARLIER, List.of(B), new Fate.Committed(2));
+    coordinator.start();
+    assertThat(coordinator.on(PREPARE_A, decided(EARLIER, committedAt(2), AT_A)))
+        .endsWith(send(resolve));
+    return resolve;
+  }
+
+  private static Value value(int bytes) {
+    return new Value(Bytes.wrap(new byte[bytes]), 1, Value.NEVER);
+  }
+
   private void expireWhileDeciding() {
+    prepareBoth();
+    coordinator.expire();
+  }
+
+  private void prepareBoth() {
     coordinator.start();
     coordinator.on(PREPARE_A, new Reply.Voted(committedAt(9)));
     coordinator.on(PREPARE_B, new Reply.Voted(committedAt(9)));
-    coordinator.expire();
   }
 
   /// With the first actions of each resolver in its place.
@@ -151,6 +250,6 @@ class CoordinatorTest {
   }
 
   private static Action answered(Answer answer) {
-    return new Action.Report(new Outcome.Answered(answer));
+    return new Action.Report(new Outcome.Answered(answer, AT_BOTH));
   }
 }

@@ -11,6 +11,8 @@ final class Examples {
   static final Bytes B = Bytes.utf8("b");
   static final Bytes C = Bytes.utf8("c");
   static final Fate ABORTED = new Fate.Aborted();
+  static final Reply DONE = new Reply.Done(Map.of());
+  static final Limits LIMITS = new Limits(100, 10_000, 20, 10, 600);
 
   private Examples() {}
 
@@ -27,7 +29,7 @@ final class Examples {
     return new Txn(
         List.of(),
         List.of(),
-        Stream.of(keys).<Write>map(key -> new Write.Put(key, Bytes.utf8(value))).toList());
+        Stream.of(keys).<Write>map(key -> new Write.Put(key, Bytes.utf8(value), 0)).toList());
   }
 
   static Txn reading(Bytes... keys) {
@@ -39,7 +41,17 @@ final class Examples {
   }
 
   static Reply decided(Attempt attempt, Answer answer, Bytes... unresolved) {
-    return new Reply.Decided(new Row.Decision(attempt, answer, List.of(unresolved), 0));
+    return decided(attempt, answer, Map.of(), unresolved);
+  }
+
+  static Reply decided(
+      Attempt attempt, Answer answer, Map<Bytes, Written> written, Bytes... unresolved) {
+    return new Reply.Decided(new Row.Decision(attempt, answer, written, List.of(unresolved), 0));
+  }
+
+  /// Of a put without a time to live.
+  static Written version(long version) {
+    return new Written(version, false, Value.NEVER);
   }
 
   static Action send(Command command) {

@@ -1,13 +1,16 @@
 package io.ringhold.txn;
 
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /// A defect that is planted around the unchanged core, for a negative control.
 enum Flaw {
   NONE,
 
-  /// No defect, but the participant is made anew after each entry, as it is for those below.
-  ALWAYS_RESTARTED,
+  /// No defect. Its participant is made anew after each entry, as it is for those below. Its store
+  /// drops no finished row, and all commands, replies and rows go through their bytes.
+  ANOTHER_REPLICA,
 
   CONDITIONS_NOT_CHECKED,
   READ_KEYS_NOT_LOCKED,
@@ -22,15 +25,18 @@ enum Flaw {
   SAME_ATTEMPT_AFTER_A_SPLIT,
   GET_IGNORES_INTENTS,
   PUT_IGNORES_INTENTS,
-  FORGOTTEN_WITHOUT_A_WATERMARK,
+  READERS_IGNORE_EXPIRY,
+  FORGOTTEN_AND_NOT_REFUSED,
   OPEN_DECISION_FORGOTTEN,
   SILENCE_TAKEN_FOR_AN_ABORT,
   EACH_SHARD_ITS_OWN_TIME,
   TIME_OF_THE_ANCHOR_ALONE,
   TIME_NOT_RAISED_AT_READ_KEYS,
+  COMPLETE_DESPITE_INTENTS,
+  VERSIONS_GUESSED,
   SPLIT_LEAVES_ROWS_BEHIND,
   SPLIT_SHARD_KEEPS_ALL_KEYS,
-  NOTHING_FORGOTTEN,
+  NEVER_FULL,
   NOBODY_LOOKS_FOR_THE_ABANDONED,
   YOUNGER_NOT_WOUNDED,
   NO_CLAIMS;
@@ -43,7 +49,8 @@ enum Flaw {
       case Command.Resolve(var attempt, var keys, Fate.Committed _)
           when this == EACH_SHARD_ITS_OWN_TIME ->
           new Command.Resolve(attempt, keys, new Fate.Committed(shardTimeMs));
-      case Command _ -> command;
+      case Command _ ->
+          this == ANOTHER_REPLICA ? Formats.command(Formats.encode(command)) : command;
     };
   }
 
@@ -53,7 +60,8 @@ enum Flaw {
       case Command.Commit _ -> this == ONE_SHARD_COMMIT_IGNORES_INTENTS;
       case Command.Prepare(var _, var part) ->
           this == CONDITION_FAILS_BEHIND_AN_INTENT
-              && !part.conditions().stream().allMatch(one -> one.holds(rows.value(one.key())));
+              && !part.conditions().stream()
+                  .allMatch(one -> one.holds(rows.value(one.key()), false));
       case Command _ -> false;
     };
   }
@@ -76,42 +84,70 @@ enum Flaw {
               && !sent.target().contains(sent.attempt().anchor()) ->
           new Reply.Voted(new Answer.Committed(0, found));
       case Reply.Voted(Answer.Failed failed) when this == FAILURE_NOT_RECORDED ->
-          new Reply.Decided(new Row.Decision(sent.attempt(), failed, List.of(), 0));
+          new Reply.Decided(new Row.Decision(sent.attempt(), failed, Map.of(), List.of(), 0));
       case Reply.Silent _
           when this == SILENCE_TAKEN_FOR_AN_ABORT && sent instanceof Command.Abort ->
           new Reply.Aborted();
       case Reply.Blocked _ when this == YOUNGER_NOT_WOUNDED -> new Reply.Blocked(List.of());
-      case Reply _ -> reply;
+      case Reply.Done(var written) when this == VERSIONS_GUESSED -> {
+        var guessed = new TreeMap<>(written);
+        guessed.replaceAll((_, one) -> new Written(1, one.existed(), one.expiresAtMs()));
+        yield new Reply.Done(guessed);
+      }
+      case Reply _ -> this == ANOTHER_REPLICA ? Formats.reply(Formats.encode(reply)) : reply;
     };
   }
 
   /// What the store keeps of the marks behind an entry.
   Marks distort(Marks before, Marks after, boolean wrote) {
+    boolean putsLocksBack =
+        this == ONE_SHARD_COMMIT_IGNORES_INTENTS || this == CONDITION_FAILS_BEHIND_AN_INTENT;
     return new Marks(
+        after.nowMs(),
         this == TIME_NOT_RAISED_AT_READ_KEYS && !wrote ? before.timeMs() : after.timeMs(),
         after.elapsedMs(),
-        this == FORGOTTEN_WITHOUT_A_WATERMARK ? Long.MIN_VALUE : after.forgottenMs());
+        putsLocksBack ? Long.MIN_VALUE : after.openFromMs());
   }
 
   Limits distort(Limits limits) {
-    return this == NOTHING_FORGOTTEN
-        ? new Limits(limits.patienceMs(), limits.readBytes(), limits.openBytes(), Long.MAX_VALUE)
-        : limits;
+    return new Limits(
+        limits.patienceMs(),
+        this == FORGOTTEN_AND_NOT_REFUSED ? Long.MAX_VALUE : limits.keepMs(),
+        limits.readBytes(),
+        limits.recordedBytes(),
+        this == NEVER_FULL ? Long.MAX_VALUE : limits.openBytes());
+  }
+
+  /// Whether leaders ask what is overdue. That wounds the younger, too.
+  boolean sweeps() {
+    return this != NOBODY_LOOKS_FOR_THE_ABANDONED && this != YOUNGER_NOT_WOUNDED;
+  }
+
+  boolean distortsRows() {
+    return this == ANOTHER_REPLICA || this == READERS_IGNORE_EXPIRY;
+  }
+
+  /// What the store keeps of a row.
+  Row distort(Row row) {
+    return this == READERS_IGNORE_EXPIRY && row instanceof Row.Intent read && !read.writes()
+        ? new Row.Intent(
+            read.attempt(), read.key(), null, read.sinceMs(), read.timeMs(), Value.NEVER)
+        : Formats.row(Formats.name(row.name()), Formats.encode(row));
   }
 
   /// Whether the store loses the row behind an entry.
-  boolean loses(Row row, Marks marks) {
+  boolean loses(Row row, Marks marks, Limits limits) {
     return switch (row) {
       case Row.Claim _ -> this == NO_CLAIMS;
       case Row.Intent intent -> this == READ_KEYS_NOT_LOCKED && !intent.writes();
-      case Row.Ended(var attempt, var key) ->
+      case Row.Ended(var attempt, var key, var _) ->
           this
               == (key.equals(attempt.anchor()) ? ABORT_NOT_RECORDED : PREPARED_AGAIN_AFTER_ITS_END);
       case Row.Decision decision when decision.isFinished() -> this == ANSWER_NOT_KEPT;
       case Row.Decision decision ->
           this == DECISION_NOT_RECORDED
               || (this == OPEN_DECISION_FORGOTTEN
-                  && decision.attempt().txn().issuedAtMs() <= marks.forgottenMs());
+                  && decision.attempt().txn().issuedAtMs() <= marks.nowMs() - limits.keepMs());
     };
   }
 }

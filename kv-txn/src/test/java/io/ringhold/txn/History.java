@@ -1,6 +1,9 @@
 package io.ringhold.txn;
 
 import static io.ringhold.txn.Oracle.require;
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.summarizingLong;
+import static java.util.stream.Collectors.summingLong;
 
 import io.ringhold.txn.Oracle.Finding;
 import io.ringhold.txn.Tally.Event;
@@ -41,6 +44,11 @@ final class History {
     }
   }
 
+  /// Each key has a shard of its own.
+  static void amongFleetingValues(long seed, Flaw flaw) {
+    new History(new Stage(new World(seed), Weather.FLEETING, flaw, new Tally()), 6).run(4, 25);
+  }
+
   private Ledger run(int clientCount, int requestsEach) {
     List<Client> clients =
         IntStream.range(0, clientCount)
@@ -76,37 +84,37 @@ final class History {
     }
   }
 
+  /// One attempt may go beyond the limit.
   private void requireWithinLimits(List<Row> rows) {
-    long locks = 0;
-    long open = 0;
-    long finished = 0;
-    for (Row row : rows) {
-      if (row.isFinished()) {
-        finished += row.bytes();
-      } else if (row instanceof Row.Lock) {
-        locks += row.bytes();
-      } else {
-        open += row.bytes();
-      }
+    for (Class<? extends Row> kind : List.of(Row.Lock.class, Row.Decision.class)) {
+      var bytes =
+          rows.stream()
+              .filter(row -> kind.isInstance(row) && !row.isFinished())
+              .collect(groupingBy(Row::attempt, summingLong(Row::bytes)))
+              .values()
+              .stream()
+              .collect(summarizingLong(Long::longValue));
+      require(
+          bytes.getCount() == 0
+              || bytes.getSum() - bytes.getMax() < stage.weather.limits().openBytes(),
+          Finding.OVER_THE_LIMIT,
+          rows);
     }
-    Limits limits = stage.weather.limits();
-    require(
-        Math.max(locks, open) <= limits.openBytes() && finished <= limits.finishedBytes(),
-        Finding.OVER_THE_LIMIT,
-        rows);
   }
 
   private void count(Request request) {
     boolean isApplied = !request.changes.isEmpty();
     for (Outcome outcome : request.outcomes) {
       switch (outcome) {
-        case Outcome.Answered(var answer) ->
+        case Outcome.Answered(var answer, var _) ->
             stage.tally.countIf(
                 answer instanceof Answer.Committed
                     && !isApplied
                     && request.preparedAtMs != Long.MIN_VALUE,
                 Event.READ_ONLY_ACROSS_SHARDS);
         case Outcome.NotApplied _ -> stage.tally.count(Event.NOT_APPLIED);
+        case Outcome.Unknown(var reason) when reason == Reason.ANSWER_LOST ->
+            stage.tally.count(Event.ANSWER_LOST);
         case Outcome.Unknown _ ->
             stage.tally.count(
                 isApplied ? Event.UNKNOWN_AND_APPLIED : Event.UNKNOWN_AND_NOT_APPLIED);

@@ -6,6 +6,7 @@ import io.ringhold.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -16,6 +17,8 @@ final class Ledger {
   private final SortedMap<TxnId, Request> requests = new TreeMap<>();
   private final Map<Bytes, List<Change>> changes = new HashMap<>();
   private final Map<Attempt, Map<Bytes, Long>> prepares = new HashMap<>();
+  private final Map<Change, Request> expiries = new LinkedHashMap<>();
+  private final Map<Bytes, Long> completeAtMs = new HashMap<>();
   private long events;
 
   Request issued(TxnId id, Txn txn, long nowMs) {
@@ -26,14 +29,30 @@ final class Ledger {
 
   void ended(Request request, Outcome outcome) {
     request.outcomes.add(outcome);
-    if (outcome instanceof Outcome.Answered) {
-      request.firstAnswered = Math.min(request.firstAnswered, events++);
+    if (outcome instanceof Outcome.Answered && request.firstAnswered == Long.MAX_VALUE) {
+      request.firstAnswered = events++;
+      request.changesWhenAnswered = request.changes.size();
     }
   }
 
   void applied(Change change) {
     changes.computeIfAbsent(change.write().key(), _ -> new ArrayList<>()).add(change);
-    request(change.txn()).changes.add(change);
+    Request request = request(change.txn());
+    request.changes.add(change);
+    request.completeAtMs =
+        Math.max(
+            request.completeAtMs, completeAtMs.getOrDefault(change.write().key(), Long.MIN_VALUE));
+  }
+
+  /// The time of the value's shard has passed its end.
+  void expired(Change change) {
+    var expiry = new Request(change.txn(), Examples.reading(change.write().key()), 0, events++);
+    expiry.expires = change;
+    expiries.putIfAbsent(change, expiry);
+  }
+
+  void completeAt(List<Bytes> keys, long timeMs) {
+    keys.forEach(key -> completeAtMs.merge(key, timeMs, Math::max));
   }
 
   void replied(Command command, Reply reply, long clockMs) {
@@ -57,6 +76,10 @@ final class Ledger {
 
   List<Request> requests() {
     return List.copyOf(requests.values());
+  }
+
+  List<Request> expiries() {
+    return List.copyOf(expiries.values());
   }
 
   /// In the order in which they were applied.

@@ -1,8 +1,8 @@
 package io.ringhold.txn;
 
 import io.ringhold.bytes.Bytes;
+import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -15,23 +15,46 @@ import org.jspecify.annotations.Nullable;
 
 /// A store in memory. Like a real one, it still has the rows of keys that a split gave away.
 final class MemoryRows implements Rows {
-  private final Set<Bytes> keys;
-  private final Consumer<Change> watcher;
-  private final Map<Bytes, Value> values = new HashMap<>();
-  private final NavigableMap<Row.Name, Row> rows = new TreeMap<>();
-  private long version;
+  /// A test says what the server's leases would.
+  final Set<Bytes> leases = new HashSet<>();
 
-  MemoryRows(Collection<Bytes> keys, Consumer<Change> watcher) {
+  final Set<Bytes> withAttachedKeys = new HashSet<>();
+  final Set<Bytes> due = new HashSet<>();
+
+  private final Set<Bytes> keys;
+  private final long keepMs;
+  private final Consumer<Change> watcher;
+  private final Map<Bytes, Change> latest = new TreeMap<>();
+  private final NavigableMap<Bytes, Row> rows = new TreeMap<>();
+  private long version;
+  private long nowMs;
+
+  MemoryRows(Collection<Bytes> keys, long keepMs, Consumer<Change> watcher) {
     this.keys = new HashSet<>(keys);
+    this.keepMs = keepMs;
     this.watcher = watcher;
   }
 
-  MemoryRows copyFor(Collection<Bytes> owned) {
-    var copy = new MemoryRows(owned, watcher);
-    copy.values.putAll(values);
+  MemoryRows copyWithout(Collection<Bytes> givenAway) {
+    var copy = new MemoryRows(keys, keepMs, watcher);
+    givenAway.forEach(copy.keys::remove);
+    copy.latest.putAll(latest);
     copy.rows.putAll(rows);
     copy.version = version;
+    copy.nowMs = nowMs;
     return copy;
+  }
+
+  /// Drops what may be gone by then, and returns the changes whose values have expired.
+  List<Change> advance(long shardTimeMs) {
+    nowMs = Math.max(nowMs, shardTimeMs);
+    rows.headMap(Formats.firstName(nowMs - keepMs + 1)).values().removeIf(Row::isFinished);
+    List<Change> expired =
+        latest.values().stream()
+            .filter(change -> change.expiresAtMs() <= nowMs && owns(change.write().key()))
+            .toList();
+    expired.forEach(change -> latest.remove(change.write().key()));
+    return expired;
   }
 
   List<Row> own() {
@@ -53,39 +76,58 @@ final class MemoryRows implements Rows {
 
   @Override
   public @Nullable Value value(Bytes key) {
-    return values.get(key);
+    return latest.get(key) instanceof Change change ? change.value() : null;
   }
 
   @Override
-  public void write(Write write, TxnId txn, long timeMs) {
-    var change = new Change(write, ++version, txn, timeMs);
-    values.compute(write.key(), (_, _) -> change.value());
-    watcher.accept(change);
+  public boolean isLease(Bytes key) {
+    return leases.contains(key);
+  }
+
+  @Override
+  public boolean hasAttachedKeys(Bytes key) {
+    return withAttachedKeys.contains(key);
+  }
+
+  @Override
+  public boolean isDue(Bytes key) {
+    return due.contains(key);
+  }
+
+  @Override
+  public List<Written> write(List<Write> writes, TxnId txn, long timeMs) {
+    List<Written> written = new ArrayList<>();
+    for (Write write : writes) {
+      long expiresAtMs =
+          write instanceof Write.Put put && put.ttlMs() != 0 ? nowMs + put.ttlMs() : Value.NEVER;
+      boolean existed = write instanceof Write.Delete && value(write.key()) != null;
+      var change = new Change(write, ++version, expiresAtMs, txn, timeMs);
+      latest.put(write.key(), change);
+      watcher.accept(change);
+      written.add(new Written(version, existed, expiresAtMs));
+    }
+    return written;
   }
 
   @Override
   public @Nullable Row get(Row.Name name) {
-    return rows.get(name);
+    return rows.get(Formats.name(name));
   }
 
   @Override
   public void put(Row row) {
-    rows.put(row.name(), row);
+    rows.put(Formats.name(row.name()), row);
   }
 
   @Override
   public void remove(Row.Name name) {
-    rows.remove(name);
+    rows.remove(Formats.name(name));
   }
 
   @Override
-  public void scan(long issuedAfterMs, Predicate<Row> visitor) {
-    for (Row row : rows.values()) {
-      if (row.attempt().txn().issuedAtMs() > issuedAfterMs
-          && owns(row.key())
-          && !visitor.test(row)) {
-        return;
-      }
-    }
+  public void scan(long issuedFromMs, Consumer<Row> visitor) {
+    rows.tailMap(Formats.firstName(issuedFromMs)).values().stream()
+        .filter(row -> owns(row.key()))
+        .forEach(visitor);
   }
 }

@@ -34,7 +34,7 @@ final class Node implements Routes {
   }
 
   void coordinate(TxnId id, long call, Txn txn, Consumer<Outcome> client) {
-    var coordinator = new Coordinator(this, id, call, txn);
+    var coordinator = new Coordinator(this, stage.weather.limits(), id, call, txn);
     var run = new Run(coordinator, client);
     stage.world.after(stage.weather.deadlineMs(), () -> run.step(coordinator::expire));
     run.step(coordinator::start);

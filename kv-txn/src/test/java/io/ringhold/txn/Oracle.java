@@ -1,7 +1,6 @@
 package io.ringhold.txn;
 
-import static java.util.Objects.requireNonNull;
-
+import io.ringhold.bytes.Bytes;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -16,10 +15,13 @@ final class Oracle {
     APPLIED_IN_PART,
     TWO_ANSWERS,
     UNTRUE_OUTCOME,
+    UNTRUE_VERSIONS,
+    ANSWERED_BEFORE_APPLIED,
     NOT_SERIALIZABLE,
     CUT_TEARS_A_TRANSACTION,
     COMMITTED_BEFORE_A_PREPARE,
     CUT_LACKS_A_DEPENDENCY,
+    WRITTEN_INTO_THE_PAST,
     LEFT_OVER,
     OVER_THE_LIMIT,
     STUCK,
@@ -43,6 +45,7 @@ final class Oracle {
     List<Request> requests = ledger.requests();
     requests.forEach(Oracle::judgeWrites);
     requests.forEach(Oracle::judgeOutcomes);
+    requests.forEach(Oracle::judgeReports);
     List<Request> happened =
         requests.stream().filter(r -> !r.changes.isEmpty() || !r.answers().isEmpty()).toList();
     require(
@@ -50,6 +53,12 @@ final class Oracle {
         Finding.NOT_SERIALIZABLE,
         happened);
     judgeCuts(ledger, happened.stream().filter(r -> !r.isGet && !hasFailed(r)).toList());
+    for (Request request : requests) {
+      require(
+          request.changes.stream().allMatch(change -> change.timeMs() >= request.completeAtMs),
+          Finding.WRITTEN_INTO_THE_PAST,
+          request);
+    }
   }
 
   private static void judgeWrites(Request request) {
@@ -69,11 +78,31 @@ final class Oracle {
         request);
     boolean isDenied =
         hasFailed(request) || (request.calls > 0 && request.deniedCalls.size() == request.calls);
-    boolean isConfirmed = !request.answers().isEmpty() && !hasFailed(request);
+    boolean isConfirmed =
+        (!request.answers().isEmpty() && !hasFailed(request))
+            || request.outcomes.contains(new Outcome.Unknown(Reason.ANSWER_LOST));
     require(
         request.changes.isEmpty() ? !isConfirmed || request.txn.writes().isEmpty() : !isDenied,
         Finding.UNTRUE_OUTCOME,
         request);
+  }
+
+  private static void judgeReports(Request request) {
+    for (Map<Bytes, Written> report : request.reports()) {
+      require(
+          report.size() == request.changes.size()
+              && request.changes.stream()
+                  .allMatch(change ->
+                      report.get(change.write().key()) instanceof Written written
+                          && written.version() == change.version()
+                          && written.expiresAtMs() == change.expiresAtMs()),
+          Finding.UNTRUE_VERSIONS,
+          request);
+      require(
+          request.changesWhenAnswered == request.changes.size(),
+          Finding.ANSWERED_BEFORE_APPLIED,
+          request);
+    }
   }
 
   /// If one serial order follows the commit times, each cut by time is a prefix of it.
@@ -91,7 +120,10 @@ final class Oracle {
         SerialOrder.exists(
             ledger,
             committed,
-            (a, b) -> requireNonNull(times.get(a)) < requireNonNull(times.get(b))),
+            (a, b) ->
+                times.get(a) instanceof Long one
+                    && times.get(b) instanceof Long other
+                    && one < other),
         Finding.CUT_LACKS_A_DEPENDENCY,
         committed);
   }

@@ -1,10 +1,13 @@
 package io.ringhold.txn;
 
+import io.ringhold.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// All that is known of one transaction, get or put, with all its calls.
 final class Request {
@@ -19,6 +22,16 @@ final class Request {
 
   final List<Outcome> outcomes = new ArrayList<>();
   final List<Change> changes = new ArrayList<>();
+
+  /// How many of its changes were applied when it was first answered.
+  int changesWhenAnswered;
+
+  /// Set if this is no request, but the end of a value: from some moment on, everybody sees it
+  /// gone.
+  @Nullable Change expires;
+
+  /// The latest time at which a shard had called itself complete before it applied a change.
+  long completeAtMs = Long.MIN_VALUE;
 
   /// A get has no time, and no part in cuts.
   boolean isGet;
@@ -46,7 +59,20 @@ final class Request {
   List<Answer> answers() {
     return outcomes.stream()
         .flatMap(outcome ->
-            outcome instanceof Outcome.Answered(var answer) ? Stream.of(answer) : Stream.empty())
+            outcome instanceof Outcome.Answered(var answer, var _)
+                ? Stream.of(answer)
+                : Stream.empty())
+        .distinct()
+        .toList();
+  }
+
+  /// What its answers say of its writes.
+  List<Map<Bytes, Written>> reports() {
+    return outcomes.stream()
+        .flatMap(outcome ->
+            outcome instanceof Outcome.Answered(var _, var written)
+                ? Stream.of(written)
+                : Stream.empty())
         .distinct()
         .toList();
   }

@@ -3,6 +3,7 @@ package io.ringhold.txn;
 import static io.ringhold.txn.Examples.ABORTED;
 import static io.ringhold.txn.Examples.B;
 import static io.ringhold.txn.Examples.C;
+import static io.ringhold.txn.Examples.DONE;
 import static io.ringhold.txn.Examples.attempt;
 import static io.ringhold.txn.Examples.committedAt;
 import static io.ringhold.txn.Examples.decided;
@@ -28,15 +29,26 @@ class ResolverTest {
     assertThat(resolver.start()).containsExactly(send(ABORT));
     assertThat(resolver.on(ABORT, new Reply.Silent())).containsExactly(new Action.SendLater(ABORT));
     assertThat(resolver.on(ABORT, new Reply.Aborted())).containsExactly(send(resolve(ABORTED, B)));
-    assertThat(resolver.on(resolve(ABORTED, B), new Reply.Done())).isEmpty();
+    assertThat(resolver.on(resolve(ABORTED, B), DONE)).isEmpty();
+  }
+
+  @Test
+  void noRefusalButForgottenProvesAnAbort() {
+    var full = new Reply.Refused(Reason.FULL);
+
+    assertThat(resolver.on(ABORT, full)).containsExactly(new Action.SendLater(ABORT));
+    assertThat(resolver.on(resolve(COMMITTED, B), full))
+        .containsExactly(new Action.SendLater(resolve(COMMITTED, B)));
+    assertThat(resolver.on(ABORT, new Reply.Refused(Reason.FORGOTTEN)))
+        .containsExactly(send(resolve(ABORTED, B)));
   }
 
   @Test
   void itSettlesACommitWhenAllItsKeysAreResolved() {
     assertThat(resolver.on(ABORT, decided(MET, committedAt(9), B, C)))
         .containsExactly(send(resolve(COMMITTED, B)), send(resolve(COMMITTED, C)));
-    assertThat(resolver.on(resolve(COMMITTED, B), new Reply.Done())).isEmpty();
-    assertThat(resolver.on(resolve(COMMITTED, C), new Reply.Done()))
+    assertThat(resolver.on(resolve(COMMITTED, B), DONE)).isEmpty();
+    assertThat(resolver.on(resolve(COMMITTED, C), DONE))
         .containsExactly(send(new Command.Settle(MET)));
   }
 

@@ -1,7 +1,10 @@
 package io.ringhold.txn;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ringhold.bytes.Bytes;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -10,10 +13,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Searches for an order in which one map, serving one request at a time, would have given the same
-/// answers and made the same changes to each key.
+/// answers and made the same changes to each key. The end of a value is a step like a request.
 final class SerialOrder {
   private final Ledger ledger;
   private final List<Request> requests;
@@ -24,9 +28,12 @@ final class SerialOrder {
   /// The map: how many of the changes of each key it has made.
   private final Map<Bytes, Integer> made = new HashMap<>();
 
+  private final Set<Change> expired = new HashSet<>();
+
   static boolean exists(
       Ledger ledger, List<Request> requests, BiPredicate<Request, Request> mustPrecede) {
-    return new SerialOrder(ledger, requests, mustPrecede).search();
+    var steps = Stream.concat(requests.stream(), ledger.expiries().stream()).toList();
+    return new SerialOrder(ledger, steps, mustPrecede).search();
   }
 
   private SerialOrder(
@@ -50,42 +57,64 @@ final class SerialOrder {
     if (!deadEnds.add((BitSet) left.clone())) {
       return false;
     }
-    for (int i = left.nextSetBit(0); i >= 0; i = left.nextSetBit(i + 1)) {
-      Request request = requests.get(i);
-      if (!predecessors.get(i).intersects(left) && fits(request)) {
-        move(i, 1);
-        if (search()) {
-          return true;
-        }
-        move(i, -1);
-        // What changes nothing hinders nobody, so no order without it here can do better.
-        if (request.changes.isEmpty()) {
-          return false;
-        }
+    int[] possible =
+        left.stream()
+            .filter(i -> !predecessors.get(i).intersects(left) && fits(requests.get(i)))
+            .toArray();
+    for (int i : possible) {
+      // What changes nothing hinders nobody, so no order without it here can do better.
+      if (requests.get(i).changes.isEmpty() && !endsAValue(requests.get(i))) {
+        return searchBehind(i);
       }
     }
-    return false;
+    return Arrays.stream(possible).anyMatch(this::searchBehind);
+  }
+
+  private boolean searchBehind(int request) {
+    move(request, 1);
+    boolean isFound = search();
+    move(request, -1);
+    return isFound;
+  }
+
+  private boolean endsAValue(Request request) {
+    return request.expires instanceof Change change && change.equals(latest(change.write().key()));
   }
 
   private void move(int request, int step) {
     left.flip(request);
+    if (requests.get(request).expires instanceof Change change && !expired.add(change)) {
+      expired.remove(change);
+    }
     for (Change change : requests.get(request).changes) {
       made.merge(change.write().key(), step, Integer::sum);
     }
   }
 
   private boolean fits(Request request) {
+    if (request.expires instanceof Change change) {
+      Bytes key = change.write().key();
+      return ledger.changesOf(key).indexOf(change) < made.getOrDefault(key, 0);
+    }
     List<Condition> conditions = request.txn.conditions();
     Answer answer = request.answers().stream().findFirst().orElse(null);
-    if (answer instanceof Answer.Failed(var key, var version)) {
+    if (answer instanceof Answer.Failed(var key, var place, var version)) {
       return version == (value(key) instanceof Value value ? value.version() : 0)
-          && conditions.stream().anyMatch(one -> one.key().equals(key) && !holds(one));
+          && !holds(conditions.stream().filter(one -> one.key().equals(key)).toList().get(place));
     }
     return request.changes.stream().allMatch(this::isNext)
         && conditions.stream().allMatch(this::holds)
+        && request.reports().stream().allMatch(report -> tellsWhatExisted(request, report))
         && (!(answer instanceof Answer.Committed(var _, var found))
             || request.txn.reads().stream()
-                .allMatch(key -> Objects.equals(found.get(key), value(key))));
+                .allMatch(key -> Objects.equals(requireNonNull(found).get(key), value(key))));
+  }
+
+  private boolean tellsWhatExisted(Request request, Map<Bytes, Written> report) {
+    return request.txn.writes().stream()
+        .filter(Write.Delete.class::isInstance)
+        .map(Write::key)
+        .allMatch(key -> requireNonNull(report.get(key)).existed() == (value(key) != null));
   }
 
   private boolean isNext(Change change) {
@@ -96,14 +125,20 @@ final class SerialOrder {
   /// Not by [Condition#holds], which is under test.
   private boolean holds(Condition condition) {
     Bytes key = condition.key();
-    return value(key) instanceof Value(var bytes, var version)
+    return value(key) instanceof Value(var bytes, var version, var _)
         ? condition.equals(new Condition.IfVersion(key, version))
             || condition.equals(new Condition.IfValue(key, bytes))
         : condition instanceof Condition.IfAbsent;
   }
 
   private @Nullable Value value(Bytes key) {
+    return latest(key) instanceof Change change && !expired.contains(change)
+        ? change.value()
+        : null;
+  }
+
+  private @Nullable Change latest(Bytes key) {
     int count = made.getOrDefault(key, 0);
-    return count == 0 ? null : ledger.changesOf(key).get(count - 1).value();
+    return count == 0 ? null : ledger.changesOf(key).get(count - 1);
   }
 }

@@ -1,20 +1,20 @@
 package io.ringhold.txn;
 
-import static java.util.Objects.requireNonNull;
-
 import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
 import io.ringhold.txn.Tally.Event;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// A Raft group as the protocol sees it: it applies one entry at a time, and keeps what it has
 /// applied. A split or a move ends it, and makes new ones from its store.
 final class Shard {
-  /// What a get finds: a value, or an attempt to wait for.
-  record Look(@Nullable Value value, @Nullable Attempt awaited) {}
+  /// What a get finds: a value, unless there are attempts to wait for.
+  record Look(@Nullable Value value, Set<Attempt> awaited) {}
 
   final int id;
   final List<Bytes> keys;
@@ -22,15 +22,20 @@ final class Shard {
   private final MemoryRows rows;
 
   /// Stands in for the sessions of the server, which make a plain put happen once.
-  private final Map<TxnId, Long> puts = new HashMap<>();
+  private final Map<TxnId, Outcome.Answered> puts = new HashMap<>();
 
   private Participant participant;
   private int skewMs;
   private long lastEntryMs;
   private long downUntilMs;
 
-  Shard(Stage stage, int id, List<Bytes> keys) {
-    this(stage, id, keys, new MemoryRows(keys, stage.ledger::applied), Marks.NEW);
+  /// As in the server, it may not know which keys it was never given.
+  static Shard found(Stage stage, int id, List<Bytes> keys) {
+    long keepMs =
+        stage.flaw == Flaw.ANOTHER_REPLICA ? Long.MAX_VALUE : stage.weather.limits().keepMs();
+    List<Bytes> owned = stage.world.chance(50) ? Cluster.KEYS : keys;
+    return new Shard(
+        stage, id, keys, new MemoryRows(owned, keepMs, stage.ledger::applied), Marks.NEW);
   }
 
   private Shard(Stage stage, int id, List<Bytes> keys, MemoryRows rows, Marks marks) {
@@ -48,7 +53,7 @@ final class Shard {
   }
 
   Shard successor(int newId, List<Bytes> owned) {
-    MemoryRows copy = rows.copyFor(owned);
+    MemoryRows copy = rows.copyWithout(keys.stream().filter(key -> !owned.contains(key)).toList());
     if (stage.flaw == Flaw.SPLIT_LEAVES_ROWS_BEHIND && newId != id) {
       copy.removeIf(_ -> true);
     }
@@ -78,7 +83,7 @@ final class Shard {
             : participant.apply(stage.flaw.distort(command, before.timeMs()));
     stage.ledger.replied(command, reply, nowMs);
     stage.tally.countIf(
-        participant.marks().timeMs() > before.timeMs(), Event.COMMIT_TIME_AHEAD_OF_THE_CLOCK);
+        participant.timeMs() > before.timeMs(), Event.COMMIT_TIME_AHEAD_OF_THE_CLOCK);
     endEntry(stage.flaw.distort(before, participant.marks(), rows.version() > version));
     return reply;
   }
@@ -92,36 +97,38 @@ final class Shard {
     return reply;
   }
 
-  /// Answers as a transaction would: with its time once it is applied.
-  Reply put(TxnId txn, Write write) {
+  /// Answers as a transaction would, once it is applied.
+  Optional<Outcome.Answered> put(TxnId txn, Write write, @Nullable Attempt place) {
     beginEntry();
     if (!puts.containsKey(txn)) {
-      var blocked = participant.beforeWrite(txn, List.of(write.key()));
-      if (blocked.isPresent() && stage.flaw != Flaw.PUT_IGNORES_INTENTS) {
-        stage.tally.count(Event.PUT_WAITED);
-        endEntry(participant.marks());
-        return blocked.get();
+      Set<Bytes> key = Set.of(write.key());
+      if (participant.admits(place, key, key) || stage.flaw == Flaw.PUT_IGNORES_INTENTS) {
+        var answer = new Answer.Committed(participant.timeMs(), Map.of());
+        Written written = rows.write(List.of(write), txn, answer.timeMs()).getFirst();
+        puts.put(txn, new Outcome.Answered(answer, Map.of(write.key(), written)));
+      } else {
+        stage.tally.count(place == null ? Event.PUT_MET_A_LOCK : Event.PUT_QUEUED);
       }
-      puts.put(txn, participant.marks().timeMs());
-      rows.write(write, txn, participant.marks().timeMs());
     }
-    return new Reply.Voted(new Answer.Committed(requireNonNull(puts.get(txn)), Map.of()));
+    endEntry(participant.marks());
+    return Optional.ofNullable(puts.get(txn));
   }
 
-  Look get(Bytes key, @Nullable Attempt awaited) {
-    Optional<Attempt> writer = participant.beforeGet(key, awaited);
-    if (writer.isPresent() && stage.flaw != Flaw.GET_IGNORES_INTENTS) {
+  Look get(Bytes key, @Nullable Set<Attempt> awaited) {
+    var range = new KeyRange(key, key.next());
+    Set<Attempt> writers = participant.beforeRead(range, awaited);
+    if (!writers.isEmpty() && stage.flaw != Flaw.GET_IGNORES_INTENTS) {
       stage.tally.count(Event.GET_WAITED);
-      return new Look(null, writer.get());
+      return new Look(null, writers);
     }
     stage.tally.countIf(
-        participant.beforeGet(key, null).isPresent(), Event.GET_PASSED_A_LATER_INTENT);
-    return new Look(rows.value(key), null);
+        !participant.beforeRead(range, null).isEmpty(), Event.GET_PASSED_A_LATER_INTENT);
+    return new Look(rows.value(key), Set.of());
   }
 
   /// What the leader does on a timer.
   List<Holder> sweep() {
-    if (!isUp() || participant.isAtRest() || stage.flaw == Flaw.NOBODY_LOOKS_FOR_THE_ABANDONED) {
+    if (!isUp() || participant.isAtRest() || !stage.flaw.sweeps()) {
       return List.of();
     }
     beginEntry();
@@ -132,15 +139,33 @@ final class Shard {
     long nowMs = stage.clockMs() + skewMs;
     participant.advance(nowMs, stage.world.now() - lastEntryMs);
     lastEntryMs = stage.world.now();
+    for (Change change : rows.advance(nowMs)) {
+      stage.ledger.expired(change);
+      Bytes key = change.write().key();
+      stage.tally.countIf(
+          participant.intents(new KeyRange(key, key.next())).findAny().isPresent(),
+          Event.EXPIRED_UNDER_AN_INTENT);
+    }
+    promise();
     return nowMs;
   }
 
   private void endEntry(Marks marks) {
     if (stage.flaw != Flaw.NONE) {
       // As a compaction would, this also drops what a split has left behind.
-      rows.removeIf(row -> stage.flaw.loses(row, marks) || !rows.owns(row.key()));
+      Limits limits = stage.weather.limits();
+      rows.removeIf(row -> stage.flaw.loses(row, marks, limits) || !rows.owns(row.key()));
+      if (stage.flaw.distortsRows()) {
+        rows.own().forEach(row -> rows.put(stage.flaw.distort(row)));
+      }
       participant = open(marks);
     }
+    promise();
+  }
+
+  private void promise() {
+    boolean isRash = stage.flaw == Flaw.COMPLETE_DESPITE_INTENTS;
+    stage.ledger.completeAt(keys, isRash ? participant.timeMs() : participant.completeAtMs());
   }
 
   List<Row> rows() {

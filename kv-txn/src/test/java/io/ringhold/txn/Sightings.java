@@ -24,7 +24,7 @@ final class Sightings {
                 case FULL -> Event.REFUSED_AS_FULL;
                 case TOO_LARGE -> Event.REFUSED_AS_TOO_LARGE;
                 case FORGOTTEN -> Event.REFUSED_AS_FORGOTTEN;
-                case DEADLINE -> throw new AssertionError("a shard knows no deadline");
+                case DEADLINE, ANSWER_LOST -> throw new AssertionError("a shard says " + reason);
               };
           case Reply _ -> null;
         });

@@ -29,19 +29,18 @@ class SimulationTest {
     forSeeds(Math.ceilDiv(HISTORIES, 1_000), seed -> History.inACrowd(seed, Flaw.NONE));
   }
 
-  /// So a seed repeats its history, and replicas agree whenever each of them was restarted.
+  @Test
+  void valuesThatExpireBreakNoPromise() {
+    forSeeds(Math.ceilDiv(HISTORIES, 20), seed -> History.amongFleetingValues(seed, Flaw.NONE));
+  }
+
+  /// So a seed repeats its history, and replicas agree whenever each of them was restarted, and
+  /// whenever its store drops a row.
   @Test
   void aParticipantThatIsMadeAnewAfterEachEntryDoesTheSame() {
-    forSeeds(Math.ceilDiv(HISTORIES, 100), SimulationTest::assertRestartsChangeNothing);
-  }
-
-  @Test
-  void soDoesOneWhereAPutQueuesAgainAfterItWasResolved() {
-    assertRestartsChangeNothing(8_741_063_290_071L);
-  }
-
-  private static void assertRestartsChangeNothing(long seed) {
-    assertThat(story(seed, Flaw.ALWAYS_RESTARTED)).isEqualTo(story(seed, Flaw.NONE));
+    forSeeds(
+        Math.ceilDiv(HISTORIES, 20),
+        seed -> assertThat(story(seed, Flaw.ANOTHER_REPLICA)).isEqualTo(story(seed, Flaw.NONE)));
   }
 
   private static String story(long seed, Flaw flaw) {
