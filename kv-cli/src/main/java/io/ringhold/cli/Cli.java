@@ -26,6 +26,7 @@ import io.ringhold.cli.data.PutCommand;
 import io.ringhold.cli.data.ScanCommand;
 import io.ringhold.cli.data.SqlCommand;
 import io.ringhold.cli.data.TtlCommand;
+import io.ringhold.cli.data.TxnCommand;
 import io.ringhold.cli.data.WatchCommand;
 import io.ringhold.cli.local.LocalCommand;
 import io.ringhold.cli.options.Arguments;
@@ -124,6 +125,7 @@ public final class Cli {
         .addSubcommand(new LockCommand(console))
         .addSubcommand(BackupCommand.of(console))
         .addSubcommand(new BatchCommand(console))
+        .addSubcommand(new TxnCommand(console))
         .addSubcommand(new LoadCommand(console, InstantSource.system()))
         .addSubcommand(new ExportCommand(console))
         .addSubcommand(new StatusCommand(console))

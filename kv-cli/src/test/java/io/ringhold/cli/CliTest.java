@@ -198,6 +198,10 @@ class CliTest {
         "get k --frobnicate",
         "load no-such-file.ndjson",
         "batch no-such-file.ndjson",
+        "txn no-such-file.json",
+        "scan --snapshot --stale",
+        "export --snapshot --bounded 5",
+        "count k --snapshot",
         "local ps",
         "local up --nodes 10 --data /tmp/never-made",
       })
@@ -213,7 +217,7 @@ class CliTest {
   void everyCommandHasHelp() {
     assertThat(kv("--help").out()).contains("Exit codes:");
     for (String command :
-        "put get del scan batch load export status shards where digest health nodes rebalance moves"
+        "put get del scan batch txn load export status shards where digest health nodes rebalance moves"
             .split(" ", -1)) {
       assertThat(kv(command, "--help").out())
           .as(command)

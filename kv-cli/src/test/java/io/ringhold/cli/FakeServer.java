@@ -24,6 +24,7 @@ import io.ringhold.api.admin.v1.StatusResponse;
 import io.ringhold.api.v1.BatchOperation;
 import io.ringhold.api.v1.BatchRequest;
 import io.ringhold.api.v1.BatchResponse;
+import io.ringhold.api.v1.Change;
 import io.ringhold.api.v1.ClusterMapRequest;
 import io.ringhold.api.v1.ClusterMapResponse;
 import io.ringhold.api.v1.CountRequest;
@@ -44,6 +45,10 @@ import io.ringhold.api.v1.ScanPage;
 import io.ringhold.api.v1.ScanRequest;
 import io.ringhold.api.v1.SqlRequest;
 import io.ringhold.api.v1.SqlResponse;
+import io.ringhold.api.v1.TxnRequest;
+import io.ringhold.api.v1.TxnResponse;
+import io.ringhold.api.v1.WatchRequest;
+import io.ringhold.api.v1.WatchResponse;
 import io.ringhold.tooling.console.Utf8;
 import java.io.IOException;
 import java.util.Arrays;
@@ -75,6 +80,18 @@ final class FakeServer implements AutoCloseable {
   volatile List<SqlResponse> sqlPages = List.of();
 
   volatile SqlRequest lastSql = SqlRequest.getDefaultInstance();
+
+  /// Its reads and writes are carried out. Its checks are not.
+  volatile TxnRequest lastTxn = TxnRequest.getDefaultInstance();
+
+  /// The nodes ignore a request for a snapshot, as those of older releases do.
+  volatile boolean ignoresSnapshots;
+
+  /// A snapshot ends after its first page.
+  volatile boolean endsSnapshots;
+
+  /// What a watch gets, before its history is gone.
+  volatile List<Change> changes = List.of();
 
   /// What the cluster holds; null for nodes that are too old to say.
   volatile @Nullable Amount contents;
@@ -127,7 +144,17 @@ final class FakeServer implements AutoCloseable {
   }
 
   static StatusRuntimeException error(Status.Code code, String reason, String message) {
-    var info = ErrorInfo.newBuilder().setDomain("ringhold.io").setReason(reason).build();
+    return error(code, reason, message, Map.of());
+  }
+
+  static StatusRuntimeException error(
+      Status.Code code, String reason, String message, Map<String, String> metadata) {
+    var info =
+        ErrorInfo.newBuilder()
+            .setDomain("ringhold.io")
+            .setReason(reason)
+            .putAllMetadata(metadata)
+            .build();
     return StatusProto.toStatusRuntimeException(
         com.google.rpc.Status.newBuilder()
             .setCode(code.value())
@@ -223,6 +250,39 @@ final class FakeServer implements AutoCloseable {
     }
 
     @Override
+    public void txn(TxnRequest request, StreamObserver<TxnResponse> observer) {
+      lastTxn = request;
+      var answer = TxnResponse.newBuilder().setTransaction("t1");
+      request.getReadsList().forEach(read -> answer.addReads(found(read.getKey())));
+      try {
+        for (var write : request.getWritesList()) {
+          answer
+              .addExisted(write.getDelete() && entries.remove(write.getKey().toByteArray()) != null)
+              .addVersions(
+                  write.getDelete()
+                      ? sequence.incrementAndGet()
+                      : FakeServer.this.put(write.getKey(), write.getPut(), write.getTtlMs()));
+        }
+        answer(observer, answer.addReceipts(receipt()).build());
+      } catch (StatusRuntimeException e) {
+        observer.onError(e);
+      }
+    }
+
+    @Override
+    public void watch(WatchRequest request, StreamObserver<WatchResponse> observer) {
+      if (request.getPosition().isEmpty()) {
+        observer.onNext(WatchResponse.newBuilder().setPosition("1").build());
+        observer.onNext(WatchResponse.newBuilder().setPosition("2").addAllChanges(changes).build());
+      }
+      observer.onError(error(Status.Code.OUT_OF_RANGE, "HISTORY_GONE", "the history is gone"));
+    }
+
+    private String snapshot(boolean isAskedFor) {
+      return isAskedFor && !ignoresSnapshots ? "s1" : "";
+    }
+
+    @Override
     public void getMany(GetManyRequest request, StreamObserver<GetManyResponse> observer) {
       var answers = request.getKeysList().stream().map(this::found).toList();
       answer(observer, GetManyResponse.newBuilder().addAllAnswers(answers).build());
@@ -249,6 +309,7 @@ final class FakeServer implements AutoCloseable {
           observer,
           RangeStep.newBuilder()
               .setKeys(range(request.getStart(), request.getEnd()).size())
+              .setSnapshot(snapshot(request.hasSnapshot()))
               .build());
     }
 
@@ -265,7 +326,13 @@ final class FakeServer implements AutoCloseable {
       List<Entry> all = values.stream().limit(limit).toList();
       for (int from = 0; from < all.size(); from += PAGE) {
         int end = Math.min(all.size(), from + PAGE);
+        if (endsSnapshots && request.hasSnapshot() && from > 0) {
+          observer.onError(
+              error(Status.Code.OUT_OF_RANGE, "SNAPSHOT_ENDED", "the snapshot has ended"));
+          return;
+        }
         var page = ScanPage.newBuilder().addAllEntries(all.subList(from, end));
+        page.setSnapshot(snapshot(request.hasSnapshot()));
         if (end < all.size()) {
           page.setResume(all.get(request.getReverse() ? end - 1 : end).getKey());
         }
@@ -279,7 +346,8 @@ final class FakeServer implements AutoCloseable {
       lastSql = request;
       int page = request.getCursor().length();
       String cursor = page + 1 < sqlPages.size() ? request.getCursor() + "+" : "";
-      answer(observer, sqlPages.get(page).toBuilder().setCursor(cursor).build());
+      var answer = sqlPages.get(page).toBuilder().setCursor(cursor);
+      answer(observer, answer.setSnapshot(request.getSnapshot() && !ignoresSnapshots).build());
     }
 
     @Override

@@ -9,10 +9,13 @@ import io.ringhold.cli.options.Connection;
 import io.ringhold.cli.options.KeyspaceOption;
 import io.ringhold.cli.options.RangeOption;
 import io.ringhold.cli.options.ReadLevelOption;
+import io.ringhold.cli.options.SnapshotOption;
 import io.ringhold.cli.records.RecordForm;
 import io.ringhold.cli.status.ClusterView;
 import io.ringhold.client.KvClient;
+import io.ringhold.client.KvException;
 import io.ringhold.client.NodeStatus.Replica;
+import io.ringhold.client.Scan;
 import io.ringhold.tooling.console.Console;
 import io.ringhold.tooling.console.ExitCode;
 import io.ringhold.tooling.console.Failure;
@@ -22,7 +25,6 @@ import io.ringhold.tooling.json.Json;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -43,12 +45,15 @@ import picocli.CommandLine.Parameters;
       "Leases, and the keys that are attached to them, are left out.",
       "A table (--format) has the columns key, value and expires_at_ms.",
       "",
-      "This is not a snapshot: writes that happen during the export may be missing. FILE appears",
+      "Without --snapshot, writes that happen during the export may be missing. FILE appears",
       "only when it is complete, but a device or a pipe is written to directly. FILE is",
       "compressed if its name ends in .gz."
     })
 public final class ExportCommand implements Callable<Integer> {
   private static final byte[] NEWLINE = {'\n'};
+
+  /// The quote is never closed, so this is neither JSON nor a row of a table.
+  private static final String INCOMPLETE = "\"INCOMPLETE: kv export --snapshot failed here\n";
 
   private final Console console;
   private long leased;
@@ -72,6 +77,7 @@ public final class ExportCommand implements Callable<Integer> {
   @Mixin private final FormatOption format = new FormatOption();
   @Mixin private final RangeOption keys = new RangeOption();
   @Mixin private final ReadLevelOption level = new ReadLevelOption();
+  @Mixin private final SnapshotOption snapshot = new SnapshotOption();
   @Mixin private final KeyspaceOption keyspace = new KeyspaceOption();
   @Mixin private final Connection connection;
 
@@ -85,6 +91,7 @@ public final class ExportCommand implements Callable<Integer> {
     if (format.separator() == null && !columns.isEmpty()) {
       throw Failure.usage("--columns needs --format csv or --format tsv");
     }
+    snapshot.refuseWith(level);
     // The name cannot choose the format: scripts have always got JSON under any name.
     if (format.separator() == null
         && file.matches("(?i).*\\.[ct]sv(\\.gz)?")
@@ -140,8 +147,8 @@ public final class ExportCommand implements Callable<Integer> {
     }
   }
 
-  private void export(KvClient client, OutputStream out, Meter written) {
-    try (var scan = level.scan(client, keyspace.name(), keys.range())) {
+  private void export(KvClient client, OutputStream out, Meter written) throws IOException {
+    try (var scan = scan(client)) {
       var form = new TableForm(columns);
       CsvOutput table =
           format.separator() instanceof Character separator
@@ -165,8 +172,26 @@ public final class ExportCommand implements Callable<Integer> {
       }
       out.flush();
       leftOut = form.leftOut();
+    } catch (KvException e) {
+      if (snapshot.isGiven()) {
+        markIncomplete(out, e);
+      }
+      throw e;
+    }
+  }
+
+  private Scan scan(KvClient client) {
+    return snapshot.isGiven()
+        ? client.scanSnapshot(keyspace.name(), keys.range(), /* keysOnly= */ false)
+        : level.scan(client, keyspace.name(), keys.range());
+  }
+
+  /// What went to stdout or a pipe cannot be taken back.
+  private static void markIncomplete(OutputStream out, KvException cause) {
+    try {
+      out.write(Utf8.bytes(INCOMPLETE));
     } catch (IOException e) {
-      throw new UncheckedIOException(e);
+      cause.addSuppressed(e);
     }
   }
 

@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
       "  {\"put\":{\"key\":\"{user1}mail\",\"value\":\"a@b.c\",\"if_absent\":true}}   (or \"if_version\":N)",
       "  {\"delete\":{\"key\":\"{user1}old\"}}",
       "The objects can also be in an array, or in the body of a batch over HTTP.",
-      "Without --per-shard all keys must have the same {tag}.",
+      "The keys can be in any shards. Keys with the same {tag} are faster.",
       "Nothing is applied when a line is malformed or a condition does not hold."
     })
 public final class BatchCommand implements Callable<Integer> {
@@ -40,7 +40,7 @@ public final class BatchCommand implements Callable<Integer> {
 
   @Option(
       names = "--per-shard",
-      description = "Allow any keys. Each shard applies all of its part or nothing.")
+      description = "Faster, but not atomic: each shard applies all of its part or nothing.")
   private boolean perShard;
 
   @Mixin private final EncodingOption encoding = new EncodingOption();
@@ -82,13 +82,8 @@ public final class BatchCommand implements Callable<Integer> {
   }
 
   private static Json json(BatchResult result) {
-    List<Json> receipts = result.receipts().stream().<Json>map(Arguments::json).toList();
-    List<Json> versions =
-        result.versions().stream()
-            .<Json>map(version -> new Json.Numeral(Long.toString(version)))
-            .toList();
     return Json.object()
-        .with("receipts", new Json.Array(receipts))
-        .with("versions", new Json.Array(versions));
+        .with("receipts", Answers.receipts(result.receipts()))
+        .with("versions", Answers.versions(result.versions()));
   }
 }

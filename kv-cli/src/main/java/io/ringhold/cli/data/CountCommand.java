@@ -3,6 +3,7 @@ package io.ringhold.cli.data;
 import io.ringhold.cli.options.Connection;
 import io.ringhold.cli.options.KeyspaceOption;
 import io.ringhold.cli.options.RangeOption;
+import io.ringhold.cli.options.SnapshotOption;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.ReadLevel;
 import io.ringhold.tooling.console.Console;
@@ -19,8 +20,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "count",
     header = "Counts keys.",
-    description =
-        "Counts all keys, those of a range, or those of the named keys that exist. A count is not a snapshot.")
+    description = "Counts all keys, those of a range, or those of the named keys that exist.")
 public final class CountCommand implements Callable<Integer> {
   private final Console console;
 
@@ -28,6 +28,7 @@ public final class CountCommand implements Callable<Integer> {
   private List<String> keys = List.of();
 
   @Mixin private final RangeOption range = new RangeOption();
+  @Mixin private final SnapshotOption snapshot = new SnapshotOption();
   @Mixin private final KeyspaceOption keyspace = new KeyspaceOption();
   @Mixin private final Connection connection;
 
@@ -41,15 +42,20 @@ public final class CountCommand implements Callable<Integer> {
     if (!keys.isEmpty() && range.isGiven()) {
       throw Failure.usage("give either keys or a range (see: kv count --help)");
     }
+    if (!keys.isEmpty() && snapshot.isGiven()) {
+      throw Failure.usage("--snapshot is for a range; kv txn reads named keys at one moment");
+    }
     try (var client = connection.open()) {
-      long count =
-          keys.isEmpty()
-              ? new RangeWork(console, connection.json(), client, keyspace.name(), range).count()
-              : existing(client);
+      long count = keys.isEmpty() ? inRange(client) : existing(client);
       console.line(
           connection.json() ? Json.object().with("count", count).toString() : Long.toString(count));
     }
     return ExitCode.OK;
+  }
+
+  private long inRange(KvClient client) {
+    var work = new RangeWork(console, connection.json(), client, keyspace.name(), range);
+    return work.count(snapshot.isGiven());
   }
 
   private long existing(KvClient client) {

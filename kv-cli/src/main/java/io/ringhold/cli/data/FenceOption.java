@@ -16,7 +16,7 @@ final class FenceOption {
 
   @Option(
       names = "--attach",
-      description = "With --fence: what is put is deleted when the lease ends.")
+      description = "With --fence: what is put is deleted when the lease ends. Needs its {tag}.")
   private boolean attach;
 
   boolean isGiven() {

@@ -110,7 +110,7 @@ public final class GetCommand implements Callable<Integer> {
     }
   }
 
-  private static Json json(byte[] key, Read read) {
+  static Json json(byte[] key, Read read) {
     Json.Struct answer = read.entry().map(ScanCommand::json).orElseGet(() -> RecordForm.of(key));
     return answer
         .with("found", read.entry().isPresent())

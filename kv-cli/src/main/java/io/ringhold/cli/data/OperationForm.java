@@ -6,6 +6,7 @@ import io.ringhold.client.Condition;
 import io.ringhold.client.Operation;
 import io.ringhold.tooling.json.Json;
 import java.time.Duration;
+import java.util.stream.Stream;
 
 /// A line of a file for `batch`: `{"put":{...}}` or `{"delete":{...}}`, keys and values as in
 /// [RecordForm], each with at most one of `"if_absent":true` and `"if_version":N`, a put also with
@@ -17,6 +18,9 @@ final class OperationForm {
     if (line.get("key") != null) {
       throw new MalformedException(
           "it is a record, not an operation; write {\"put\":{...}} around it, or use kv load");
+    }
+    if (Stream.of("checks", "reads", "writes").anyMatch(line.members()::containsKey)) {
+      throw new MalformedException("it is a transaction, not an operation; use kv txn");
     }
     RecordForm.refuseOthers(line, "put", "delete");
     if (line.members().size() == 1) {
@@ -34,7 +38,12 @@ final class OperationForm {
     throw new MalformedException("it must be {\"put\":{...}} or {\"delete\":{...}}");
   }
 
-  private static Duration ttl(Json.Struct put) throws MalformedException {
+  /// Also the body of a batch over HTTP.
+  static boolean isOfABatch(Json.Struct object) {
+    return Stream.of("put", "delete", "operations").anyMatch(object.members()::containsKey);
+  }
+
+  static Duration ttl(Json.Struct put) throws MalformedException {
     return switch (put.get("ttl_ms")) {
       case null -> Duration.ZERO;
       case Json.Numeral(var literal) when literal.matches("[1-9]\\d{0,15}") ->

@@ -20,10 +20,13 @@ record RangeWork(
     Console console, boolean json, KvClient client, String keyspace, RangeOption keys) {
   private static final int SHOWN_MAX = 10;
 
-  long count() {
+  long count(boolean snapshot) {
     var counted = new Meter(System::nanoTime);
     try (var _ = progress("count", counted)) {
-      return explained(client.count(keyspace, keys.range(), counted::reach));
+      return explained(
+          snapshot
+              ? client.countSnapshot(keyspace, keys.range(), counted::reach)
+              : client.count(keyspace, keys.range(), counted::reach));
     }
   }
 
@@ -34,7 +37,7 @@ record RangeWork(
         client.scanKeys(keyspace, keys.range().limit(SHOWN_MAX), ReadLevel.LINEARIZABLE)) {
       scan.forEachRemaining(entry -> first.add(entry.key()));
     }
-    long count = count();
+    long count = count(/* snapshot= */ false);
     if (json) {
       var records = new Json.Array(first.stream().<Json>map(RecordForm::of).toList());
       console.line(

@@ -4,8 +4,11 @@ import io.ringhold.cli.options.Connection;
 import io.ringhold.cli.options.KeyspaceOption;
 import io.ringhold.cli.options.RangeOption;
 import io.ringhold.cli.options.ReadLevelOption;
+import io.ringhold.cli.options.SnapshotOption;
 import io.ringhold.cli.records.RecordForm;
 import io.ringhold.client.Entry;
+import io.ringhold.client.KvClient;
+import io.ringhold.client.Scan;
 import io.ringhold.client.ScanRange;
 import io.ringhold.tooling.console.Console;
 import io.ringhold.tooling.console.ExitCode;
@@ -47,6 +50,7 @@ public final class ScanCommand implements Callable<Integer> {
 
   @Mixin private final RangeOption keys = new RangeOption();
   @Mixin private final ReadLevelOption level = new ReadLevelOption();
+  @Mixin private final SnapshotOption snapshot = new SnapshotOption();
   @Mixin private final KeyspaceOption keyspace = new KeyspaceOption();
   @Mixin private final Connection connection;
 
@@ -58,17 +62,24 @@ public final class ScanCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     ScanRange range = range();
+    snapshot.refuseWith(level);
     try (var client = connection.open();
-        var scan =
-            keysOnly
-                ? level.scanKeys(client, keyspace.name(), range)
-                : level.scan(client, keyspace.name(), range)) {
+        var scan = scan(client, range)) {
       while (scan.hasNext()) {
         Entry entry = scan.next();
         print(entry, scan.isLeased(entry));
       }
     }
     return ExitCode.OK;
+  }
+
+  private Scan scan(KvClient client, ScanRange range) {
+    if (snapshot.isGiven()) {
+      return client.scanSnapshot(keyspace.name(), range, keysOnly);
+    }
+    return keysOnly
+        ? level.scanKeys(client, keyspace.name(), range)
+        : level.scan(client, keyspace.name(), range);
   }
 
   private void print(Entry entry, boolean leased) {

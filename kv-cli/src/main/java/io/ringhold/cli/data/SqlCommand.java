@@ -5,6 +5,8 @@ import io.ringhold.cli.display.Interruption;
 import io.ringhold.cli.display.Table;
 import io.ringhold.cli.display.Width;
 import io.ringhold.cli.options.Connection;
+import io.ringhold.cli.options.SnapshotOption;
+import io.ringhold.client.KvClient;
 import io.ringhold.client.KvException;
 import io.ringhold.client.SqlResult;
 import io.ringhold.client.SqlSummary;
@@ -21,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +39,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "A keyspace is a table. Its columns are key, value, version, expires_at, and the members of",
       "JSON values. A change is atomic for each row, not for the whole statement.",
+      "Only a SELECT takes --snapshot.",
       "  kv sql \"SELECT section, COUNT(*) FROM default GROUP BY section\"",
       "  kv sql 'SELECT * FROM default WHERE name = ? AND age > ?' --text \"$name\" --number 30"
     })
@@ -74,6 +78,7 @@ public final class SqlCommand implements Callable<Integer> {
   private boolean wide;
 
   @Mixin private final FormatOption format = new FormatOption();
+  @Mixin private final SnapshotOption snapshot = new SnapshotOption();
   @Mixin private final Connection connection;
 
   public SqlCommand(Console console) {
@@ -94,7 +99,7 @@ public final class SqlCommand implements Callable<Integer> {
         var _ =
             Interruption.then(() ->
                 console.say("kv: interrupted; rows that the statement has changed stay changed"))) {
-      summary = client.execute(statement, values, page -> show(page, csv));
+      summary = execute(client, values, page -> show(page, csv));
     } catch (KvException e) {
       if (changed > 0) {
         throw Failure.of(ExitCode.INDETERMINATE, String.valueOf(e.getMessage()));
@@ -112,6 +117,17 @@ public final class SqlCommand implements Callable<Integer> {
     }
     summary.notices().forEach(notice -> console.say("kv: " + notice));
     return ExitCode.OK;
+  }
+
+  private SqlSummary execute(KvClient client, List<Object> values, Consumer<SqlResult> pages) {
+    if (!snapshot.isGiven()) {
+      return client.execute(statement, values, pages);
+    }
+    try {
+      return client.executeSnapshot(statement, values, pages);
+    } catch (IllegalArgumentException e) {
+      throw Failure.usage(String.valueOf(e.getMessage()));
+    }
   }
 
   private void show(SqlResult page, @Nullable SqlCsv csv) {

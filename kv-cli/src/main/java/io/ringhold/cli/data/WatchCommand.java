@@ -79,7 +79,7 @@ public final class WatchCommand implements Callable<Integer> {
         }
         console.flush();
         position = watch.position();
-        watch.nextPage().forEach(this::print);
+        watch.nextPage().forEach(change -> print(change, watch.transactionOf(change)));
       }
     } catch (KvException e) {
       if (e.kind() != KvException.Kind.REFUSED) {
@@ -95,7 +95,7 @@ public final class WatchCommand implements Callable<Integer> {
     }
   }
 
-  private void print(Change change) {
+  private void print(Change change, String transaction) {
     byte[] value = change.value();
     byte[] old = change.oldValue();
     if (connection.json()) {
@@ -105,6 +105,9 @@ public final class WatchCommand implements Callable<Integer> {
               : ScanCommand.json(
                   new Entry(change.key(), value, change.version(), change.expiresAt()));
       json.with("deleted", value == null).with("written_at_ms", change.writtenAt().toEpochMilli());
+      if (!transaction.isEmpty()) {
+        json.with("transaction", transaction);
+      }
       if (change.oldValueUnknown()) {
         json.with("old_value_unknown", true);
       }

@@ -132,7 +132,8 @@ public final class RecordForm {
     return bytes(record, "value");
   }
 
-  private static byte[] bytes(Json.Struct record, String name) throws MalformedException {
+  /// Of the member `name`, or `name_base64`.
+  public static byte[] bytes(Json.Struct record, String name) throws MalformedException {
     Json plain = record.get(name);
     Json base64 = record.get(name + "_base64");
     if ((plain == null) == (base64 == null)) {

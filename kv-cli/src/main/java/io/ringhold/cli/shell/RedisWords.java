@@ -117,7 +117,8 @@ final class RedisWords {
   static Optional<String> advice(String verb) {
     return Optional.ofNullable(
         switch (verb) {
-          case "mset", "msetnx", "multi", "exec" -> "use batch FILE, which applies all or nothing";
+          case "mset", "msetnx" -> "use batch FILE, which applies all or nothing";
+          case "multi", "exec" -> "use batch FILE, or txn FILE, which can also check and read keys";
           case "getset", "getdel", "append", "rename" ->
               "use get --json, and then put or del with --if-version";
           case "hset", "hmset", "hincrby", "hdel" ->
