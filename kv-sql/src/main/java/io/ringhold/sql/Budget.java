@@ -7,6 +7,7 @@ import java.util.List;
 /// What one call may read, keep and take. A statement that needs more ends with a cursor.
 final class Budget {
   static final int ROWS_READ_MAX = 200_000;
+  static final long BYTES_READ_MAX = 128 << 20;
   static final int PAGE_ROWS = 1_000;
   static final int PAGE_BYTES = 1 << 20;
 
@@ -15,7 +16,6 @@ final class Budget {
 
   private static final int KEPT_BYTES_MAX = 2 << 20;
   private static final int BYTES_AROUND_VALUE = 32;
-  private static final long BYTES_READ_MAX = 128 << 20;
   private static final Duration TIME = Duration.ofSeconds(2);
 
   /// A cursor can only point between two rows. This limit ends a call within a row.

@@ -19,8 +19,17 @@ import java.util.zip.CRC32;
 /// @param returned rows so far, for LIMIT
 /// @param kept the groups or sorted rows so far
 /// @param missing see [MissingMembers#bits]
-record Cursor(Bytes position, long returned, List<List<Value>> kept, long missing) {
-  private static final Cursor START = new Cursor(Bytes.EMPTY, 0, List.of(), MissingMembers.ALL);
+record Cursor(
+    Bytes position, long returned, List<List<Value>> kept, long missing, Carried carried) {
+  private static final Cursor START =
+      new Cursor(Bytes.EMPTY, 0, List.of(), MissingMembers.ALL, Carried.Matches.NONE);
+  private static final int SNAPSHOT = 1;
+  private static final int MATCHES = 2;
+  private static final int ROW_BY_ROW = 3;
+
+  Cursor carrying(Carried other) {
+    return new Cursor(position, returned, kept, missing, other);
+  }
 
   String encode(Sql.Call call) {
     var bytes = new ByteArrayOutputStream();
@@ -37,10 +46,33 @@ record Cursor(Bytes position, long returned, List<List<Value>> kept, long missin
         }
       }
       out.writeLong(missing);
+      writeCarried(out);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
     return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.toByteArray());
+  }
+
+  private void writeCarried(DataOutputStream out) throws IOException {
+    switch (carried) {
+      case Carried.Nothing _ -> {}
+      case Carried.Snapshot(var text) -> {
+        out.writeByte(SNAPSHOT);
+        write(Bytes.utf8(text), out);
+      }
+      case Carried.Matches(var keys, var bytes) -> {
+        out.writeByte(MATCHES);
+        out.writeInt(keys.size());
+        for (Bytes key : keys) {
+          write(key, out);
+        }
+        out.writeLong(bytes);
+      }
+      case Carried.RowByRow(var why) -> {
+        out.writeByte(ROW_BY_ROW);
+        out.writeUTF(why.name());
+      }
+    }
   }
 
   private static int fingerprint(Sql.Call call) {
@@ -67,11 +99,55 @@ record Cursor(Bytes position, long returned, List<List<Value>> kept, long missin
       if (in.readInt() != fingerprint(call)) {
         throw foreign();
       }
-      // The cursor of an older node ends after the rows.
-      return new Cursor(read(in), in.readLong(), rows(in), in.available() > 0 ? in.readLong() : 0);
+      Bytes position = read(in);
+      long returned = in.readLong();
+      List<List<Value>> kept = rows(in);
+      // The cursor of an older node ends after the rows, or after the missing members.
+      long missing = in.available() > 0 ? in.readLong() : 0;
+      Carried carried = carried(in, position);
+      if (call.snapshot() != (carried instanceof Carried.Snapshot)) {
+        throw SqlException.invalid(
+            "the cursor is from a call %s a snapshot; nothing was read. Ask for one with all calls of a statement, or with none"
+                .formatted(call.snapshot() ? "without" : "with"));
+      }
+      return new Cursor(position, returned, kept, missing, carried);
     } catch (IOException | IllegalArgumentException | JsonText.InvalidException _) {
       throw foreign();
     }
+  }
+
+  private static Carried carried(DataInputStream in, Bytes position) throws IOException {
+    if (in.available() == 0) {
+      return new Carried.Nothing();
+    }
+    return switch (in.readByte()) {
+      case SNAPSHOT -> {
+        if (read(in).text() instanceof String text && !text.isEmpty()) {
+          yield new Carried.Snapshot(text);
+        }
+        throw foreign();
+      }
+      case MATCHES -> matches(in, position);
+      case ROW_BY_ROW -> new Carried.RowByRow(NotAtomic.valueOf(in.readUTF()));
+      default -> throw foreign();
+    };
+  }
+
+  /// The keys ascend and lie before the position, so no row is changed twice.
+  private static Carried.Matches matches(DataInputStream in, Bytes position) throws IOException {
+    List<Bytes> keys = new ArrayList<>();
+    Bytes last = Bytes.EMPTY;
+    for (int left = in.readInt(); left > 0; left--) {
+      Bytes key = read(in);
+      keys.add(key);
+      if (key.compareTo(last) <= 0
+          || key.compareTo(position) >= 0
+          || NotAtomic.of(keys.size(), 0, true).isPresent()) {
+        throw foreign();
+      }
+      last = key;
+    }
+    return new Carried.Matches(keys, in.readLong());
   }
 
   private static List<List<Value>> rows(DataInputStream in) throws IOException {
@@ -101,7 +177,7 @@ record Cursor(Bytes position, long returned, List<List<Value>> kept, long missin
     return kept;
   }
 
-  private static SqlException foreign() {
+  static SqlException foreign() {
     return SqlException.invalid(
         "the cursor does not belong to this statement. Send it unchanged, with exactly the same statement and parameters");
   }

@@ -9,7 +9,8 @@ import java.util.stream.Stream;
 
 /// Says what a statement would read and write.
 final class Explanation {
-  private static final String EACH_ROW = "each row is atomic, the statement as a whole is not";
+  private static final String ATOMIC =
+      "all or nothing up to 1,000 rows and 3 MiB, otherwise row by row with a notice";
 
   private Explanation() {}
 
@@ -29,11 +30,11 @@ final class Explanation {
               "%s; %s"
                   .formatted(
                       insert.replaces() ? "put each key" : "put each key if it is absent",
-                      EACH_ROW));
+                      ATOMIC));
       case Statement.Update update ->
-          steps(update.where(), "update the matching rows; " + EACH_ROW);
+          steps(update.where(), "update the matching rows; " + ATOMIC);
       case Statement.Delete delete ->
-          steps(delete.where(), "delete the matching rows; " + EACH_ROW);
+          steps(delete.where(), "delete the matching rows; " + ATOMIC);
     };
   }
 

@@ -98,6 +98,6 @@ final class Reader {
 
   /// Points at the border between the keys that were read and the others.
   Cursor cursor(long returned, List<List<Value>> kept) {
-    return new Cursor(position, returned, kept, missing.bits());
+    return new Cursor(position, returned, kept, missing.bits(), new Carried.Nothing());
   }
 }

@@ -14,18 +14,25 @@ import java.util.stream.IntStream;
 public final class Sql {
   /// @param parameters one for each `?`
   /// @param cursor empty for the first call
-  public record Call(String statement, List<Value> parameters, String cursor) {}
+  /// @param snapshot whether all calls of this SELECT read one snapshot
+  public record Call(String statement, List<Value> parameters, String cursor, boolean snapshot) {
+    public Call(String statement, List<Value> parameters, String cursor) {
+      this(statement, parameters, cursor, false);
+    }
+  }
 
   /// @param columns empty for a statement that writes
   /// @param cursor empty when the statement is complete
-  /// @param notices about likely mistakes; only the last result has them
+  /// @param notices about likely mistakes and lost atomicity; only the last result has them
+  /// @param snapshot confirms that of the call
   public record Result(
       List<String> columns,
       List<List<Value>> rows,
       long read,
       long changed,
       String cursor,
-      List<String> notices) {}
+      List<String> notices,
+      boolean snapshot) {}
 
   private Sql() {}
 
@@ -39,8 +46,16 @@ public final class Sql {
       throws InterruptedException {
     Statement statement =
         new Parser(System.currentTimeMillis(), call.parameters(), budget).parse(call.statement());
+    if (call.snapshot()
+        && !(statement instanceof Statement.Select || statement instanceof Statement.Explain)) {
+      throw SqlException.invalid(
+          "only a SELECT can read a snapshot; nothing was changed. Send this statement without asking for one");
+    }
     Cursor cursor = Cursor.decode(call);
     Store store = keyspaces.apply(statement.keyspace());
+    if (call.snapshot()) {
+      store.readSnapshot(cursor.carried() instanceof Carried.Snapshot(var text) ? text : "");
+    }
     var missing = new MissingMembers(statement, cursor.missing());
     var writing = new Writing(store, cursor, budget, missing);
     try {
@@ -61,13 +76,21 @@ public final class Sql {
                     null);
           };
       boolean hasRead = budget.rowsRead() > 0 || !call.cursor().isEmpty();
+      List<String> notices = new ArrayList<>(step.notices());
+      Cursor next = step.next();
+      if (next == null && hasRead) {
+        notices.addAll(notices(statement, missing));
+      } else if (next != null && call.snapshot()) {
+        next = next.carrying(new Carried.Snapshot(store.snapshot()));
+      }
       return new Result(
           step.columns(),
           step.rows(),
           budget.rowsRead(),
           step.changed(),
-          step.next() instanceof Cursor next ? next.encode(call) : "",
-          step.next() == null && hasRead ? notices(statement, missing) : List.of());
+          next == null ? "" : next.encode(call),
+          notices,
+          call.snapshot());
     } catch (JsonText.InvalidException e) {
       throw SqlException.invalid(String.valueOf(e.getMessage()));
     }

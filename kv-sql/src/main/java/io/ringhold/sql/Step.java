@@ -6,4 +6,21 @@ import org.jspecify.annotations.Nullable;
 /// What one call of a statement did.
 ///
 /// @param next null when the statement is complete
-record Step(List<String> columns, List<List<Value>> rows, long changed, @Nullable Cursor next) {}
+record Step(
+    List<String> columns,
+    List<List<Value>> rows,
+    long changed,
+    @Nullable Cursor next,
+    List<String> notices) {
+  Step(List<String> columns, List<List<Value>> rows, long changed, @Nullable Cursor next) {
+    this(columns, rows, changed, next, List.of());
+  }
+
+  static Step atomic(long changed) {
+    return new Step(List.of(), List.of(), changed, null);
+  }
+
+  static Step lastOfRowByRow(long changed, NotAtomic why) {
+    return new Step(List.of(), List.of(), changed, null, List.of(why.notice()));
+  }
+}

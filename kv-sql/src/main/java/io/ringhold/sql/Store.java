@@ -3,6 +3,7 @@ package io.ringhold.sql;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// One keyspace, as a statement reads and writes it.
@@ -15,6 +16,10 @@ public interface Store {
   record Change(Bytes key, @Nullable Bytes value, long expiresAtMs, long ifVersion) {
     public static final long ABSENT = 0;
     public static final long ANY = -1;
+
+    long bytes() {
+      return key.length() + (value == null ? 0L : value.length());
+    }
   }
 
   interface Pages {
@@ -29,6 +34,31 @@ public interface Store {
   List<Entry> get(Bytes key) throws InterruptedException;
 
   Pages scan(KeyRange range, boolean reverse) throws InterruptedException;
+
+  /// Makes [#get] and [#scan] read one snapshot from now on.
+  ///
+  /// @param snapshot from [#snapshot] of an earlier call; empty for a new one
+  void readSnapshot(String snapshot);
+
+  /// Empty until one has been read.
+  String snapshot();
+
+  /// Reads the first of these keys again, and at least one. An absent key has an empty element.
+  List<Optional<Entry>> getAgain(List<Bytes> keys) throws InterruptedException;
+
+  /// Whether one call can afford [#getAgain] for so much.
+  boolean canGetAgain(int rows, long bytes) throws InterruptedException;
+
+  /// Whether [#writeAtomically] takes several changes, on this node and on all others.
+  boolean hasTransactions();
+
+  /// Applies all changes or none.
+  ///
+  /// @return one of the changes whose condition did not hold; empty if all were applied
+  Optional<Change> writeAtomically(List<Change> changes) throws InterruptedException;
+
+  /// Pauses after a conflict of [#writeAtomically], or throws if they have gone on for too long.
+  void awaitRetry() throws InterruptedException;
 
   /// Applies each change by itself, in any order.
   ///

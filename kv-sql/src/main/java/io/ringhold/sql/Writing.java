@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.ringhold.bytes.Bytes;
 import io.ringhold.json.JsonText;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,8 +12,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Gatherers;
 
-/// Runs INSERT, UPSERT, UPDATE and DELETE. A row is changed only if it still has the version that
-/// was read. Otherwise it is read again, so no update is lost.
+/// Says what INSERT, UPSERT, UPDATE and DELETE make of each row.
 record Writing(Store store, Cursor cursor, Budget budget, MissingMembers missing) {
 
   private static final Bytes EMPTY_OBJECT = Bytes.utf8("{}");
@@ -34,20 +32,33 @@ record Writing(Store store, Cursor cursor, Budget budget, MissingMembers missing
       if (changes.put(key, change) != null) {
         throw SqlException.invalid("key %s is in two rows".formatted(Explanation.literal(key)));
       }
-      bytes += bytes(change);
+      bytes += requireNonNullElse(change.value(), Bytes.EMPTY).length();
       Budget.requireRoom(changes.size(), bytes);
     }
-    for (List<Store.Change> some :
-        changes.values().stream().gather(Gatherers.windowFixed(store.changesAtOnce())).toList()) {
-      List<Store.Change> refused = store.write(some);
-      if (!refused.isEmpty()) {
-        throw new SqlException(
-            SqlException.Reason.KEY_EXISTS,
-            "key %s exists already. UPSERT replaces its value"
-                .formatted(Explanation.literal(refused.getFirst().key())));
-      }
+    return put(List.copyOf(changes.values()));
+  }
+
+  private Step put(List<Store.Change> changes) throws InterruptedException {
+    long bytes = changes.stream().mapToLong(Store.Change::bytes).sum();
+    Optional<NotAtomic> why = NotAtomic.of(changes.size(), bytes, store.hasTransactions());
+    if (why.isEmpty()) {
+      requireNew(store.writeAtomically(changes));
+      return Step.atomic(changes.size());
     }
-    return new Step(List.of(), List.of(), changes.size(), null);
+    for (List<Store.Change> some :
+        changes.stream().gather(Gatherers.windowFixed(store.changesAtOnce())).toList()) {
+      requireNew(store.write(some).stream().findFirst());
+    }
+    return Step.lastOfRowByRow(changes.size(), why.get());
+  }
+
+  private static void requireNew(Optional<Store.Change> refused) {
+    if (refused.isPresent()) {
+      throw new SqlException(
+          SqlException.Reason.KEY_EXISTS,
+          "key %s exists already. UPSERT replaces its value"
+              .formatted(Explanation.literal(refused.get().key())));
+    }
   }
 
   private static Bytes key(Value value) {
@@ -68,50 +79,7 @@ record Writing(Store store, Cursor cursor, Budget budget, MissingMembers missing
 
   private Step change(Expr where, Function<Row, Store.Change> change) throws InterruptedException {
     var reader = new Reader(store, where, false, cursor.position(), budget, missing);
-    long changed = 0;
-    for (var some = next(reader, change); !some.isEmpty(); some = next(reader, change)) {
-      changed += some.size();
-      for (Store.Change conflict : store.write(some)) {
-        if (!retry(conflict.key(), where, change)) {
-          changed--;
-        }
-      }
-    }
-    return new Step(
-        List.of(), List.of(), changed, reader.isAtEnd() ? null : reader.cursor(0, List.of()));
-  }
-
-  private List<Store.Change> next(Reader reader, Function<Row, Store.Change> change)
-      throws InterruptedException {
-    List<Store.Change> changes = new ArrayList<>();
-    long bytes = 0;
-    while (changes.size() < store.changesAtOnce()
-        && bytes < Budget.PAGE_BYTES
-        && reader.next() instanceof Row row) {
-      changes.add(change.apply(row));
-      bytes += bytes(changes.getLast());
-    }
-    return changes;
-  }
-
-  private static long bytes(Store.Change change) {
-    return requireNonNullElse(change.value(), Bytes.EMPTY).length();
-  }
-
-  /// @return false if the row is gone or no longer matches
-  private boolean retry(Bytes key, Expr where, Function<Row, Store.Change> change)
-      throws InterruptedException {
-    while (true) {
-      Optional<Store.Change> again =
-          store.get(key).stream()
-              .findFirst()
-              .map(entry -> new Row(entry, budget))
-              .filter(row -> row.compute(where).isTrue())
-              .map(change);
-      if (again.isEmpty() || store.write(List.of(again.get())).isEmpty()) {
-        return again.isPresent();
-      }
-    }
+    return new Changing(store, reader, where, change, budget).run(cursor.carried());
   }
 
   private static Store.Change assigned(Store.Entry old, Map<Expr, Expr> assignments, Row row) {

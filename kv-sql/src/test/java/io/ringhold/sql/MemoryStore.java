@@ -20,40 +20,93 @@ class MemoryStore implements Store {
   long rowsRead;
   final List<String> notices = new ArrayList<>();
 
+  /// How many rows each write has changed.
+  final List<Integer> writes = new ArrayList<>();
+
+  boolean hasTransactions = true;
+  int rowsAgainMax = Integer.MAX_VALUE;
+  private final List<NavigableMap<Bytes, Entry>> snapshots = new ArrayList<>();
+  private String snapshot = "";
+
   void put(String key, String value) {
     entries.put(Bytes.utf8(key), new Entry(Bytes.utf8(key), Bytes.utf8(value), ++version, 0));
   }
 
   @Override
   public List<Entry> get(Bytes key) {
-    return Optional.ofNullable(entries.get(key)).stream().toList();
+    return Optional.ofNullable(read().get(key)).stream().toList();
   }
 
   @Override
   public Pages scan(KeyRange range, boolean reverse) {
     var found =
         range.to() instanceof Bytes to
-            ? entries.subMap(range.from(), true, to, false)
-            : entries.tailMap(range.from(), true);
+            ? read().subMap(range.from(), true, to, false)
+            : read().tailMap(range.from(), true);
     var pages =
         (reverse ? found.descendingMap() : found)
             .values().stream().gather(Gatherers.windowFixed(7)).toList().iterator();
     return () -> pages.hasNext() ? pages.next() : List.of();
   }
 
+  private NavigableMap<Bytes, Entry> read() {
+    return snapshot.isEmpty() ? entries : snapshots.get(Integer.parseInt(snapshot));
+  }
+
+  @Override
+  public void readSnapshot(String snapshot) {
+    this.snapshot = snapshot.isEmpty() ? Integer.toString(snapshots.size()) : snapshot;
+    snapshots.add(new TreeMap<>(entries));
+  }
+
+  @Override
+  public String snapshot() {
+    return snapshot;
+  }
+
+  @Override
+  public List<Optional<Entry>> getAgain(List<Bytes> keys) {
+    return keys.stream().limit(7).map(key -> get(key).stream().findFirst()).toList();
+  }
+
+  @Override
+  public boolean canGetAgain(int rows, long bytes) {
+    return rows <= rowsAgainMax;
+  }
+
+  @Override
+  public boolean hasTransactions() {
+    return hasTransactions;
+  }
+
+  @Override
+  public Optional<Change> writeAtomically(List<Change> changes) {
+    Optional<Change> refused = changes.stream().filter(change -> !holds(change)).findFirst();
+    if (refused.isEmpty()) {
+      apply(changes);
+    }
+    return refused;
+  }
+
+  @Override
+  public void awaitRetry() {}
+
   @Override
   public List<Change> write(List<Change> changes) {
     List<Change> refused = new ArrayList<>();
+    changes.forEach(change -> writeAtomically(List.of(change)).ifPresent(refused::add));
+    return refused;
+  }
+
+  private void apply(List<Change> changes) {
+    writes.add(changes.size());
     for (Change change : changes) {
-      if (!holds(change)) {
-        refused.add(change);
-      } else if (change.value() instanceof Bytes value) {
+      if (change.value() instanceof Bytes value) {
         entries.put(change.key(), new Entry(change.key(), value, ++version, change.expiresAtMs()));
       } else {
         entries.remove(change.key());
       }
     }
-    return refused;
   }
 
   @Override

@@ -3,8 +3,11 @@ package io.ringhold.server.sql;
 import static java.util.Objects.requireNonNullElse;
 
 import io.ringhold.available.Mode;
+import io.ringhold.available.Verb;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
+import io.ringhold.server.cluster.Feature;
+import io.ringhold.server.failure.Attempt;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
 import io.ringhold.server.request.Caller;
@@ -13,29 +16,77 @@ import io.ringhold.server.request.Requests;
 import io.ringhold.server.request.Result;
 import io.ringhold.server.request.Scan;
 import io.ringhold.server.request.Write;
-import io.ringhold.server.shard.Change;
 import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.Operation;
+import io.ringhold.server.shard.Outcome;
+import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Time;
 import io.ringhold.sql.Store;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/// A keyspace for SQL. It makes the requests that a client could make, so the same roles, quotas
-/// and limits apply.
-///
-/// @param changed counts the writes that were applied
-record StatementStore(Requests requests, Caller caller, String keyspace, AtomicLong changed)
-    implements Store {
+/// A keyspace for one call of a statement. It makes the requests that a client could make, so the
+/// same roles, quotas and limits apply.
+final class StatementStore implements Store {
+  private static final Duration RETRYING_MAX = Duration.ofSeconds(5);
   private static final Duration QUOTA_WAIT_MAX = Duration.ofSeconds(2);
 
   /// So many writes share a log entry.
   private static final int CHANGES_AT_ONCE = 100;
+
+  private final Requests requests;
+  private final Caller caller;
+  private final String keyspace;
+  private long changed;
+  private @Nullable Deadline lastRetry;
+
+  /// As in [Scan.Options].
+  private @Nullable String snapshot;
+
+  /// Whether the client knows the snapshot, and can send this call again.
+  private boolean isSnapshotInCursor;
+
+  StatementStore(Requests requests, Caller caller, String keyspace) {
+    this.requests = requests;
+    this.caller = caller;
+    this.keyspace = keyspace;
+  }
+
+  /// The writes that were applied.
+  long changed() {
+    return changed;
+  }
+
+  @Override
+  public void readSnapshot(String snapshot) {
+    this.snapshot = snapshot;
+    isSnapshotInCursor = !snapshot.isEmpty();
+  }
+
+  @Override
+  public String snapshot() {
+    return requireNonNullElse(snapshot, "");
+  }
+
+  void endSnapshot() {
+    try {
+      requests.endSnapshot(snapshot());
+    } catch (Failure _) {
+      // The cursor was damaged, and names none.
+    }
+  }
+
+  void endSnapshotAfter(Failure failure) {
+    if (failure.isFinal() || !isSnapshotInCursor) {
+      endSnapshot();
+    }
+  }
 
   @Override
   public int changesAtOnce() {
@@ -45,6 +96,9 @@ record StatementStore(Requests requests, Caller caller, String keyspace, AtomicL
   @Override
   public List<Entry> get(Bytes key) throws InterruptedException {
     caller.line().memory().shrinksTo(0); // the statement is done with the value before
+    if (snapshot != null) {
+      return scan(new KeyRange(key, key.next()), false).next();
+    }
     if (requests.keyspaces().named(caller, keyspace).mode() == Mode.AVAILABLE) {
       return withinQuota(() -> requests.getValues(caller, keyspace, key, 0)).all().stream()
           .map(value -> new Entry(key, value, 0, 0))
@@ -55,14 +109,18 @@ record StatementStore(Requests requests, Caller caller, String keyspace, AtomicL
   }
 
   @Override
-  public Pages scan(KeyRange range, boolean reverse) {
+  public Pages scan(KeyRange range, boolean reverse) throws InterruptedException {
     Bytes end = requireNonNullElse(range.to(), Bytes.EMPTY);
-    var options = new Scan.Options(keyspace, range.from(), end, reverse, 0, null);
-    Scan scan = requests.scan(caller, options).orThrow();
+    var options = new Scan.Options(keyspace, range.from(), end, reverse, 0, null, false, snapshot);
+    Scan scan = withinQuota(() -> requests.scan(caller, options));
     return () -> {
       List<Entry> rows = List.of();
       while (rows.isEmpty() && scan.hasNext()) {
-        rows = withinQuota(scan::next).entries().stream().flatMap(StatementStore::rows).toList();
+        Scan.Page page = withinQuota(scan::next);
+        if (snapshot != null) {
+          snapshot = page.snapshot();
+        }
+        rows = page.entries().stream().flatMap(StatementStore::rows).toList();
       }
       return rows;
     };
@@ -74,6 +132,74 @@ record StatementStore(Requests requests, Caller caller, String keyspace, AtomicL
   }
 
   @Override
+  public List<Optional<Entry>> getAgain(List<Bytes> keys) throws InterruptedException {
+    caller.line().memory().shrinksTo(0);
+    return withinQuota(() -> requests.getMany(caller, keyspace, keys, null)).stream()
+        .map(found -> Optional.ofNullable(found.entry()).flatMap(one -> rows(one).findFirst()))
+        .toList();
+  }
+
+  /// With more than the quota of one second, the last call would fail at every retry.
+  @Override
+  public boolean canGetAgain(int rows, long bytes) throws InterruptedException {
+    requireWritable();
+    return requests.operationsAtOnce(caller, rows) == rows
+        && requests.bytesAtOnce(caller, bytes) == bytes;
+  }
+
+  private void requireWritable() throws InterruptedException {
+    var _ = requests.keyspaces().named(caller, keyspace, Verb.SQL_WRITE);
+  }
+
+  @Override
+  public boolean hasTransactions() {
+    return requests.keyspaces().state().get().allows(Feature.TRANSACTIONS);
+  }
+
+  @Override
+  public Optional<Change> writeAtomically(List<Change> changes) throws InterruptedException {
+    requireWritable();
+    try {
+      var _ = withinQuota(() -> writeAll(changes));
+      changed += changes.size();
+      return Optional.empty();
+    } catch (Failure why) {
+      if (why.is(Errors.CONDITION_FAILED)
+          && why.judgement() instanceof Outcome.ConditionFailed failed) {
+        return Optional.of(changes.get(failed.operation()));
+      }
+      throw why;
+    }
+  }
+
+  private Result<Write.Done> writeAll(List<Change> changes) throws InterruptedException {
+    List<Operation> operations = changes.stream().map(this::operation).toList();
+    Write.Scope scope = changes.size() == 1 ? Write.Scope.SINGLE : Write.Scope.ATOMIC;
+    try {
+      return requests.write(caller, new Write(keyspace, operations, null, scope)).get();
+    } catch (ExecutionException e) {
+      throw Errors.of(requireNonNullElse(e.getCause(), e));
+    }
+  }
+
+  /// Gives up well before the deadline, at which the outcome of a write would be unknown.
+  @Override
+  public void awaitRetry() throws InterruptedException {
+    Time time = requests.time();
+    if (lastRetry == null) {
+      long half = time.until(caller.line().deadline()) / 2;
+      lastRetry = time.after(Duration.ofNanos(Math.min(RETRYING_MAX.toNanos(), half)));
+    }
+    if (time.until(lastRetry) == 0) {
+      throw Errors.refused(
+          Refusal.of(
+              Refusal.Reason.LOCKED,
+              "others kept changing the rows of the statement before it could write them; nothing was changed. Try again, or change fewer rows in one statement"));
+    }
+    requests.backOff();
+  }
+
+  @Override
   public List<Change> write(List<Change> changes) throws InterruptedException {
     List<Result<Write.Done>> results =
         withinQuota(() ->
@@ -82,8 +208,8 @@ record StatementStore(Requests requests, Caller caller, String keyspace, AtomicL
     List<Failure> failures = new ArrayList<>();
     for (int i = 0; i < changes.size(); i++) {
       switch (results.get(i)) {
-        case Result.Done<Write.Done> _ -> changed.incrementAndGet();
-        case Result.Failed<Write.Done>(var why) when why.judgement() != null ->
+        case Result.Done<Write.Done> _ -> changed++;
+        case Result.Failed<Write.Done>(var why) when why.is(Errors.CONDITION_FAILED) ->
             conflicts.add(changes.get(i));
         case Result.Failed<Write.Done>(var why) -> failures.add(why);
       }
@@ -110,16 +236,16 @@ record StatementStore(Requests requests, Caller caller, String keyspace, AtomicL
 
   /// A statement makes many requests. If it failed at the first one above the quota, it would fail
   /// at every retry.
-  private <T> T withinQuota(Supplier<Result<T>> request) throws InterruptedException {
+  private <T> T withinQuota(Attempt<Result<T>> request) throws InterruptedException {
     Time time = requests.time();
     Deadline deadline = time.after(QUOTA_WAIT_MAX);
-    Result<T> result = request.get();
+    Result<T> result = request.make();
     while (result instanceof Result.Failed<T>(var why)
         && why.is(Errors.QUOTA_EXCEEDED)
         && why.facts().retryAfter() instanceof Duration wait
         && wait.toNanos() <= time.until(deadline)) {
       time.pass(wait);
-      result = request.get();
+      result = request.make();
     }
     return result.orThrow();
   }

@@ -8,7 +8,7 @@ import io.ringhold.sql.Sql;
 import io.ringhold.sql.SqlException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /// Runs SQL statements on this node.
@@ -32,16 +32,28 @@ public final class Statements {
           "node %s is busy with other SQL statements; nothing was done"
               .formatted(requests.keyspaces().node()));
     }
-    var changed = new AtomicLong();
+    var opened = new AtomicReference<StatementStore>();
     try {
       caller.line().memory().requireRoom();
-      return Sql.run(
-          call.get(),
-          keyspace -> new StatementStore(requests, caller.anywhere(), keyspace, changed));
+      Sql.Result result =
+          Sql.run(call.get(), keyspace -> {
+            var store = new StatementStore(requests, caller.anywhere(), keyspace);
+            opened.set(store);
+            return store;
+          });
+      if (result.cursor().isEmpty() && opened.get() instanceof StatementStore store) {
+        store.endSnapshot();
+      }
+      return result;
     } catch (RuntimeException e) {
       Failure failure = e instanceof SqlException sql ? refusal(sql) : Errors.of(e);
-      throw failure.isIndeterminate() || changed.get() > 0
-          ? Errors.unfinishedStatement(changed.get(), failure)
+      long changed = 0;
+      if (opened.get() instanceof StatementStore store) {
+        store.endSnapshotAfter(failure);
+        changed = store.changed();
+      }
+      throw failure.isIndeterminate() || changed > 0
+          ? Errors.unfinishedStatement(changed, failure)
           : failure;
     } finally {
       running.release();

@@ -17,7 +17,8 @@ record SqlEndpoint(NodeHolder nodes) implements Endpoint.Handler {
         "Idempotency-Key",
         "If-Match",
         "If-None-Match");
-    var body = Fields.of(request.json(), "the body", "statement", "parameters", "cursor");
+    var body =
+        Fields.of(request.json(), "the body", "statement", "parameters", "cursor", "snapshot");
     List<JsonText> parameters = body.list("parameters");
     var statements = nodes.serving().statements();
     Sql.Result result = statements.run(request.caller(), () -> call(body, parameters));
@@ -28,12 +29,15 @@ record SqlEndpoint(NodeHolder nodes) implements Endpoint.Handler {
     json.put(
         "rows", result.rows().stream().map(row -> row.stream().map(Value::json).toList()).toList());
     json.put("notices", result.notices());
+    if (result.snapshot()) {
+      json.put("snapshot", true);
+    }
     return Reply.page(json, result.cursor());
   }
 
   private static Sql.Call call(Fields body, List<JsonText> parameters) {
     List<Value> values = parameters.stream().map(SqlEndpoint::value).toList();
-    return new Sql.Call(body.text("statement"), values, body.text("cursor"));
+    return new Sql.Call(body.text("statement"), values, body.text("cursor"), body.flag("snapshot"));
   }
 
   private static Value value(JsonText parameter) {

@@ -16,7 +16,7 @@ final class SqlCalls {
 
   static Sql.Call of(SqlRequest sql) {
     List<Value> parameters = sql.getParametersList().stream().map(SqlCalls::value).toList();
-    return new Sql.Call(sql.getStatement(), parameters, sql.getCursor());
+    return new Sql.Call(sql.getStatement(), parameters, sql.getCursor(), sql.getSnapshot());
   }
 
   private static Value value(SqlValue wire) {

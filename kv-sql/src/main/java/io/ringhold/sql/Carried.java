@@ -1,0 +1,28 @@
+package io.ringhold.sql;
+
+import io.ringhold.bytes.Bytes;
+import java.util.List;
+
+/// What makes the calls of a statement one whole. Older nodes neither write nor read it.
+sealed interface Carried {
+  record Nothing() implements Carried {}
+
+  record Snapshot(String text) implements Carried {}
+
+  /// The rows that have matched so far, none of which is written yet. They are read and judged
+  /// again before they are, so a forged key changes no row that the statement does not name.
+  ///
+  /// @param bytes of their keys and values, as they were read
+  record Matches(List<Bytes> keys, long bytes) implements Carried {
+    static final Matches NONE = new Matches(List.of(), 0);
+
+    /// In Base64, more would not fit into a request.
+    private static final int KEY_BYTES_MAX = 2 << 20;
+
+    boolean fitsIntoCursor() {
+      return keys.stream().mapToLong(Bytes::length).sum() <= KEY_BYTES_MAX;
+    }
+  }
+
+  record RowByRow(NotAtomic why) implements Carried {}
+}

@@ -1,0 +1,33 @@
+package io.ringhold.sql;
+
+import java.util.Optional;
+
+/// Why a statement changes its rows one by one. Cursors hold the names.
+enum NotAtomic {
+  TOO_LARGE("it changed more than 1,000 rows or 3 MiB. Divide it by ranges of keys"),
+  TOO_LONG(
+      "it needed several calls to find its rows, and they were too large, or too many for your quota, to be read again in one. Narrow its range of keys"),
+  OLD_NODES("not all nodes had reported feature level 11. Upgrade all nodes");
+
+  private static final int ROWS_MAX = 1_000;
+  private static final int BYTES_MAX = 3 << 20;
+
+  private final String cause;
+
+  NotAtomic(String cause) {
+    this.cause = cause;
+  }
+
+  /// Empty if so many changes can be one write.
+  static Optional<NotAtomic> of(int rows, long bytes, boolean hasTransactions) {
+    if (rows > ROWS_MAX || bytes > BYTES_MAX) {
+      return Optional.of(TOO_LARGE);
+    }
+    return rows > 1 && !hasTransactions ? Optional.of(OLD_NODES) : Optional.empty();
+  }
+
+  String notice() {
+    return "the statement is complete, but was not atomic: others could see a part of it, because "
+        + cause;
+  }
+}
