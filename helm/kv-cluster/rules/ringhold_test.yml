@@ -203,3 +203,12 @@ tests:
   promql_expr_test:
   - {expr: 'count by (cluster) (ALERTS{alertname="RingholdAvailableStale", alertstate="firing"})', eval_time: 14m, exp_samples: []}
   - {expr: 'count by (cluster) (ALERTS{alertname="RingholdAvailableStale", alertstate="firing"})', eval_time: 20m, exp_samples: [{labels: '{cluster="bad"}', value: 1}]}
+
+- name: an intent stays, or is ended within seconds
+  interval: 1m
+  input_series:
+  - {series: 'ringhold_transaction_intent_age_seconds{namespace="n", cluster="bad"}', values: '0+60x10'}
+  - {series: 'ringhold_transaction_intent_age_seconds{namespace="n", cluster="good"}', values: '3x10'}
+  promql_expr_test:
+  - {expr: 'count by (cluster) (ALERTS{alertname="RingholdIntentOld", alertstate="firing"})', eval_time: 1m, exp_samples: []}
+  - {expr: 'count by (cluster) (ALERTS{alertname="RingholdIntentOld", alertstate="firing"})', eval_time: 5m, exp_samples: [{labels: '{cluster="bad"}', value: 1}]}

@@ -344,3 +344,13 @@ spec:
           A replica has not compared itself with all others for 15 minutes. Nothing is lost, but some writes may have fewer
           copies than they should. `kv info` shows which node is down.
         runbook: docs/operations.md#ringholdavailablestale
+    - alert: RingholdIntentOld
+      expr: max by (namespace, cluster) (ringhold_transaction_intent_age_seconds{cluster!=""}) > 30
+      for: 1m
+      labels: {severity: warning}
+      annotations:
+        summary: "{{ $labels.namespace }}/{{ $labels.cluster }}: a transaction has held a key for {{ $value | humanizeDuration }}"
+        description: >-
+          Requests for its keys fail with LOCKED. Nothing is lost: the transaction is applied whole or not at all. The
+          nodes end it by themselves as soon as the shard that decides it answers. `kv health` shows which shard does not.
+        runbook: docs/operations.md#ringholdintentold

@@ -76,6 +76,7 @@ def test_the_first_page_has_the_numbers_of_kv_status(cluster, page):
     node, address, state, version, _, _, replicas, *_ = re.split("  +", status.splitlines()[4])
     for column, text in {1: address, 2: state, 4: version, 7: replicas}.items():
         expect(row(page, "Nodes", node).get_by_role("cell").nth(column)).to_have_text(text)
+    expect(row(page, "Transactions", "shard 0").get_by_role("cell")).to_have_text(["shard 0", "0", "0", "–"])
     review(page, "cluster")
     follow(page, node)
     page.reload()

@@ -118,6 +118,22 @@ paths:
           content:
             application/json: {schema: {type: object, required: [versions, receipts]}}
         default: {$ref: "#/components/responses/Problem"}
+  /txn:
+    post:
+      summary: Checks, reads and writes any keys of STRONG keyspaces in one step. If a check fails, the status is 412 and nothing is written.
+      parameters:
+      - $ref: "#/components/parameters/keyspace"
+      - $ref: "#/components/parameters/Idempotency-Key"
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/Transaction"}}
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Committed"}}
+        default: {$ref: "#/components/responses/Problem"}
   /kv/range:
     get:
       summary: Reads a page of keys in order, or all of them as NDJSON.
@@ -131,6 +147,7 @@ paths:
       - $ref: "#/components/parameters/limit"
       - $ref: "#/components/parameters/cursor"
       - $ref: "#/components/parameters/keys_only"
+      - $ref: "#/components/parameters/snapshot"
       responses:
         "200":
           description: Done.
@@ -182,6 +199,7 @@ paths:
       - $ref: "#/components/parameters/from"
       - $ref: "#/components/parameters/to"
       - $ref: "#/components/parameters/cursor"
+      - $ref: "#/components/parameters/snapshot"
       responses:
         "200":
           description: Done.
@@ -233,7 +251,7 @@ paths:
       - {name: old_values, in: query, schema: {type: boolean}}
       responses:
         "200":
-          description: The data of each event is a JSON list of changes.
+          description: The data of each event is a JSON list of changes. Those of one transaction have its id in the member transaction.
           content:
             text/event-stream: {schema: {type: string}}
         default: {$ref: "#/components/responses/Problem"}
@@ -299,6 +317,7 @@ paths:
       parameters:
       - {name: timeline, in: query, schema: {type: boolean}, description: "Add the last hour of traffic, with p50 and p99."}
       - {name: events, in: query, schema: {type: boolean}, description: "Add the last 200 events of each node."}
+      - {name: transactions, in: query, schema: {type: boolean}, description: "Add the intents and conflicts of each replica."}
       responses:
         "200":
           description: Done.
@@ -448,12 +467,13 @@ components:
     limit: {name: limit, in: query, schema: {type: integer, minimum: 1}, description: "A page has 100 entries by default, and at most 1,000."}
     cursor: {name: cursor, in: query, schema: {type: string}, description: "From the page before."}
     keys_only: {name: keys_only, in: query, schema: {type: boolean}, description: "Leave out the values."}
+    snapshot: {name: snapshot, in: query, schema: {type: boolean}, description: "All pages show one state of the cluster. Send it with each of them."}
     r: {name: r, in: query, schema: {type: integer, minimum: 1}, description: "In an AVAILABLE keyspace: how many replicas must answer."}
     w: {name: w, in: query, schema: {type: integer, minimum: 1}, description: "In an AVAILABLE keyspace: how many replicas must have the write."}
     Ringhold-Context: {name: Ringhold-Context, in: header, schema: {type: string}, description: "In an AVAILABLE keyspace: from the last answer for this key."}
     If-Match: {name: If-Match, in: header, schema: {type: string}, description: "The version that the key must have, in double quotes."}
     If-None-Match: {name: If-None-Match, in: header, schema: {type: string, enum: ["*"]}, description: "The key must not exist."}
-    Idempotency-Key: {name: Idempotency-Key, in: header, schema: {type: string}, description: "A retry with the same key is applied once. Use a UUID of version 7."}
+    Idempotency-Key: {name: Idempotency-Key, in: header, schema: {type: string}, description: "A retry with the same key is applied once. Use a UUID of version 7; a transaction takes no other."}
   responses:
     Problem:
       description: An error. The reasons are those of the gRPC API.
@@ -520,7 +540,7 @@ components:
       additionalProperties: false
       example: {operations: [{put: {key: "{ada}/age", value: "36"}}, {delete: {key: "{ada}/old"}}]}
       properties:
-        scope: {type: string, enum: [ATOMIC, PER_SHARD], description: "ATOMIC, the default, needs the same {tag} in all keys."}
+        scope: {type: string, enum: [ATOMIC, PER_SHARD], description: "ATOMIC, the default, is a transaction unless all keys have the same {tag}."}
         operations:
           type: array
           minItems: 1
@@ -544,6 +564,63 @@ components:
         if_absent: {type: boolean}
         if_version: {type: integer, minimum: 1}
         ttl_ms: {type: integer, minimum: 1}
+    Transaction:
+      type: object
+      additionalProperties: false
+      example: {checks: [{key: a, if_absent: true}], reads: [{key: b}], writes: [{put: {key: a, value: "1"}}, {delete: {key: b}}]}
+      properties:
+        checks: {type: array, maxItems: 1000, items: {$ref: "#/components/schemas/Check"}}
+        reads: {type: array, maxItems: 1000, items: {$ref: "#/components/schemas/Key"}, description: They see the state before the writes.}
+        writes:
+          type: array
+          maxItems: 1000
+          items:
+            type: object
+            minProperties: 1
+            maxProperties: 1
+            additionalProperties: false
+            properties:
+              put: {$ref: "#/components/schemas/Put"}
+              delete: {$ref: "#/components/schemas/Key"}
+    Key:
+      type: object
+      additionalProperties: false
+      properties:
+        keyspace: {type: string, description: "By default, that of the request."}
+        key: {type: string}
+        key_base64: {type: string, format: byte}
+    Check:
+      type: object
+      description: Needs a key and exactly one condition.
+      additionalProperties: false
+      properties:
+        keyspace: {type: string}
+        key: {type: string}
+        key_base64: {type: string, format: byte}
+        if_absent: {type: boolean, enum: [true]}
+        if_version: {type: integer, minimum: 1}
+        if_value: {description: "Compared byte for byte: a string as its UTF-8, anything else as its JSON text."}
+        if_value_base64: {type: string, format: byte}
+        if_held: {type: integer, minimum: 1, description: The key is a lease with this token.}
+    Put:
+      type: object
+      additionalProperties: false
+      properties:
+        keyspace: {type: string}
+        key: {type: string}
+        key_base64: {type: string, format: byte}
+        value: {description: "A string is stored as its UTF-8, anything else as its JSON text."}
+        value_base64: {type: string, format: byte}
+        ttl_ms: {type: integer, minimum: 1}
+    Committed:
+      type: object
+      required: [transaction, reads, versions, existed, receipts]
+      properties:
+        transaction: {type: string, description: Watchers find it in each of its changes.}
+        reads: {type: array, items: {type: object, nullable: true}, description: "One entry for each read, or null if the key did not exist."}
+        versions: {type: array, items: {type: integer}, description: One for each write.}
+        existed: {type: array, items: {type: boolean}, description: "One for each write: whether the key of a delete existed."}
+        receipts: {type: array, items: {type: string}}
     Statement:
       type: object
       required: [statement]
@@ -552,6 +629,7 @@ components:
       properties:
         statement: {type: string}
         parameters: {type: array, items: {}, description: "One JSON value for each ? in the statement."}
+        snapshot: {type: boolean, description: "A SELECT reads one snapshot. Send it with each call."}
         cursor: {type: string}
     Result:
       type: object
@@ -562,5 +640,6 @@ components:
         read: {type: integer}
         changed: {type: integer}
         complete: {type: boolean, description: "If false, the statement has done only a part of its work."}
-        notices: {type: array, items: {type: string}, description: "Likely mistakes, such as a column that no row has."}
+        notices: {type: array, items: {type: string}, description: "Likely mistakes, such as a column that no row has; or that the statement was not atomic."}
+        snapshot: {type: boolean, description: "Present if the rows are from a snapshot."}
         cursor: {type: string}

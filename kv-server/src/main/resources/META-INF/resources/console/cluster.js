@@ -1,14 +1,15 @@
-// Health, sizes, the ring, nodes, shards and moves.
+// Health, sizes, the ring, nodes, shards, transactions and moves.
 import {call, get} from "./api.js";
 import {badge, button, card, html, muted, problemLine, report, right, table, tile, update} from "./dom.js";
 import {accuracy, dataSize, keyCount, nodeFigures, nodeState} from "./figures.js";
-import {bytes, duration, shardName, words} from "./format.js";
+import {bytes, duration, number, shardName, sum, words} from "./format.js";
 import {LivePage} from "./live.js";
 import {nodeLink} from "./place.js";
 import {colour, ring} from "./ring.js";
 
 const MOVES_SHOWN = 10;
 const NODE_COLUMNS = ["Node", "Address", "State", "Zone", "Version", ...["Uptime", "Leads", "Replicas", "Data", "Log", "Disk free", "Action"].map(right)];
+const TRANSACTION_COLUMNS = ["Shard", ...["Conflicts", "Intents", "Oldest intent"].map(right)];
 const TONES = {WHOLE: "good", AT_RISK: "warn", UNAVAILABLE: "bad", UNKNOWN: "bad"};
 const SUMMARIES = {
   WHOLE: "Every shard has all of its replicas.",
@@ -29,7 +30,7 @@ export class ClusterPage extends LivePage {
 
   async refresh() {
     const health = await get("health"); // alone, so that a wrong password is sent only once
-    const [stats, {total}] = await Promise.all(["stats", "contents"].map(get));
+    const [stats, {total}] = await Promise.all(["stats?transactions=true", "contents"].map(get));
     // Without a majority there is no description, and that is when the health matters most.
     if (health.map_confirmed) this.#cluster = await get("cluster");
     const cluster = this.#cluster;
@@ -44,6 +45,9 @@ export class ClusterPage extends LivePage {
           muted("Each arc is a shard, and each band a replica. The leader is the outer band. A pale replica does not answer.")),
         html("div", {},
           card("Shards", table("Shards", ["Shard", "State", "Leader", "Replicas", "Note"], health.shards.map(shardRow))),
+          card("Transactions", table("Transactions", TRANSACTION_COLUMNS,
+            health.shards.filter(({shard}) => shard >= 0).map(shard => transactionRow(shard, stats.nodes))),
+          muted("An intent is a key that an unfinished transaction holds. A conflict is a write that had to wait for one.")),
           card(cluster.moves_paused ? "Moves (paused)" : "Moves", moves(cluster)))));
   }
 
@@ -83,6 +87,17 @@ function tiles(health, statuses, total) {
 function shardRow({shard, level, leader, replicas, why}) {
   const nodes = replicas.map(replica => replica.node).sort().join(", ");
   return [shardName(shard), badge(TONES[level], words(level)), leader || "none", nodes, muted(why)];
+}
+
+/** Only the leader is sure to be current, but each replica has counted the conflicts of the time when it led. */
+function transactionRow({shard, leader}, statuses) {
+  const report = status => status.replicas.find(replica => replica.shard === shard)?.transactions;
+  const reports = statuses.map(report).filter(Boolean);
+  const [current] = statuses.filter(status => status.node === leader).map(report);
+  return [
+    shardName(shard), reports.length > 0 ? number(sum(reports.map(one => one.conflicts))) : "–",
+    number(current?.intents), current?.intents > 0 ? duration(current.oldest_intent_ms) : "–",
+  ];
 }
 
 function moves(cluster) {

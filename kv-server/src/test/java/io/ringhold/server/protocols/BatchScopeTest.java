@@ -45,8 +45,10 @@ class BatchScopeTest extends OnSecureNode {
   }
 
   @Test
-  void anAtomicBatchNeedsOneTagEvenInOneShard() {
-    assertRefused(Scope.ATOMIC, List.of(keyIn(0, "e"), keyIn(0, "f")));
+  void anAtomicBatchTakesKeysOfAnyShards() {
+    List<String> keys = List.of(keyIn(0, "e"), keyIn(0, "f"), keyIn(1, "g"));
+    assertThat(put(Scope.ATOMIC, keys).getVersionsList()).hasSize(3).doesNotContain(0L);
+    assertThat(keys).allMatch(this::exists);
   }
 
   private void assertRefused(Scope scope, List<String> keys) {
@@ -57,7 +59,7 @@ class BatchScopeTest extends OnSecureNode {
     assertThat(keys).noneMatch(this::exists);
   }
 
-  private static String keyIn(int shard, String prefix) {
+  static String keyIn(int shard, String prefix) {
     return IntStream.iterate(0, i -> i + 1)
         .mapToObj(i -> prefix + i)
         .filter(key -> SHARDS.shardOf(key.getBytes(UTF_8)) == shard)

@@ -121,6 +121,7 @@ final class Requests {
     var table = new Requests();
     table.overGrpc();
     table.overHttp();
+    table.inTransactions();
     table.inSql();
     return List.copyOf(table.rows);
   }
@@ -136,9 +137,15 @@ final class Requests {
         "Batch",
         "scope: PER_SHARD operations {delete {key: '$KEY'}}",
         new Verb(STRONG, READS_AND_WRITES, VALUE, "delete"));
+    grpc(
+        "Batch",
+        "scope: ATOMIC operations {put {key: '$KEY'}} operations {put {key: 'with-$KEY'}}",
+        new Verb(STRONG, WRITES, VALUE, "put"));
     grpc("Scan", range, new Verb(BOTH, READS, RANGE, "scan"));
     grpc("Scan", range + " keys_only: true", new Verb(BOTH, READS, RANGE, "scan"));
+    grpc("Scan", range + " snapshot: ''", new Verb(STRONG, READS, RANGE, "scan"));
     grpc("Count", range, new Verb(BOTH, READS, RANGE, "scan"));
+    grpc("Count", range + " snapshot: ''", new Verb(STRONG, READS, RANGE, "scan"));
     grpc("GetMany", "keys: '$KEY'", new Verb(STRONG, READS, VALUE, "get"));
     grpc("DeleteMany", "keys: '$KEY'", new Verb(STRONG, READS_AND_WRITES, VALUE, "delete"));
     grpc("DeleteRange", range, new Verb(STRONG, READS_AND_WRITES, VALUE, "delete"));
@@ -207,6 +214,15 @@ final class Requests {
         "DELETE kv/range" + range,
         new Verb(STRONG, READS_AND_WRITES, VALUE, "delete"));
     http("/count", "GET count" + range, new Verb(BOTH, READS, RANGE, "scan"));
+    http("/count", "GET count" + range + "&snapshot=true", new Verb(STRONG, READS, RANGE, "scan"));
+    http(
+        "/kv/range",
+        "GET kv/range" + range + "&snapshot=true",
+        new Verb(STRONG, READS, RANGE, "scan"));
+    http(
+        "/kv/batch",
+        "POST kv/batch?keyspace=$SPACE {\"operations\": [{\"put\": {\"key\": \"$KEY\", \"value\": 2}}, {\"put\": {\"key\": \"with-$KEY\", \"value\": 2}}]}",
+        new Verb(STRONG, WRITES, VALUE, "put"));
     String keys = "?keyspace=$SPACE {\"keys\": [\"$KEY\"]}";
     http("/keys/get", "POST keys/get" + keys, new Verb(STRONG, READS, VALUE, "get"));
     http(
@@ -222,6 +238,30 @@ final class Requests {
         new Verb(STRONG, READS_AND_WRITES, NEW_KEY, "put"));
     http("/leases/{key}", "PUT" + held, new Verb(STRONG, RENEWS, LEASE, "put"));
     http("/leases/{key}", "DELETE" + held, new Verb(STRONG, READS_AND_WRITES, LEASE, "delete"));
+  }
+
+  private void inTransactions() {
+    txn(
+        "checks {keyspace: '$SPACE' key: '$KEY' if_absent: true}",
+        "{\"checks\": [{\"key\": \"$KEY\", \"if_absent\": true}]}",
+        new Verb(STRONG, READS, NEW_KEY, "check"));
+    txn(
+        "reads {keyspace: '$SPACE' key: '$KEY'}",
+        "{\"reads\": [{\"key\": \"$KEY\"}]}",
+        new Verb(STRONG, READS, VALUE, "get"));
+    txn(
+        "writes {keyspace: '$SPACE' key: '$KEY' put: 'new'}",
+        "{\"writes\": [{\"put\": {\"key\": \"$KEY\", \"value\": 2}}]}",
+        new Verb(STRONG, WRITES, VALUE, "put"));
+    txn(
+        "writes {keyspace: '$SPACE' key: '$KEY' delete: true}",
+        "{\"writes\": [{\"delete\": {\"key\": \"$KEY\"}}]}",
+        new Verb(STRONG, READS_AND_WRITES, VALUE, "delete"));
+  }
+
+  private void txn(String fields, String json, Verb verb) {
+    grpc("Txn", fields, verb);
+    http("/txn", "POST txn?keyspace=$SPACE " + json, verb);
   }
 
   private void inSql() {
@@ -256,7 +296,7 @@ final class Requests {
   ///
   /// @param fields of the request, in the text format of protobuf
   private void grpc(String method, String fields, Verb verb, String... alsoCovers) {
-    String request = "keyspace: '$SPACE' " + fields;
+    String request = fields.contains("$SPACE") ? fields : "keyspace: '$SPACE' " + fields;
     add(
         Stream.concat(Stream.of("gRPC " + method), Stream.of(alsoCovers)).toList(),
         request,
@@ -354,7 +394,7 @@ final class Requests {
     return error.toString();
   }
 
-  private static String send(Node node, String user, String line)
+  static String send(Node node, String user, String line)
       throws IOException, InterruptedException {
     var reply = node.send(user, line, BodyHandlers.ofLines());
     try (Stream<String> lines = reply.body()) {

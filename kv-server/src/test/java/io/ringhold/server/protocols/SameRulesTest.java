@@ -224,6 +224,72 @@ class SameRulesTest extends OnSecureNode {
                     new Audited("audited", "update", "INVALID_CONTEXT", "'failing' in siblings")));
   }
 
+  @Test
+  void oneKeyWithoutThePermissionRefusesAWholeTransaction() throws Exception {
+    var target = new Target("default", Node.INSIDE + "whole", 0);
+    Map<String, String> outside =
+        Map.of(
+            "checks {key: 'x' if_absent: true}",
+            "], \"checks\": [{\"key\": \"x\", \"if_absent\": true}",
+            "reads {key: 'x'}",
+            "], \"reads\": [{\"key\": \"x\"}",
+            "writes {key: 'x' put: ''}",
+            ", {\"put\": {\"key\": \"x\", \"value\": 1}}",
+            "writes {keyspace: 'strong' key: '$KEY' delete: true}",
+            ", {\"delete\": {\"keyspace\": \"strong\", \"key\": \"$KEY\"}}");
+
+    for (var item : outside.entrySet()) {
+      assertThat(putWith("editor", target, item.getKey(), item.getValue()))
+          .as(item.getKey())
+          .containsOnly("PERMISSION_DENIED");
+    }
+
+    assertThat(stored(target)).isEmpty();
+    assertThat(putWith("editor", target, "", "")).containsOnly(OK);
+  }
+
+  @Test
+  void aFullKeyspaceRefusesAWholeTransactionThatPutsIntoIt() throws Exception {
+    node.keyspace("full");
+    node.admin.put("full", bytes("old"), bytes("1"), Condition.NONE);
+    node.change(
+        epoch -> node.admin.admin().setKeyspaceQuota("full", new Keyspace.Size(0, 1), epoch));
+    String put = "keyspace: 'full' key: 'old'";
+    await().until(() -> Requests.call(node, "boss", "Put", put).equals("KEYSPACE_FULL"));
+    var target = new Target("default", "beside-full", 0);
+    String batch =
+        "keyspace: 'full' scope: ATOMIC operations {put {key: 'a'}} operations {put {key: 'b'}}";
+
+    assertThat(Requests.call(node, "boss", "Batch", batch)).isEqualTo("KEYSPACE_FULL");
+    assertThat(
+            putWith(
+                "boss",
+                target,
+                "writes {keyspace: 'full' key: 'new' put: ''}",
+                ", {\"put\": {\"keyspace\": \"full\", \"key\": \"new\", \"value\": 1}}"))
+        .containsOnly("KEYSPACE_FULL");
+    assertThat(stored(target)).isEmpty();
+    assertThat(
+            putWith(
+                "boss",
+                target,
+                "writes {keyspace: 'full' key: 'new' delete: true}",
+                ", {\"delete\": {\"keyspace\": \"full\", \"key\": \"new\"}}"))
+        .containsOnly(OK);
+  }
+
+  /// A transaction that puts the target and has one more item, over gRPC and over HTTP.
+  ///
+  /// @param json continues the list of writes
+  private List<String> putWith(String user, Target target, String fields, String json)
+      throws Exception {
+    String grpc = "writes {key: '$KEY' put: '1'} " + fields;
+    String http = "POST txn {\"writes\": [{\"put\": {\"key\": \"$KEY\", \"value\": 1}}%s]}";
+    return List.of(
+        Requests.call(node, user, "Txn", target.fill(grpc)),
+        Requests.send(node, user, target.fill(http.replace("%s", json))));
+  }
+
   private static boolean writes(Row row) {
     return row.verb().effect() == Effect.WRITES || row.verb().effect() == Effect.READS_AND_WRITES;
   }

@@ -117,7 +117,9 @@ public class AdminService implements BindableService {
 
   private StatusResponse status(StatusRequest request) throws InterruptedException {
     var status =
-        Statuses.of(nodes).setTraffic(times.traffic()).putAllBackupBeganAtMs(backupBeganAtMs);
+        Statuses.of(nodes, request)
+            .setTraffic(times.traffic())
+            .putAllBackupBeganAtMs(backupBeganAtMs);
     if (request.getTimeline()) {
       status.setTimeline(times.timeline());
     }

@@ -2,6 +2,7 @@ package io.ringhold.server.edge.admin;
 
 import io.ringhold.api.admin.v1.PeerProgress;
 import io.ringhold.api.admin.v1.ReplicaStatus;
+import io.ringhold.api.admin.v1.StatusRequest;
 import io.ringhold.api.admin.v1.StatusResponse;
 import io.ringhold.server.available.Report;
 import io.ringhold.server.disk.DiskGuard;
@@ -10,6 +11,7 @@ import io.ringhold.server.node.Build;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.raft.group.ReplicaReport;
+import io.ringhold.server.raft.replica.LockReport;
 import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.storage.ShardStats;
 import java.util.Map;
@@ -19,7 +21,7 @@ import java.util.Objects;
 final class Statuses {
   private Statuses() {}
 
-  static StatusResponse.Builder of(NodeHolder nodes) {
+  static StatusResponse.Builder of(NodeHolder nodes, StatusRequest asked) {
     Founding.Introduction self = nodes.introduction();
     StatusResponse.Builder status =
         StatusResponse.newBuilder()
@@ -46,6 +48,10 @@ final class Statuses {
       ReplicaStatus.Builder one = replica(replica.report());
       replica.bytes().ifPresent(one::setOwnBytes);
       LoadReports.add(replica.demand(), one);
+      // This waits for the entry that is being applied, which a check of the health must not.
+      if (asked.getTransactions()) {
+        one.setTransactions(transactions(replica.locks()));
+      }
       status.addReplicas(one);
     }
     for (Map.Entry<Integer, String> shard : node.raft().quarantined().entrySet()) {
@@ -58,6 +64,13 @@ final class Statuses {
       }
     }
     return status;
+  }
+
+  private static ReplicaStatus.Transactions.Builder transactions(LockReport locks) {
+    return ReplicaStatus.Transactions.newBuilder()
+        .setIntents(locks.intents())
+        .setOldestIntentMs(locks.oldestMs())
+        .setConflicts(locks.conflicts());
   }
 
   private static void addAvailable(ServingNode node, StatusResponse.Builder status) {

@@ -1,6 +1,5 @@
 package io.ringhold.server.edge.http;
 
-import io.ringhold.bytes.Bytes;
 import io.ringhold.json.JsonText;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.request.Requests;
@@ -46,21 +45,16 @@ record BatchEndpoint(NodeHolder nodes) implements Endpoint.Handler {
     if (members.size() == 1 && members.get("put") instanceof JsonText inner) {
       var put = Fields.of(inner, "a put", PUT_MEMBERS);
       return new Operation.Put(
-          put.bytes("key"), value(put), request.fenced(condition(put)), put.positive("ttl_ms"));
+          put.bytes("key"),
+          put.value("value"),
+          request.fenced(condition(put)),
+          put.positive("ttl_ms"));
     }
     if (members.size() == 1 && members.get("delete") instanceof JsonText inner) {
       var delete = Fields.of(inner, "a delete", "key", "key_base64", "if_version");
       return new Operation.Delete(delete.bytes("key"), request.fenced(condition(delete)));
     }
     throw Problems.invalid("an operation must be an object with one member, put or delete");
-  }
-
-  private static Bytes value(Fields put) {
-    return put.members().get("value") instanceof JsonText json
-            && json.kind() != JsonText.Kind.STRING
-            && !put.members().containsKey("value_base64")
-        ? json.bytes()
-        : put.bytes("value");
   }
 
   private static Condition condition(Fields operation) {

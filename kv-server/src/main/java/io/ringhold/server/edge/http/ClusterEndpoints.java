@@ -38,7 +38,8 @@ record ClusterEndpoints(NodeHolder nodes) {
     var asked =
         StatusRequest.newBuilder()
             .setTimeline(request.flag("timeline"))
-            .setEvents(request.flag("events"));
+            .setEvents(request.flag("events"))
+            .setTransactions(request.flag("transactions"));
     Survey survey = Survey.of(nodes.serving(), asked.build());
     var answers =
         survey.byStore().values().stream()

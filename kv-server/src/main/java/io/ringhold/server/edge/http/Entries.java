@@ -13,6 +13,11 @@ import java.util.Optional;
 final class Entries {
   private Entries() {}
 
+  /// JSON's null for a key that does not exist.
+  static Object of(Entry.Found found) {
+    return found.entry() instanceof Entry entry ? of(entry, false) : JsonText.of(null);
+  }
+
   static Map<String, Object> of(Entry entry, boolean keysOnly) {
     Map<String, Object> json = new LinkedHashMap<>();
     put(json, "key", entry.key());

@@ -75,6 +75,15 @@ record Fields(Map<String, JsonText> members) {
     return decoded(text(given), given);
   }
 
+  /// Like [#bytes], but any other JSON than a string stands for its own text.
+  Bytes value(String name) {
+    return members.get(name) instanceof JsonText json
+            && json.kind() != JsonText.Kind.STRING
+            && !members.containsKey(name + BASE64)
+        ? json.bytes()
+        : bytes(name);
+  }
+
   /// Like [#bytes], for an array of strings.
   List<Bytes> listOfBytes(String name) {
     String given = plainOrEncoded(name);

@@ -68,7 +68,7 @@ class HttpApi {
     add("DELETE kv/*?key&keyspace&fence&w", KvGrpc.getDeleteMethod(), keys::delete);
     add("POST kv/batch?keyspace&fence", KvGrpc.getBatchMethod(), new BatchEndpoint(nodes));
     add(
-        "GET kv/range?keyspace&level&prefix&from&to&reverse&limit&cursor&keys_only",
+        "GET kv/range?keyspace&level&prefix&from&to&reverse&limit&cursor&keys_only&snapshot",
         KvGrpc.getScanMethod(),
         new RangeEndpoint(nodes));
     add(
@@ -76,7 +76,11 @@ class HttpApi {
         KvGrpc.getDeleteRangeMethod(),
         many::deleteRange);
     // Not below kv/, where they would hide the keys with these names.
-    add("GET count?keyspace&level&prefix&from&to&cursor", KvGrpc.getCountMethod(), many::count);
+    add("POST txn?keyspace", KvGrpc.getTxnMethod(), new TxnEndpoint(nodes));
+    add(
+        "GET count?keyspace&level&prefix&from&to&cursor&snapshot",
+        KvGrpc.getCountMethod(),
+        many::count);
     add("POST keys/get?keyspace&level", KvGrpc.getGetManyMethod(), many::get);
     add("POST keys/delete?keyspace&fence", KvGrpc.getDeleteManyMethod(), many::delete);
     add(
@@ -91,7 +95,7 @@ class HttpApi {
     add("PUT leases/*?key&keyspace&token", KvGrpc.getRenewLeaseMethod(), leases::renew);
     add("DELETE leases/*?key&keyspace&token", KvGrpc.getDeleteMethod(), leases::release);
     add("POST sql", KvGrpc.getSqlMethod(), new SqlEndpoint(nodes));
-    add("GET stats?timeline&events", AdminGrpc.getStatusMethod(), cluster::stats);
+    add("GET stats?timeline&events&transactions", AdminGrpc.getStatusMethod(), cluster::stats);
     add("GET contents", AdminGrpc.getContentsMethod(), _ -> cluster.contents());
     add("GET locks", AdminGrpc.getLocksMethod(), _ -> cluster.locks());
     add("GET access", AdminGrpc.getAccessMethod(), _ -> cluster.access());

@@ -1,7 +1,6 @@
 package io.ringhold.server.edge.http;
 
 import io.ringhold.bytes.Bytes;
-import io.ringhold.json.JsonText;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.request.Entry;
 import io.ringhold.server.request.RangeStep;
@@ -30,12 +29,8 @@ record ManyKeysEndpoints(NodeHolder nodes) {
             .requests()
             .getMany(request.caller(), request.keyspace(), keys, request.level())
             .orThrow();
-    List<Object> entries = answers.stream().map(ManyKeysEndpoints::json).toList();
+    List<Object> entries = answers.stream().map(Entries::of).toList();
     return Reply.json(Map.of("entries", entries, "complete", entries.size() == keys.size()));
-  }
-
-  private static Object json(Entry.Found found) {
-    return found.entry() instanceof Entry entry ? Entries.of(entry, false) : JsonText.of(null);
   }
 
   Reply delete(Request request) {
@@ -62,9 +57,15 @@ record ManyKeysEndpoints(NodeHolder nodes) {
     Scan.Options range = RangeEndpoint.options(request, 0);
     return walk(
         "count",
-        range.start(),
+        range,
         from ->
-            requests.count(request.caller(), range.keyspace(), from, range.end(), range.level()));
+            requests.count(
+                request.caller(),
+                range.keyspace(),
+                from.resume(),
+                range.end(),
+                range.level(),
+                from.snapshot()));
   }
 
   Reply deleteRange(Request request) {
@@ -86,8 +87,10 @@ record ManyKeysEndpoints(NodeHolder nodes) {
     Scan.Options range = RangeEndpoint.options(request, 0);
     return walk(
         "deleted",
-        range.start(),
-        from -> requests.deleteRange(request.caller(), range.keyspace(), from, range.end(), all));
+        range,
+        from ->
+            requests.deleteRange(
+                request.caller(), range.keyspace(), from.resume(), range.end(), all));
   }
 
   /// A variable that a script has not set must not stand for the default keyspace.
@@ -97,12 +100,13 @@ record ManyKeysEndpoints(NodeHolder nodes) {
     }
   }
 
-  private Reply walk(String member, Bytes start, Function<Bytes, Result<RangeStep>> from) {
+  private Reply walk(String member, Scan.Options range, Function<Cursor, Result<RangeStep>> from) {
     Time time = nodes.requests().time();
     Deadline end = time.after(WALK);
+    var start = new Cursor(range.start(), range.snapshot());
     RangeStep done = RangeSteps.walk(start, from, () -> time.until(end) > 0);
     return Reply.page(
         Map.of(member, done.keys()),
-        done.resume() instanceof Bytes resume ? RangeEndpoint.cursorAt(resume) : "");
+        done.resume() instanceof Bytes resume ? Cursor.after(resume, done.snapshot()).text() : "");
   }
 }

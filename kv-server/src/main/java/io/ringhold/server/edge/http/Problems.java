@@ -69,7 +69,7 @@ final class Problems {
       case UNKNOWN_PATH, NOT_FOUND, Errors.NO_SUCH_KEY -> 404;
       case WRONG_METHOD -> 405;
       case NOT_JSON -> 409;
-      case "HISTORY_GONE" -> 410;
+      case "HISTORY_GONE", Errors.SNAPSHOT_ENDED -> 410;
       case "CONDITION_FAILED", "FENCED" -> 412;
       case "LIMIT_EXCEEDED" -> 413;
       case NOT_MERGE_PATCH -> 415;

@@ -7,7 +7,6 @@ import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.request.Requests;
 import io.ringhold.server.request.Scan;
 import java.io.ByteArrayOutputStream;
-import java.util.Base64;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -26,48 +25,55 @@ record RangeEndpoint(NodeHolder nodes) implements Endpoint.Handler {
     Requests requests = nodes.requests();
     Scan.Options options = options(request, limit(request, streams ? 0 : PAGE_ROWS));
     Scan scan = requests.scan(request.caller(), options).orThrow();
-    Scan.Page first = scan.next().orThrow();
     if (streams) {
       return new Reply(
           200,
           Map.of("Content-Type", NDJSON),
-          lines(first, keysOnly),
-          () -> scan.hasNext() ? lines(scan.next().orThrow(), keysOnly) : null);
+          nextLines(scan, keysOnly),
+          () -> scan.hasNext() ? nextLines(scan, keysOnly) : null);
     }
+    Scan.Page first = scan.next().orThrow();
     var entries = first.entries().stream().map(entry -> Entries.of(entry, keysOnly)).toList();
     if (!(first.resume() instanceof Bytes resume)) {
+      requests.endSnapshot(first.snapshot());
       return Reply.json(Map.of("entries", entries));
     }
-    return Reply.json(Map.of("entries", entries, "cursor", cursorAt(resume)));
+    String cursor = Cursor.after(resume, first.snapshot()).text();
+    return Reply.json(Map.of("entries", entries, "cursor", cursor));
   }
 
-  static String cursorAt(Bytes resume) {
-    return Base64.getUrlEncoder().withoutPadding().encodeToString(resume.array());
+  /// A stream has no cursor, so nobody can read on after its limit.
+  private Bytes nextLines(Scan scan, boolean keysOnly) {
+    Scan.Page page = scan.next().orThrow();
+    if (!scan.hasNext()) {
+      nodes.requests().endSnapshot(page.snapshot());
+    }
+    return lines(page, keysOnly);
   }
 
   /// The keys that `prefix`, `from`, `to` and `cursor` all allow.
   static Scan.Options options(Request request, long limit) {
     boolean reverse = request.flag("reverse");
-    Bytes cursor = cursor(request);
+    Cursor cursor = Cursor.of(request.text("cursor"), request.flag("snapshot"));
+    Bytes resume = cursor.resume();
     Bytes prefix = request.bytes("prefix");
     Bytes from =
-        Collections.max(List.of(prefix, request.bytes("from"), reverse ? Bytes.EMPTY : cursor));
+        Collections.max(List.of(prefix, request.bytes("from"), reverse ? Bytes.EMPTY : resume));
     Bytes afterPrefix = requireNonNullElse(prefix.successorOfPrefix(), Bytes.EMPTY);
     Bytes to =
-        Stream.of(afterPrefix, request.bytes("to"), reverse ? cursor : Bytes.EMPTY)
+        Stream.of(afterPrefix, request.bytes("to"), reverse ? resume : Bytes.EMPTY)
             .filter(end -> end.length() > 0)
             .min(Comparator.naturalOrder())
             .orElse(Bytes.EMPTY);
     return new Scan.Options(
-        request.keyspace(), from, to, reverse, limit, request.level(), request.flag("keys_only"));
-  }
-
-  private static Bytes cursor(Request request) {
-    try {
-      return Bytes.wrap(Base64.getUrlDecoder().decode(request.text("cursor")));
-    } catch (IllegalArgumentException _) {
-      throw Problems.invalid("the cursor is damaged; send that of the last page unchanged");
-    }
+        request.keyspace(),
+        from,
+        to,
+        reverse,
+        limit,
+        request.level(),
+        request.flag("keys_only"),
+        cursor.snapshot());
   }
 
   private static long limit(Request request, long otherwise) {

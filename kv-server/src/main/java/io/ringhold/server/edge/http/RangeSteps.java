@@ -13,17 +13,17 @@ final class RangeSteps {
   /// A refusal after the first step only ends the walk: it would say that nothing was changed. If
   /// it lasts, the next request meets it.
   ///
-  /// @param from takes the step that begins at a key
+  /// @param from takes the step that begins there
   static RangeStep walk(
-      Bytes start, Function<Bytes, Result<RangeStep>> from, BooleanSupplier goesOn) {
+      Cursor start, Function<Cursor, Result<RangeStep>> from, BooleanSupplier goesOn) {
     RangeStep all = from.apply(start).orThrow();
     while (all.resume() instanceof Bytes resume && goesOn.getAsBoolean()) {
-      Result<RangeStep> next = from.apply(resume);
+      Result<RangeStep> next = from.apply(Cursor.after(resume, all.snapshot()));
       if (next instanceof Result.Failed<RangeStep>(var why) && !why.isIndeterminate()) {
         break;
       }
       RangeStep step = next.orThrow();
-      all = new RangeStep(all.keys() + step.keys(), step.resume());
+      all = new RangeStep(all.keys() + step.keys(), step.resume(), step.snapshot());
     }
     return all;
   }

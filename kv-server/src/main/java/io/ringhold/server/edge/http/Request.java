@@ -236,8 +236,9 @@ final class Request {
         Hashing.sha256().newHasher().putString(head, UTF_8).putBytes(body.array()).hash().asBytes();
     // With the time of the first attempt, a shard can refuse a retry that it has forgotten.
     Matcher timed = UUID_7.matcher(key);
-    long issuedAtMs = timed.matches() ? Long.parseLong(timed.group(1) + timed.group(2), 16) : nowMs;
-    return new RequestIdentity(Bytes.wrap(Arrays.copyOf(hash, 16)), 1, 1, issuedAtMs);
+    boolean isTimed = timed.matches();
+    long issuedAtMs = isTimed ? Long.parseLong(timed.group(1) + timed.group(2), 16) : nowMs;
+    return new RequestIdentity(Bytes.wrap(Arrays.copyOf(hash, 16)), 1, 1, issuedAtMs, isTimed);
   }
 
   /// For headers that promise a safety which this endpoint does not give.

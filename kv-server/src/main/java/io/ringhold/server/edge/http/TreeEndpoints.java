@@ -56,7 +56,7 @@ record TreeEndpoints(NodeHolder nodes) {
   private static Reply reply(Map<String, Object> members, @Nullable Bytes resume) {
     Map<String, Object> json = new HashMap<>(members);
     if (resume != null) {
-      json.put("cursor", RangeEndpoint.cursorAt(resume));
+      json.put("cursor", new Cursor(resume, null).text());
     }
     return Reply.json(json);
   }

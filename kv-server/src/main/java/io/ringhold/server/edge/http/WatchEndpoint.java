@@ -72,6 +72,9 @@ record WatchEndpoint(NodeHolder nodes) implements Endpoint.Handler {
     Map<String, Object> json = Entries.of(entry, change.value() == null);
     json.put("deleted", change.value() == null);
     json.put("written_at_ms", change.writtenAtMs());
+    if (!change.transaction().isEmpty()) {
+      json.put("transaction", change.transaction());
+    }
     if (change.old() instanceof Bytes old) {
       Entries.putValue(json, "old_value", old);
     }

@@ -1,0 +1,107 @@
+package io.ringhold.server.edge.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ringhold.bytes.Bytes;
+import io.ringhold.server.access.Identity;
+import io.ringhold.server.failure.Failure;
+import io.ringhold.server.request.Caller;
+import io.ringhold.server.request.PatientLine;
+import io.ringhold.server.request.Transaction;
+import io.ringhold.server.request.Transaction.In;
+import io.ringhold.txn.Condition;
+import io.ringhold.txn.Write;
+import io.vertx.core.MultiMap;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import java.lang.reflect.Proxy;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class TxnEndpointTest {
+  private static final Bytes A = Bytes.utf8("a");
+
+  @Test
+  void itemsHaveTheKeyspaceOfTheRequestUnlessTheyNameOne() {
+    Transaction asked =
+        read(
+            """
+            {"checks": [{"key": "a", "if_version": 3}, {"key": "a", "if_absent": true},
+                        {"key": "a", "if_value": [1.50]}, {"key": "a", "if_value_base64": ""},
+                        {"key": "a", "if_held": 7, "keyspace": "locks"}],
+             "reads": [{"key_base64": "YQ=="}],
+             "writes": [{"put": {"key": "a", "value": "1", "ttl_ms": 5}},
+                        {"delete": {"key": "a", "keyspace": "old"}}]}
+            """,
+            "",
+            0);
+
+    assertThat(asked.checks())
+        .containsExactly(
+            new In<>("shop", new Condition.IfVersion(A, 3)),
+            new In<>("shop", new Condition.IfAbsent(A)),
+            new In<>("shop", new Condition.IfValue(A, Bytes.utf8("[1.50]"))),
+            new In<>("shop", new Condition.IfValue(A, Bytes.EMPTY)),
+            new In<>("locks", new Condition.IfHeld(A, 7)));
+    assertThat(asked.reads()).containsExactly(new In<>("shop", A));
+    assertThat(asked.writes())
+        .containsExactly(
+            new In<>("shop", new Write.Put(A, Bytes.utf8("1"), 5)),
+            new In<>("old", new Write.Delete(A)));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          {"check": []} | checks, reads, writes
+          {"checks": {}} | JSON array
+          {"checks": [{"key": "a"}]} | exactly one
+          {"checks": [{"key": "a", "if_absent": false}]} | exactly one
+          {"checks": [{"key": "a", "if_version": 1, "if_value": ""}]} | exactly one
+          {"checks": [{"key": "a", "if_version": 0}]} | above 0
+          {"reads": ["a"]} | is a JSON string
+          {"writes": [{"put": {"key": "a"}}]} | value_base64
+          {"writes": [{"put": {"key": "a", "value": "", "if_absent": true}}]} | has 'if_absent'
+          {"writes": [{"delete": {"key": "a"}, "keyspace": "old"}]} | one member
+          """)
+  void aBodyThatLeavesOpenWhatItMeansIsRefused(String body, String advice) {
+    assertThatThrownBy(() -> read(body, "", 0))
+        .isInstanceOf(Failure.class)
+        .hasMessageContaining(advice);
+  }
+
+  @Test
+  void onlyAKeyWithATimeGivesARetryTheSameIdentity() {
+    String timed = "01990000-0000-7000-8000-000000000000";
+
+    assertThat(read("{}", timed, 1).identity())
+        .isEqualTo(read("{}", timed, 2).identity())
+        .hasFieldOrPropertyWithValue("isTimed", true);
+    assertThat(read("{}", timed.replace("-7", "-4"), 1).identity())
+        .hasFieldOrPropertyWithValue("isTimed", false);
+  }
+
+  private static Transaction read(String body, String idempotencyKey, long nowMs) {
+    MultiMap headers = MultiMap.caseInsensitiveMultiMap().add("Idempotency-Key", idempotencyKey);
+    var http =
+        (HttpServerRequest)
+            Proxy.newProxyInstance(
+                HttpServerRequest.class.getClassLoader(),
+                new Class<?>[] {HttpServerRequest.class},
+                (_, method, _) ->
+                    switch (method.getName()) {
+                      case "method" -> HttpMethod.POST;
+                      case "uri" -> HttpApi.ROOT + "txn?keyspace=shop";
+                      case "query" -> "keyspace=shop";
+                      default -> headers;
+                    });
+    var caller = new Caller(Identity.NODE, false, new PatientLine());
+    return TxnEndpoint.transaction(
+        new Request(http, Set.of("keyspace"), Bytes.utf8(body), caller), nowMs);
+  }
+}

@@ -1,0 +1,181 @@
+package io.ringhold.server.protocols;
+
+import static io.ringhold.server.protocols.BatchScopeTest.keyIn;
+import static io.ringhold.server.protocols.Node.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.TextFormat;
+import io.quarkus.test.junit.QuarkusTest;
+import io.ringhold.api.v1.CountRequest;
+import io.ringhold.api.v1.KvGrpc;
+import io.ringhold.api.v1.ScanPage;
+import io.ringhold.api.v1.ScanRequest;
+import io.ringhold.api.v1.TxnRequest;
+import io.ringhold.api.v1.TxnResponse;
+import io.vertx.core.json.JsonObject;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.util.HexFormat;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// Transactions and snapshots over gRPC and HTTP, on keys of two shards.
+@QuarkusTest
+class TxnTest extends OnSecureNode {
+  private static final String KEY = "Idempotency-Key";
+  private static final String PUT_BOTH =
+      "[{'put': {'key': '$A', 'value': 1}}, {'put': {'key': '$B', 'value': 1}}]";
+
+  /// In requests, `$A` and `$B` stand for its keys, and `$P` for their prefix.
+  private record Pair(String prefix) {
+    String fill(String request) {
+      return request
+          .replace("$A", keyIn(0, prefix + "a"))
+          .replace("$B", keyIn(1, prefix + "b"))
+          .replace("$P", prefix);
+    }
+  }
+
+  @Test
+  void overGrpcATransactionReadsTheStateBeforeItsWrites() throws Exception {
+    var keys = new Pair("grpc-txn/");
+    TxnResponse first = txn(keys, "writes {key: '$A' put: '1'} writes {key: '$B' put: '2'}");
+    String move =
+        "checks {key: '$B' if_value: '2'} checks {key: '$A' if_version: %d} reads {key: '$B'} writes {key: '$A' put: '3'} writes {key: '$B' delete: true}"
+            .formatted(first.getVersions(0));
+
+    TxnResponse second = txn(keys, move);
+
+    assertThat(second.getReads(0).getEntry().getValue().toStringUtf8()).isEqualTo("2");
+    assertThat(second.getExisted(1)).isTrue();
+    assertThat(Requests.call(node, "boss", "Txn", keys.fill(move))).isEqualTo("CONDITION_FAILED");
+    assertThat(expect(200, keys, "GET kv/$A")).isEqualTo("3");
+    expect(404, keys, "GET kv/$B");
+  }
+
+  @Test
+  void overHttpAFailedCheckIsNamedAndNothingIsWritten() throws Exception {
+    var keys = new Pair("http-txn/");
+    String line =
+        "POST txn {'checks': [{'key': '$A', 'if_absent': true}, {'key': '$B', 'if_value': 'old'}], 'reads': [{'key': '$A'}, {'key': '$B'}], 'writes': %s}"
+            .formatted(PUT_BOTH);
+
+    assertThat(expect(412, keys, line)).contains("CONDITION_FAILED", "\"operation\":\"1\"");
+    expect(404, keys, "GET kv/$A");
+    expect(200, keys, "PUT kv/$B old");
+
+    assertThat(expect(200, keys, line)).contains("\"reads\":[null,{", "\"value\":\"old\"");
+    assertThat(expect(200, keys, "GET kv/$A")).isEqualTo("1");
+  }
+
+  @Test
+  void aRetryIsAppliedOnceAndAKeyThatCannotEnsureThatIsRefused() throws Exception {
+    var keys = new Pair("retried-txn/");
+    long token = lease(keys);
+    String time = HexFormat.of().toHexDigits(System.currentTimeMillis());
+    String timed =
+        "%s-%s-7000-8000-000000000000".formatted(time.substring(4, 12), time.substring(12));
+
+    for (String line :
+        List.of(
+            "POST txn {'writes': " + PUT_BOTH + "}",
+            "POST kv/batch {'operations': " + PUT_BOTH + "}",
+            "PUT kv/$B?fence=$P-lock:" + token + " 1")) {
+      var first = new JsonObject(expect(200, keys, line, KEY, timed));
+      expect(200, keys, "PUT kv/$B later");
+
+      var again = new JsonObject(expect(200, keys, line, KEY, timed));
+      assertThat(expect(400, keys, line, KEY, "once")).contains("INVALID_IDENTITY", "version 7");
+
+      String member = first.containsKey("version") ? "version" : "versions";
+      assertThat(again.getValue(member)).as(line).isEqualTo(first.getValue(member));
+      assertThat(expect(200, keys, "GET kv/$B")).as(line).isEqualTo("later");
+    }
+  }
+
+  @Test
+  void aFenceProtectsAPutOfAnyKeyButNoEdit() throws Exception {
+    var keys = new Pair("fenced-txn/");
+    long token = lease(keys);
+    String fence = "?fence=$P-lock:" + token;
+
+    expect(200, keys, "PUT kv/$A" + fence + " 1");
+    assertThat(expect(400, keys, "POST counters/$A" + fence + "&increment=1"))
+        .contains("INVALID_LEASE");
+    assertThat(expect(400, keys, "PUT kv/$A" + fence + "&attach=true 2")).contains("INVALID_LEASE");
+    expect(200, keys, "DELETE leases/$P-lock?token=" + token);
+
+    assertThat(expect(412, keys, "DELETE kv/$A" + fence)).contains("FENCED");
+    assertThat(expect(200, keys, "GET kv/$A")).isEqualTo("1");
+  }
+
+  @Test
+  void aWatcherSeesTheIdOfATransaction() throws Exception {
+    var keys = new Pair("watched-txn/");
+    String watch = keys.fill("GET watch?key=$B");
+    try (var lines = node.send("boss", watch, BodyHandlers.ofLines()).body()) {
+      String id =
+          txn(keys, "writes {key: '$A' put: ''} writes {key: '$B' put: ''}").getTransaction();
+
+      assertThat(lines.limit(100).filter(line -> line.contains("\"key\"")).findFirst().orElseThrow())
+          .contains("\"transaction\":\"" + id + "\"");
+    }
+  }
+
+  @Test
+  void overGrpcAScanAndACountContinueInTheirSnapshot() throws Exception {
+    var keys = new Pair("grpc-snapshot/");
+    txn(keys, "writes {key: '$A' put: '1'} writes {key: '$B' put: '1'}");
+    String range = keys.fill("start: '$P' end: '$Pz' ");
+    ScanPage first =
+        kv().scan(TextFormat.parse(range + "limit: 1 snapshot: ''", ScanRequest.class)).next();
+    txn(keys, "writes {key: '$A' delete: true} writes {key: '$B' delete: true}");
+    String same = range + "snapshot: '" + first.getSnapshot() + "'";
+
+    assertThat(kv().count(TextFormat.parse(same, CountRequest.class)).getKeys()).isEqualTo(2);
+
+    await().until(() -> Requests.call(node, "boss", "Scan", same).equals("SNAPSHOT_ENDED"));
+  }
+
+  @Test
+  void overHttpTheCursorKeepsTheSnapshotUntilTheLastPage() throws Exception {
+    var keys = new Pair("http-snapshot/");
+    expect(200, keys, "POST txn {'writes': " + PUT_BOTH + "}");
+    String range = "GET kv/range?prefix=$P&snapshot=true";
+    String cursor = new JsonObject(expect(200, keys, range + "&limit=1")).getString("cursor");
+    expect(200, keys, "DELETE kv/$B");
+    String rest = range + "&cursor=" + cursor;
+
+    assertThat(expect(200, keys, "GET count?prefix=$P&snapshot=true")).contains("\"count\":1");
+    assertThat(expect(200, keys, range, "Accept", "application/x-ndjson")).hasLineCount(1);
+    expect(400, keys, "DELETE kv/range?prefix=$P&cursor=" + cursor);
+    assertThat(expect(200, keys, rest)).contains(keys.fill("$B")).doesNotContain("cursor");
+
+    await().untilAsserted(() -> assertThat(expect(410, keys, rest)).contains("SNAPSHOT_ENDED"));
+  }
+
+  @Test
+  void theStatusHasIntentsAndConflictsOnlyOnRequest() throws Exception {
+    assertThat(node.send("observer", "GET stats?transactions=true").body())
+        .contains("\"intents\":", "\"oldest_intent_ms\":", "\"conflicts\":");
+    assertThat(node.send("observer", "GET stats").body()).doesNotContain("\"intents\":");
+  }
+
+  private long lease(Pair keys) throws Exception {
+    return new JsonObject(expect(200, keys, "POST leases/$P-lock?ttl=1h")).getLong("token");
+  }
+
+  private TxnResponse txn(Pair keys, String request) throws Exception {
+    return kv().txn(TextFormat.parse(keys.fill(request), TxnRequest.class));
+  }
+
+  private KvGrpc.KvBlockingStub kv() {
+    return KvGrpc.newBlockingStub(node.as("boss")).withDeadlineAfter(Node.PATIENCE);
+  }
+
+  /// @param line with single quotes for the double ones of JSON
+  private String expect(int status, Pair keys, String line, String... headers) throws Exception {
+    var reply = node.send("boss", keys.fill(line).replace('\'', '"'), headers);
+    assertThat(reply.statusCode()).as("%s: %s", line, reply.body()).isEqualTo(status);
+    return reply.body();
+  }
+}
