@@ -170,6 +170,37 @@ public class FuzzTest {
     }
 
     @Override
+    public void readSnapshot(String snapshot) {}
+
+    @Override
+    public String snapshot() {
+      return "";
+    }
+
+    @Override
+    public List<Optional<Entry>> getAgain(List<Bytes> keys) {
+      return List.of(Optional.of(ROW));
+    }
+
+    @Override
+    public boolean canGetAgain(int rows, long bytes) {
+      return true;
+    }
+
+    @Override
+    public boolean hasTransactions() {
+      return true;
+    }
+
+    @Override
+    public Optional<Change> writeAtomically(List<Change> changes) {
+      return Optional.empty();
+    }
+
+    @Override
+    public void awaitRetry() {}
+
+    @Override
     public List<Change> write(List<Change> changes) {
       return List.of();
     }

@@ -200,14 +200,20 @@ class HttpTest extends OnSecureNode {
   @Test
   void aStatementThatStopsHalfwaySaysSoAndIsNotRetried() throws Exception {
     expect(200, "PUT kv/k before");
+    String tooManyToBeAtomic = "INSERT INTO default VALUES ('k', 1)" + rows(1_000);
 
-    assertThatThrownBy(
-            () -> node.admin.sql("INSERT INTO default VALUES ('halfway', 1), ('k', 1)", ""))
+    assertThatThrownBy(() -> node.admin.sql(tooManyToBeAtomic, ""))
         .as("not retried, which would give KEY_EXISTS")
         .isInstanceOfSatisfying(
-            KvException.class, e -> assertThat(e.metadata()).containsEntry("changed", "1"));
+            KvException.class, e -> assertThat(e.metadata()).containsEntry("changed", "99"));
 
     assertThat(expect(200, "GET kv/k")).isEqualTo("before");
+  }
+
+  private static String rows(int count) {
+    return IntStream.range(0, count)
+        .mapToObj(", ('halfway/%d', 1)"::formatted)
+        .collect(Collectors.joining());
   }
 
   @Test
