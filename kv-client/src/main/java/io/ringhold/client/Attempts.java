@@ -30,6 +30,7 @@ final class Attempts {
           "NO_SUCH_KEY",
           "LEASED");
   private static final Set<String> MOVED = Set.of(Failure.SHARD_MOVED, "SHARD_SPLIT");
+  private static final Set<String> WAITING = Set.of("QUOTA_EXCEEDED", Failure.LOCKED);
   private static final Set<String> ELSEWHERE = Set.of("NOT_LEADER", Failure.SHARD_MOVED);
 
   private final Channels channels;
@@ -125,7 +126,7 @@ final class Attempts {
       case NOT_NOW -> {
         if (MOVED.contains(failure.reason())) {
           mapCache.moved(target, shard, failure, deadline);
-        } else if (failure.reason().equals("QUOTA_EXCEEDED")) {
+        } else if (WAITING.contains(failure.reason())) {
           avoid = null; // nothing is wrong with the node
         } else {
           mapCache.notNow(target, shard, failure);

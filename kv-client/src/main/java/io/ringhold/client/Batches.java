@@ -18,7 +18,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
-/// Splits batches by shard, since only one shard's part can be applied as a whole.
+/// Sends a batch as a whole, or split by shard.
 final class Batches {
   /// Starting a thread costs more than a small batch.
   private static final ExecutorService THREADS =
@@ -36,7 +36,7 @@ final class Batches {
     this.calls = calls;
   }
 
-  /// All operations to the shard of the first one, which refuses what does not belong to it.
+  /// All operations to the shard of the first one, whose leader coordinates any others.
   BatchResult atomic(String keyspace, List<Operation> operations) {
     return batch(keyspace, operations, BatchRequest.Scope.ATOMIC);
   }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface CallObserver {
   /// @param verb the name of the method, such as `put` or `deletePrefix`
-  /// @param keyspace empty for SQL
+  /// @param keyspace empty for SQL and for `transact`
   Ending begin(String verb, String keyspace);
 
   /// Hears of the end of one call.

@@ -19,6 +19,7 @@ public final class Changes<V> implements Iterable<Changes.Event<V>>, AutoCloseab
 
   private final Watch watch;
   private final Layout<V> layout;
+  private String transaction = "";
 
   Changes(Watch watch, Layout<V> layout) {
     this.watch = watch;
@@ -30,12 +31,18 @@ public final class Changes<V> implements Iterable<Changes.Event<V>>, AutoCloseab
   /// @throws java.util.NoSuchElementException when the watch is closed
   public Event<V> next() {
     Change change = watch.next();
+    transaction = watch.transactionOf(change);
     String key = layout.shortKey(change.key());
     return new Event<>(
         key,
         Optional.ofNullable(change.value()).map(value -> layout.decode(key, value)),
         change.version(),
         Optional.ofNullable(change.expiresAt()));
+  }
+
+  /// The id of the transaction that made the change that was read last; empty if none did.
+  public String transaction() {
+    return transaction;
   }
 
   /// Where [Store#watch(String, String)] can continue. That misses no change, but can repeat the

@@ -25,6 +25,9 @@ record Failure(
   /// The node has no replica of the shard any more; the sender's map is too old.
   static final String SHARD_MOVED = "SHARD_MOVED";
 
+  /// An unfinished transaction holds a key. Nothing is wrong with the node.
+  static final String LOCKED = "LOCKED";
+
   /// What may be concluded, and done.
   enum Verdict {
     /// The server said no, and will say so again.

@@ -5,6 +5,7 @@ import io.grpc.ChannelCredentials;
 import io.grpc.Grpc;
 import io.grpc.ManagedChannelBuilder;
 import io.ringhold.api.v1.AcquireLeaseRequest;
+import io.ringhold.api.v1.CountRequest;
 import io.ringhold.api.v1.DeleteRequest;
 import io.ringhold.api.v1.EditRequest;
 import io.ringhold.api.v1.EditResponse;
@@ -251,11 +252,22 @@ public final class KvClient implements AutoCloseable {
 
   /// @param progress gets the total after each step
   public long count(String keyspace, ScanRange range, LongConsumer progress) {
+    return count(keyspace, CountRequest.newBuilder(), range, progress);
+  }
+
+  /// Like [#count], in one snapshot. It fails like [#scanSnapshot].
+  public long countSnapshot(String keyspace, ScanRange range, LongConsumer progress) {
+    return count(
+        keyspace, CountRequest.newBuilder().setSnapshot(Scan.NEW_SNAPSHOT), range, progress);
+  }
+
+  private long count(
+      String keyspace, CountRequest.Builder request, ScanRange range, LongConsumer progress) {
     // A step waits for the slowest shard, and so may take longer than other attempts.
     var anyNode =
         new MetaCalls(
             channels, mapCache, options.deadline(), options.deadline().dividedBy(2), true);
-    return many(keyspace).count(anyNode, range, progress);
+    return many(keyspace).count(anyNode, request, range, progress);
   }
 
   private ManyKeys many(String keyspace) {
@@ -270,6 +282,18 @@ public final class KvClient implements AutoCloseable {
       case ATOMIC -> batches.atomic(keyspace, operations);
       case PER_SHARD -> batches.perShard(keyspace, operations, known());
     };
+  }
+
+  /// Checks, reads and writes keys of any shards in one step. One without writes is never
+  /// [KvException.Kind#INDETERMINATE]. A fenced client adds its lease as the last check, in the
+  /// keyspace of the writes.
+  ///
+  /// @throws ConditionFailedException if a check does not hold, or [FencedException] if that is of
+  ///   a lease. The metadata `operation` is its position among the checks
+  /// @throws IllegalArgumentException if this client attaches, or is fenced and the writes are in
+  ///   several keyspaces
+  public TxnResult txn(Txn txn) {
+    return new TxnCall(calls, guard).run(txn.request());
   }
 
   private ClusterMap known() {
@@ -303,6 +327,20 @@ public final class KvClient implements AutoCloseable {
     return new Scan(channels, mapCache, options, scanOf(keyspace, range).setKeysOnly(true).build());
   }
 
+  /// A scan of one state that the whole cluster had. Taking it pauses all writes for a moment.
+  ///
+  /// Reading is refused with `SNAPSHOT_ENDED` after a pause of 5 minutes, or when a node has lost
+  /// its part: then discard what you have read, and scan again. An older node causes
+  /// `SNAPSHOT_UNSUPPORTED`.
+  public Scan scanSnapshot(String keyspace, ScanRange range, boolean keysOnly) {
+    return scanSnapshot(keyspace, range, keysOnly, Scan.NEW_SNAPSHOT);
+  }
+
+  Scan scanSnapshot(String keyspace, ScanRange range, boolean keysOnly, String snapshot) {
+    var request = scanOf(keyspace, range).setKeysOnly(keysOnly).setSnapshot(snapshot);
+    return new Scan(channels, mapCache, options, request.build());
+  }
+
   private static ScanRequest.Builder scanOf(String keyspace, ScanRange range) {
     return ScanRequest.newBuilder()
         .setKeyspace(keyspace)
@@ -330,6 +368,14 @@ public final class KvClient implements AutoCloseable {
   /// @param pages gets the result of each call, with numbers as from [#sqlExact]
   public SqlSummary execute(String statement, List<?> parameters, Consumer<SqlResult> pages) {
     return new SqlRun(this::sqlResponse).of(statement, parameters, pages);
+  }
+
+  /// Like [#execute], for a SELECT that reads one snapshot. It fails like [#scanSnapshot].
+  ///
+  /// @throws IllegalArgumentException for any other statement
+  public SqlSummary executeSnapshot(
+      String statement, List<?> parameters, Consumer<SqlResult> pages) {
+    return new SqlRun(this::sqlResponse).inSnapshot(statement, parameters, pages);
   }
 
   /// Runs an SQL statement, or continues one. Call it again with the cursor of the result, until
@@ -426,6 +472,14 @@ public final class KvClient implements AutoCloseable {
   /// Leases are still renewed and released with the deadline of the connection.
   KvClient withDeadline(Duration deadline) {
     return new KvClient(this, guard, options.withDeadline(deadline));
+  }
+
+  Wire.Guard guard() {
+    return guard;
+  }
+
+  boolean hasConnectionOf(KvClient other) {
+    return channels.equals(other.channels);
   }
 
   public KvClientOptions options() {

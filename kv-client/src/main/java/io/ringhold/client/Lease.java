@@ -109,13 +109,15 @@ public final class Lease implements AutoCloseable {
     return fence;
   }
 
-  /// A client whose writes fail with `FENCED` once the lease has ended. Their keys need the lease's
-  /// name as their `{tag}`.
+  /// A client whose writes fail with `FENCED` once the lease has ended. Puts, deletes and
+  /// transactions may write any key. The keys of other writes need the lease's name as their
+  /// `{tag}`.
   public KvClient fenced() {
     return client.fenced(fence, false);
   }
 
-  /// Like [#fenced]. In addition, the keys that it puts are deleted when the lease ends.
+  /// Like [#fenced]. In addition, the keys that it puts are deleted when the lease ends. They need
+  /// its `{tag}`.
   public KvClient attached() {
     return client.fenced(fence, true);
   }

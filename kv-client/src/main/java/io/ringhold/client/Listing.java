@@ -2,30 +2,31 @@ package io.ringhold.client;
 
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 import java.util.Queue;
 import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /// Entries or keys, in the order of the keys' bytes. Each loop over it reads the cluster anew, and
-/// sees no snapshot.
+/// sees a snapshot only if it is from [Store#snapshot].
 ///
-/// It fetches in steps and keeps no call open between them. So it needs no closing, and a loop may
-/// be slow or stop early.
+/// It fetches in steps and needs no closing, so a loop may be slow or stop early.
 public final class Listing<T> implements Iterable<T> {
   // Small steps for loops that want only the first entries, and large ones for the others.
   private static final int ENTRIES_AT_FIRST = 128;
   private static final int ENTRIES_MAX = 8192;
-  private static final int BYTES_PER_STEP = 4 << 20;
+  static final int BYTES_PER_STEP = 4 << 20;
 
   private final Layout<?> layout;
   private final ScanRange range;
-  private final Function<ScanRange, Step> fetch;
+  private final Supplier<Function<ScanRange, Step>> loops;
   private final Function<Entry, T> convert;
 
   Listing(
@@ -33,9 +34,18 @@ public final class Listing<T> implements Iterable<T> {
       ScanRange range,
       Function<ScanRange, Step> fetch,
       Function<Entry, T> convert) {
+    this(layout, range, () -> fetch, convert);
+  }
+
+  /// @param loops gives each loop the function that fetches its steps
+  Listing(
+      Layout<?> layout,
+      ScanRange range,
+      Supplier<Function<ScanRange, Step>> loops,
+      Function<Entry, T> convert) {
     this.layout = layout;
     this.range = range;
-    this.fetch = fetch;
+    this.loops = loops;
     this.convert = convert;
   }
 
@@ -72,6 +82,7 @@ public final class Listing<T> implements Iterable<T> {
   @Override
   public Iterator<T> iterator() {
     return new Iterator<>() {
+      private final Function<ScanRange, Step> fetch = loops.get();
       private Step step = new Step(new ArrayDeque<>(), range.limit(ENTRIES_AT_FIRST));
 
       @Override
@@ -94,7 +105,7 @@ public final class Listing<T> implements Iterable<T> {
   }
 
   private Listing<T> of(ScanRange other) {
-    return new Listing<>(layout, other, fetch, convert);
+    return new Listing<>(layout, other, loops, convert);
   }
 
   private static boolean endsAfter(ScanRange range, byte[] key) {
@@ -110,15 +121,24 @@ public final class Listing<T> implements Iterable<T> {
         while (scan.hasNext()) {
           Entry entry = scan.next();
           entries.add(entry);
-          bytes += entry.key().length + entry.values().stream().mapToLong(one -> one.length).sum();
+          bytes += bytes(entry);
           if (bytes >= BYTES_PER_STEP || entries.size() == range.limit()) {
-            long fitting = Math.max(1, entries.size() * (long) BYTES_PER_STEP / bytes);
-            return new Step(
-                entries, after(entry.key(), range).limit(Math.min(fitting, ENTRIES_MAX)));
+            return before(entries, bytes, range);
           }
         }
       }
       return new Step(entries, null);
+    }
+
+    /// A step that another follows, of as many entries as will probably fit.
+    static Step before(Deque<Entry> entries, long bytes, ScanRange range) {
+      long fitting = Math.max(1, entries.size() * (long) BYTES_PER_STEP / bytes);
+      return new Step(
+          entries, after(entries.getLast().key(), range).limit(Math.min(fitting, ENTRIES_MAX)));
+    }
+
+    static long bytes(Entry entry) {
+      return entry.key().length + entry.values().stream().mapToLong(one -> one.length).sum();
     }
 
     private static ScanRange after(byte[] key, ScanRange range) {

@@ -92,17 +92,20 @@ record ManyKeys(Calls calls, Wire.Guard guard, String keyspace) {
             failure);
   }
 
-  long count(MetaCalls anyNode, ScanRange range, LongConsumer progress) {
-    var request =
-        CountRequest.newBuilder()
-            .setKeyspace(keyspace)
-            .setStart(Wire.bytes(range.from()))
-            .setEnd(Wire.bytes(range.to()));
+  long count(
+      MetaCalls anyNode, CountRequest.Builder request, ScanRange range, LongConsumer progress) {
+    request.setKeyspace(keyspace).setStart(Wire.bytes(range.from())).setEnd(Wire.bytes(range.to()));
     long limit = range.limit() == 0 ? Long.MAX_VALUE : range.limit();
     long keys = 0;
     RangeStep step;
     do {
       step = anyNode.read(KvGrpc.getCountMethod(), request.build());
+      if (request.hasSnapshot()) {
+        if (step.getSnapshot().isEmpty()) {
+          throw Scan.snapshotUnsupported();
+        }
+        request.setSnapshot(step.getSnapshot());
+      }
       keys = Math.min(limit, keys + step.getKeys());
       progress.accept(keys);
       request.setStart(step.getResume());

@@ -77,7 +77,7 @@ final class MetaCalls {
         return answer;
       } catch (FailedException e) {
         var failure = e.failure();
-        avoid = target.address();
+        avoid = failure.reason().equals(Failure.LOCKED) ? null : target.address();
         switch (failure.verdict()) {
           case REFUSED -> throw refused(failure, doubt);
           case UNABLE -> throw givenUp(failure, doubt);

@@ -16,6 +16,7 @@ import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.api.v1.PipelineRequest;
 import io.ringhold.api.v1.PipelineResponse;
 import io.ringhold.api.v1.PutRequest;
+import io.ringhold.api.v1.TxnRequest;
 import io.ringhold.api.v1.UpdateRequest;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -123,6 +124,8 @@ final class Pipeline {
       one.setDelete(delete);
     } else if (request instanceof EditRequest edit) {
       one.setEdit(edit);
+    } else if (request instanceof TxnRequest txn) {
+      one.setTxn(txn);
     } else if (request instanceof GetSiblingsRequest get) {
       one.setGetSiblings(get);
     } else if (request instanceof UpdateRequest update) {
@@ -230,6 +233,7 @@ final class Pipeline {
           case GET -> answer.complete(one.getGet());
           case DELETE -> answer.complete(one.getDelete());
           case EDIT -> answer.complete(one.getEdit());
+          case TXN -> answer.complete(one.getTxn());
           case SIBLINGS -> answer.complete(one.getSiblings());
           case ERROR, RESPONSE_NOT_SET -> answer.completeExceptionally(failed(error(one), true));
         }

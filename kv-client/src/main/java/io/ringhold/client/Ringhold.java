@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// A connection to a cluster. One is enough for all threads of a program.
@@ -53,6 +54,28 @@ public final class Ringhold implements AutoCloseable {
   /// All keys of a keyspace. The first read or write finds out whether it exists.
   public Prefix keyspace(String name) {
     return new Prefix(calls, name, "");
+  }
+
+  /// Runs a function whose reads and writes take effect in one step, on any stores of this
+  /// connection, and returns its result. It cannot read ranges.
+  ///
+  /// ```java
+  /// ringhold.transact(tx -> {
+  ///   long left = tx.get(accounts, "ada").orElseThrow() - 10;
+  ///   tx.put(accounts, "ada", left);
+  ///   tx.put(accounts, "bob", tx.get(accounts, "bob").orElse(0L) + 10);
+  ///   return left;
+  /// });
+  /// ```
+  ///
+  /// @param body runs again when somebody has written a key that it has read, but never after a
+  ///   commit that may have been applied. Such a run can see values that never existed together, so
+  ///   it should have no other effects. If it throws, nothing is written, and the exception is
+  ///   passed on unless its reads have changed
+  /// @throws UnavailableException with the reason `NOT_APPLIED` if conflicts last until the
+  ///   deadline, which holds for all runs together
+  public <R> R transact(Function<Transaction, R> body) {
+    return calls.call("transact", "", kv -> Transaction.run(kv, body));
   }
 
   /// Runs a statement to its end, and holds all rows in memory. [KvClient#execute] gives them page

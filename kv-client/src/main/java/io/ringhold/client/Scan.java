@@ -8,6 +8,7 @@ import io.ringhold.client.KvException.Kind;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -16,14 +17,17 @@ import org.jspecify.annotations.Nullable;
 /// The entries of a range in key order, fetched while they are taken.
 ///
 /// When the stream of pages breaks, the scan goes on with a new request behind the last page it has
-/// received. It is no snapshot: see promise 8 in `docs/guarantees.md`. [#hasNext()] and [#next()]
-/// throw [KvException] when no page comes within the client's deadline. For one thread.
+/// received. It is a snapshot only if it is from [KvClient#scanSnapshot]: see promise 8 in
+/// `docs/guarantees.md`. [#hasNext()] and [#next()] throw [KvException] when no page comes within
+/// the client's deadline. For one thread.
 public final class Scan implements Iterator<Entry>, AutoCloseable {
   /// Entries that came together.
   ///
   /// @param receipts the states of the shards that were read for this page. Some entries may have
   ///   been read ahead, for an earlier page: then the receipts of that page count for them
   public record Page(List<Entry> entries, List<Receipt> receipts) {}
+
+  static final String NEW_SNAPSHOT = "";
 
   private final Channels channels;
   private final MapCache mapCache;
@@ -34,6 +38,8 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
   private Set<ByteString> leased = Set.of();
   private Channels.@Nullable Answers<ScanPage> stream;
   private @Nullable String address;
+  private String snapshot = NEW_SNAPSHOT;
+  private boolean hasEndedRange;
 
   /// The request that opened the stream.
   private @Nullable ScanRequest opening;
@@ -82,6 +88,30 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
   /// the page that was fetched last, so ask right after [#next()].
   public boolean isLeased(Entry entry) {
     return leased.contains(ByteString.copyFrom(entry.key()));
+  }
+
+  /// That of the last page.
+  String snapshot() {
+    return snapshot;
+  }
+
+  /// Whether all pages have come.
+  boolean isOver() {
+    return rest == null;
+  }
+
+  /// Whether it is over because the range has no more keys, and not because of its limit.
+  boolean hasEndedRange() {
+    return hasEndedRange;
+  }
+
+  /// An older node ignores the request for a snapshot, and answers without one.
+  static KvException snapshotUnsupported() {
+    return new RefusedException(
+        "SNAPSHOT_UNSUPPORTED",
+        "a node is too old for snapshots, so its answer was dropped; nothing was changed. Upgrade all nodes, or read without a snapshot",
+        Map.of(),
+        null);
   }
 
   /// Ends the scan; the servers stop reading.
@@ -139,10 +169,17 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
     if (received == null) {
       // A stream that ends although more was announced is asked for again; one without any page is
       // the end.
-      this.rest = rest.equals(opening) ? null : rest;
+      hasEndedRange = rest.equals(opening);
+      this.rest = hasEndedRange ? null : rest;
       drop();
       return;
     }
+    if (rest.hasSnapshot() && received.getSnapshot().isEmpty()) {
+      drop();
+      throw snapshotUnsupported();
+    }
+    snapshot = received.getSnapshot();
+    hasEndedRange = !received.hasResume();
     page =
         new Page(
             received.getEntriesList().stream()
@@ -163,6 +200,9 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
       return null;
     }
     var rest = request.toBuilder().setLimit(Math.max(0, left));
+    if (request.hasSnapshot()) {
+      rest.setSnapshot(page.getSnapshot());
+    }
     return request.getReverse()
         ? rest.setEnd(page.getResume()).build()
         : rest.setStart(page.getResume()).build();

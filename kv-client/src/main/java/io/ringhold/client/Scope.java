@@ -2,8 +2,7 @@ package io.ringhold.client;
 
 /// What of a batch is applied together.
 public enum Scope {
-  /// All operations, or none. Their keys must have the same `{tag}`, otherwise the batch is refused
-  /// with `CROSS_SHARD_BATCH`.
+  /// All operations, or none. With keys of different `{tag}`s, the batch is a transaction.
   ATOMIC,
   /// The operations of each shard, or none of them; the parts of several shards are applied
   /// independently of each other.

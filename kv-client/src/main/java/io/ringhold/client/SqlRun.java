@@ -7,10 +7,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Runs a statement with parameters, call after call, to its end.
 record SqlRun(Function<SqlRequest, SqlResponse> node) {
+  /// After any spaces and comments.
+  private static final Pattern SELECT =
+      Pattern.compile("(?i)(?:[\\s\\h\\x{feff}]|--[^\\n]*+)*+select\\b");
+
   SqlSummary of(String statement, List<?> parameters, Consumer<SqlResult> pages) {
     var request = SqlRequest.newBuilder().setStatement(statement);
     parameters.forEach(parameter -> request.addParameters(value(parameter)));
@@ -29,6 +34,23 @@ record SqlRun(Function<SqlRequest, SqlResponse> node) {
       request.setCursor(page.getCursor());
     } while (!page.getCursor().isEmpty());
     return new SqlSummary(page.getColumnsList(), read, changed, page.getNoticesList());
+  }
+
+  SqlSummary inSnapshot(String statement, List<?> parameters, Consumer<SqlResult> pages) {
+    // An older node would carry a write out before its answer shows that it knows no snapshots.
+    if (!SELECT.matcher(statement).lookingAt()) {
+      throw new IllegalArgumentException(
+          "only a SELECT can read a snapshot; nothing was changed. Run this statement without one");
+    }
+    return new SqlRun(this::fromSnapshot).of(statement, parameters, pages);
+  }
+
+  private SqlResponse fromSnapshot(SqlRequest request) {
+    SqlResponse page = node.apply(request.toBuilder().setSnapshot(true).build());
+    if (!page.getSnapshot()) {
+      throw Scan.snapshotUnsupported();
+    }
+    return page;
   }
 
   /// The failure of one call may say that nothing was changed, which is false for the statement.

@@ -127,11 +127,10 @@ public final class Store<V> {
     return Collections.frequency(call("deleteMany", kv -> kv.deleteMany(keyspace, distinct)), true);
   }
 
-  /// Applies all of some writes or none, and returns their versions. The keys need the same
-  /// `{tag}`.
+  /// Applies all of some writes or none, and returns their versions.
   ///
   /// ```java
-  /// sessions.batch(writes -> writes.put("{ada}order", "3").delete("{ada}cart"));
+  /// sessions.batch(writes -> writes.put("order", "3").delete("cart"));
   /// ```
   public List<Long> batch(Consumer<Batch<V>> writes) {
     var batch = new Batch<>(layout);
@@ -151,6 +150,13 @@ public final class Store<V> {
         layout.range(prefix),
         range -> call("scan", kv -> Listing.Step.of(kv.scan(keyspace, range, level), range)),
         layout::stored);
+  }
+
+  /// Like [#scan(String)], but each loop sees one state that the whole cluster had. It fails like
+  /// [KvClient#scanSnapshot]. If the loop stops early, the nodes keep the snapshot for 5 minutes.
+  public Listing<Stored<V>> snapshot(String prefix) {
+    return new Listing<>(
+        layout, layout.range(prefix), () -> new SnapshotSteps(calls, keyspace), layout::stored);
   }
 
   /// All keys of this store. No values are fetched.
@@ -235,13 +241,15 @@ public final class Store<V> {
         "tryLock", kv -> kv.tryAcquire(keyspace, layout.fullKey(key), new byte[0], ttl, wait));
   }
 
-  /// This store, with writes that throw [FencedException] once the lock has ended. Their keys need
-  /// the `{tag}` of the lock.
+  /// This store, with writes that throw [FencedException] once the lock has ended. `put`, `delete`,
+  /// `batch` and a [Transaction] may write any key. Other writes, and `keepTtl`, need the `{tag}`
+  /// of the lock.
   public Store<V> fenced(Fence fence) {
     return new Store<>(calls.with(kv -> kv.fenced(fence, false)), keyspace, layout, level);
   }
 
-  /// Like [#fenced]. In addition, the keys that it puts are deleted when the lock ends.
+  /// Like [#fenced]. In addition, the keys that it puts are deleted when the lock ends. They need
+  /// its `{tag}`, and a [Transaction] cannot write them.
   public Store<V> attached(Fence fence) {
     return new Store<>(calls.with(kv -> kv.fenced(fence, true)), keyspace, layout, level);
   }
@@ -266,6 +274,18 @@ public final class Store<V> {
   /// The same calls with futures. Each blocks a thread of the executor, so virtual ones are best.
   public AsyncStore<V> async(Executor executor) {
     return new AsyncStore<>(this, calls.client().options().deadline(), executor);
+  }
+
+  KvClient client() {
+    return calls.client();
+  }
+
+  String keyspace() {
+    return keyspace;
+  }
+
+  Layout<V> layout() {
+    return layout;
   }
 
   private <R> R call(String verb, Function<KvClient, R> body) {

@@ -9,6 +9,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
+import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// The changes of a key range: each once, and those of one key in their order. It reconnects by
@@ -34,6 +35,10 @@ public final class Watch implements Iterator<Change>, AutoCloseable {
   private final Duration timeout;
   private final WatchRequest.Builder request;
   private final Outage outage;
+
+  /// Beside the changes, since a released record cannot get another component.
+  private final Map<Change, String> transactions = Collections.synchronizedMap(new WeakHashMap<>());
+
   private Iterator<Change> changes = Collections.emptyIterator();
   private String beforeChanges = FROM_NOW;
   private @Nullable String address;
@@ -88,7 +93,7 @@ public final class Watch implements Iterator<Change>, AutoCloseable {
             requireRightStart(response);
             request.setPosition(response.getPosition());
             outage.received(response.getChangesCount());
-            return response.getChangesList().stream().map(Wire::change).toList();
+            return response.getChangesList().stream().map(this::change).toList();
           }
           drop();
         } catch (FailedException e) {
@@ -108,6 +113,20 @@ public final class Watch implements Iterator<Change>, AutoCloseable {
         drop();
       }
     }
+  }
+
+  /// The [id][TxnResult#transaction] of the transaction that made a change of this watch; empty if
+  /// none did. Any thread may ask.
+  public String transactionOf(Change change) {
+    return transactions.getOrDefault(change, "");
+  }
+
+  private Change change(io.ringhold.api.v1.Change wire) {
+    Change change = Wire.change(wire);
+    if (!wire.getTransaction().isEmpty()) {
+      transactions.put(change, wire.getTransaction());
+    }
+    return change;
   }
 
   /// Why some changes have not come for longer than the deadline, even if others have.

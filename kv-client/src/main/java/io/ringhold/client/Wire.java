@@ -38,6 +38,15 @@ final class Wire {
           .setAttach(attach);
       return new Guard(wire.build());
     }
+
+    /// The fence, for a check.
+    io.ringhold.api.v1.Fence inTransaction() {
+      if (wire.getFence().getAttach()) {
+        throw new IllegalArgumentException(
+            "a transaction cannot attach keys to a lease; nothing was changed. Use a fence that does not attach, or a put or a batch");
+      }
+      return wire.getFence();
+    }
   }
 
   static Change change(io.ringhold.api.v1.Change wire) {

@@ -16,9 +16,12 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Queue;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -37,6 +40,12 @@ final class FakeCluster implements AutoCloseable {
   final List<Seen> seen = new CopyOnWriteArrayList<>();
   final List<FakeNode> nodes = new ArrayList<>();
   final TreeMap<byte[], Entry> entries = new TreeMap<>(Arrays::compareUnsigned);
+
+  /// Those that have not ended.
+  final Map<String, NavigableMap<byte[], Entry>> snapshots = new ConcurrentHashMap<>();
+
+  /// False for nodes of an older build.
+  volatile boolean knowsSnapshots = true;
 
   /// Calls that carried requests of their own, which are in [#seen]. Whether a client shares a call
   /// may depend on what it does in the background.
@@ -139,6 +148,15 @@ final class FakeCluster implements AutoCloseable {
     R answer = change.get();
     answered.put(identity, answer);
     return answer;
+  }
+
+  synchronized String snapshot() {
+    if (!knowsSnapshots) {
+      return "";
+    }
+    String name = UUID.randomUUID().toString();
+    snapshots.put(name, new TreeMap<>(entries));
+    return name;
   }
 
   synchronized long put(byte[] key, ByteString value) {

@@ -24,6 +24,7 @@ import io.ringhold.api.v1.BatchRequest;
 import io.ringhold.api.v1.BatchResponse;
 import io.ringhold.api.v1.ClusterMapRequest;
 import io.ringhold.api.v1.ClusterMapResponse;
+import io.ringhold.api.v1.CountRequest;
 import io.ringhold.api.v1.DeleteRequest;
 import io.ringhold.api.v1.DeleteResponse;
 import io.ringhold.api.v1.EditRequest;
@@ -36,15 +37,19 @@ import io.ringhold.api.v1.PipelineRequest;
 import io.ringhold.api.v1.PipelineResponse;
 import io.ringhold.api.v1.PutRequest;
 import io.ringhold.api.v1.PutResponse;
+import io.ringhold.api.v1.RangeStep;
 import io.ringhold.api.v1.RenewLeaseRequest;
 import io.ringhold.api.v1.ScanPage;
 import io.ringhold.api.v1.ScanRequest;
+import io.ringhold.api.v1.TxnRequest;
+import io.ringhold.api.v1.TxnResponse;
 import io.ringhold.api.v1.WatchRequest;
 import io.ringhold.api.v1.WatchResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.UUID;
@@ -257,6 +262,57 @@ final class FakeNode extends KvGrpc.KvImplBase {
   }
 
   @Override
+  public void txn(TxnRequest request, StreamObserver<TxnResponse> observer) {
+    Object identity = request.hasIdentity() ? request.getIdentity() : new Object();
+    try {
+      answer(request, null, observer, () -> cluster.once(identity, () -> commit(request)));
+    } catch (StatusRuntimeException e) {
+      observer.onError(e);
+    }
+  }
+
+  private TxnResponse commit(TxnRequest request) {
+    for (int i = 0; i < request.getChecksCount(); i++) {
+      var check = request.getChecks(i);
+      var found = cluster.get(check.getKey().toByteArray());
+      long version = found == null ? 0 : found.getVersion();
+      if (check.hasIfHeld() && check.getIfHeld() != version) {
+        throw Errors.refused(Status.Code.FAILED_PRECONDITION, "FENCED");
+      }
+      if ((check.hasIfAbsent() || check.hasIfVersion()) && check.getIfVersion() != version) {
+        throw Errors.conditionFailed(i);
+      }
+    }
+    var answer = TxnResponse.newBuilder().setTransaction("t").addReceipts(cluster.receipt(0));
+    for (var read : request.getReadsList()) {
+      var found = cluster.get(read.getKey().toByteArray());
+      var one = GetResponse.newBuilder();
+      answer.addReads(found == null ? one : one.setEntry(found));
+    }
+    for (var write : request.getWritesList()) {
+      byte[] key = write.getKey().toByteArray();
+      answer.addExisted(write.hasDelete() && cluster.get(key) != null);
+      answer.addVersions(write.hasPut() ? cluster.put(key, write.getPut()) : cluster.delete(key));
+    }
+    return answer.build();
+  }
+
+  /// Counts one page of a scan.
+  @Override
+  public void count(CountRequest request, StreamObserver<RangeStep> observer) {
+    var scan = ScanRequest.newBuilder().setStart(request.getStart()).setLimit(PAGE);
+    if (request.hasSnapshot()) {
+      scan.setSnapshot(request.getSnapshot());
+    }
+    ScanPage page = pages(scan.build()).getFirst();
+    var step = RangeStep.newBuilder().setKeys(page.getEntriesCount());
+    if (page.hasResume()) {
+      step.setResume(page.getResume());
+    }
+    answer(request, null, observer, step.setSnapshot(page.getSnapshot())::build);
+  }
+
+  @Override
   public void watch(WatchRequest request, StreamObserver<WatchResponse> observer) {
     cluster.seen.add(new FakeCluster.Seen(name, DIRECT.get(), request));
     observer.onNext(WatchResponse.newBuilder().setPosition("start").build());
@@ -311,6 +367,7 @@ final class FakeNode extends KvGrpc.KvImplBase {
         case GET -> get(one.getGet(), part(observer, answer, answer::setGet));
         case DELETE -> delete(one.getDelete(), part(observer, answer, answer::setDelete));
         case EDIT -> edit(one.getEdit(), part(observer, answer, answer::setEdit));
+        case TXN -> txn(one.getTxn(), part(observer, answer, answer::setTxn));
         case GET_SIBLINGS, UPDATE, REQUEST_NOT_SET -> throw new IllegalArgumentException();
       }
     }
@@ -380,6 +437,10 @@ final class FakeNode extends KvGrpc.KvImplBase {
   @Override
   public void scan(ScanRequest request, StreamObserver<ScanPage> observer) {
     cluster.seen.add(new FakeCluster.Seen(name, DIRECT.get(), request));
+    if (!request.getSnapshot().isEmpty() && !cluster.snapshots.containsKey(request.getSnapshot())) {
+      observer.onError(Errors.refused(Status.Code.OUT_OF_RANGE, "SNAPSHOT_ENDED"));
+      return;
+    }
     var pages = pages(request);
     var fault = faults.poll();
     if (fault != null) {
@@ -387,6 +448,9 @@ final class FakeNode extends KvGrpc.KvImplBase {
       observer.onNext(pages.getFirst());
       fault.strike(() -> {}, observer);
       return;
+    }
+    if (!pages.getLast().hasResume()) {
+      cluster.snapshots.remove(pages.getLast().getSnapshot());
     }
     // With a handler, answering a client that has gone throws nothing into a later test.
     ((ServerCallStreamObserver<?>) observer).setOnCancelHandler(() -> {});
@@ -398,26 +462,32 @@ final class FakeNode extends KvGrpc.KvImplBase {
   }
 
   private List<ScanPage> pages(ScanRequest request) {
+    boolean isNew = request.hasSnapshot() && request.getSnapshot().isEmpty();
+    String snapshot = isNew ? cluster.snapshot() : request.getSnapshot();
     List<Entry> found;
     synchronized (cluster) {
-      var range = cluster.entries.tailMap(request.getStart().toByteArray(), true);
+      NavigableMap<byte[], Entry> all = cluster.snapshots.getOrDefault(snapshot, cluster.entries);
+      var range = all.tailMap(request.getStart().toByteArray(), true);
       if (!request.getEnd().isEmpty()) {
         range = range.headMap(request.getEnd().toByteArray(), false);
       }
       range = request.getReverse() ? range.descendingMap() : range;
       found = List.copyOf(range.values());
     }
+    int inRange = found.size();
     if (request.getLimit() > 0 && found.size() > request.getLimit()) {
       found = found.subList(0, (int) request.getLimit());
     }
     var pages = new ArrayList<ScanPage>();
     for (int at = 0; at < found.size() || at == 0; at += PAGE) {
+      int end = Math.min(at + PAGE, found.size());
       var page =
           ScanPage.newBuilder()
-              .addAllEntries(found.subList(at, Math.min(at + PAGE, found.size())))
+              .setSnapshot(snapshot)
+              .addAllEntries(found.subList(at, end))
               .addReceipts(cluster.receipt(0));
-      if (at + PAGE < found.size()) {
-        var last = found.get(at + PAGE - 1).getKey();
+      if (end < inRange) {
+        var last = found.get(end - 1).getKey();
         page.setResume(request.getReverse() ? last : last.concat(ByteString.copyFrom(new byte[1])));
       }
       pages.add(page.build());

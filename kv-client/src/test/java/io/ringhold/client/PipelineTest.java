@@ -105,6 +105,13 @@ class PipelineTest {
   }
 
   @Test
+  void aSmallTransactionSharesACall() throws Exception {
+    var done = besideAnother(() -> client.txn(new Txn().delete("", "k".getBytes(UTF_8))));
+    assertThat(done.existed()).containsExactly(false);
+    assertThat(cluster.sharedCalls).hasPositiveValue();
+  }
+
+  @Test
   void anErrorIsThatOfItsRequestAlone() throws Exception {
     besideAnother(() -> {
       cluster

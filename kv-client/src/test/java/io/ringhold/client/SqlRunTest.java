@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringhold.api.v1.SqlResponse;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -23,6 +24,36 @@ class SqlRunTest {
 
     assertThat(run.of("", List.of("a"), page -> {}))
         .isEqualTo(new SqlSummary(List.of(), 6, 4, List.of("look")));
+  }
+
+  @Test
+  void everyCallAsksForTheSnapshot() {
+    var run =
+        new SqlRun(request ->
+            SqlResponse.newBuilder()
+                .setRead(1)
+                .setSnapshot(request.getSnapshot())
+                .setCursor(request.getCursor().isEmpty() ? "more" : "")
+                .build());
+
+    assertThat(run.inSnapshot("-- all\n Select 1", List.of(), _ -> {}).read())
+        .isEqualTo(2);
+  }
+
+  @Test
+  void anOlderNodeGivesNoRowsAndChangesNoneInPlaceOfASnapshot() {
+    List<Object> seen = new ArrayList<>();
+    var run =
+        new SqlRun(request -> {
+          seen.add(request.getStatement());
+          return FIRST;
+        });
+
+    assertThatThrownBy(() -> run.inSnapshot("SELECT 1", List.of(), seen::add))
+        .hasFieldOrPropertyWithValue("reason", "SNAPSHOT_UNSUPPORTED");
+    assertThatThrownBy(() -> run.inSnapshot("-- select\nDELETE FROM t", List.of(), seen::add))
+        .isInstanceOf(IllegalArgumentException.class);
+    assertThat(seen).containsExactly("SELECT 1");
   }
 
   @Test

@@ -1,0 +1,52 @@
+package io.ringhold.client;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/// The time of a call that reads, computes and writes, and begins again after a conflict.
+final class Rounds {
+  private final KvClient client;
+  private final Supplier<String> what;
+  private final Deadline deadline;
+  private final Deadline lastRound;
+  private final Backoff backoff = new Backoff();
+
+  /// @param what says that the call ran out of time, and why
+  Rounds(KvClient client, Supplier<String> what) {
+    this.client = client;
+    this.what = what;
+    Duration time = client.options().deadline();
+    deadline = Deadline.in(time);
+    // A write that the deadline cuts off is indeterminate, so no round begins shortly before it.
+    lastRound = Deadline.in(time.multipliedBy(3).dividedBy(4));
+  }
+
+  /// The client, with the time that is left.
+  KvClient client() {
+    Duration left = deadline.remaining();
+    if (left.isZero()) {
+      throw outOfTime();
+    }
+    return client.withDeadline(left);
+  }
+
+  /// Waits for the next round, or throws if there is no time for one.
+  void pause() {
+    try {
+      if (!lastRound.sleep(backoff.next(Duration.ZERO))) {
+        throw outOfTime();
+      }
+    } catch (InterruptedException e) {
+      throw Calls.interrupted(e);
+    }
+  }
+
+  private KvException outOfTime() {
+    return new UnavailableException(
+        "NOT_APPLIED",
+        what.get() + ". Nothing was written; try again with more time",
+        Map.of(),
+        null);
+  }
+}

@@ -1,0 +1,66 @@
+package io.ringhold.client;
+
+import java.lang.ref.Cleaner;
+import java.util.ArrayDeque;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The steps of one loop over a [Listing] that stays in one snapshot.
+///
+/// A node ends the snapshot when it has sent the last page, which may be long before the loop has
+/// come that far. So no page that was asked for may be dropped and asked for again.
+final class SnapshotSteps implements Function<ScanRange, Listing.Step> {
+  private static final Cleaner ABANDONED = Cleaner.create();
+
+  private final ObservedClient calls;
+  private final String keyspace;
+  private String snapshot = Scan.NEW_SNAPSHOT;
+
+  /// A request whose entries were too large for one step.
+  private final AtomicReference<@Nullable Scan> unfinished = new AtomicReference<>();
+
+  SnapshotSteps(ObservedClient calls, String keyspace) {
+    this.calls = calls;
+    this.keyspace = keyspace;
+    ABANDONED.register(this, closing(unfinished));
+  }
+
+  /// Nobody closes a listing, so the call of a loop that has stopped early would stay open.
+  private static Runnable closing(AtomicReference<@Nullable Scan> unfinished) {
+    return () -> {
+      Scan scan = unfinished.get();
+      if (scan != null) {
+        scan.close();
+      }
+    };
+  }
+
+  @Override
+  public Listing.Step apply(ScanRange range) {
+    return calls.call("snapshot", keyspace, kv -> step(kv, range));
+  }
+
+  private Listing.Step step(KvClient client, ScanRange range) {
+    Scan open = unfinished.getAndSet(null);
+    Scan scan = open == null ? client.scanSnapshot(keyspace, range, false, snapshot) : open;
+    var entries = new ArrayDeque<Entry>();
+    long bytes = 0;
+    for (var page = scan.nextPage(); page != null; page = scan.nextPage()) {
+      entries.addAll(page.entries());
+      bytes += page.entries().stream().mapToLong(Listing.Step::bytes).sum();
+      if (bytes >= Listing.BYTES_PER_STEP) {
+        break;
+      }
+    }
+    if (scan.isOver()) {
+      scan.close();
+    } else {
+      unfinished.set(scan);
+    }
+    snapshot = scan.snapshot();
+    return scan.hasEndedRange()
+        ? new Listing.Step(entries, null)
+        : Listing.Step.before(entries, bytes, range);
+  }
+}

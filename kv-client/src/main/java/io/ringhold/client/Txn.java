@@ -1,0 +1,75 @@
+package io.ringhold.client;
+
+import com.google.protobuf.ByteString;
+import io.ringhold.api.v1.TxnRequest;
+import java.time.Duration;
+
+/// Collects the checks, reads and writes for [KvClient#txn]: up to 1,000 of each, on any keys of
+/// STRONG keyspaces. It may read a key once, and write it once. For one thread.
+///
+/// ```java
+/// client.txn(new Txn().ifVersion("default", from, 7).delete("default", from).put("old", to, value));
+/// ```
+public final class Txn {
+  private final TxnRequest.Builder request = TxnRequest.newBuilder();
+
+  /// Checks that the key exists in exactly this version.
+  public Txn ifVersion(String keyspace, byte[] key, long version) {
+    request.addChecks(check(keyspace, key).setIfVersion(version));
+    return this;
+  }
+
+  /// Checks that the key does not exist.
+  public Txn ifAbsent(String keyspace, byte[] key) {
+    request.addChecks(check(keyspace, key).setIfAbsent(true));
+    return this;
+  }
+
+  /// Checks that the key exists with exactly this value.
+  public Txn ifValue(String keyspace, byte[] key, byte[] value) {
+    request.addChecks(check(keyspace, key).setIfValue(ByteString.copyFrom(value)));
+    return this;
+  }
+
+  /// Checks that the key is a lease with this [token][Fence#token].
+  public Txn ifHeld(String keyspace, byte[] key, long token) {
+    request.addChecks(check(keyspace, key).setIfHeld(token));
+    return this;
+  }
+
+  /// Reads the key as it is before the writes.
+  public Txn get(String keyspace, byte[] key) {
+    request.addReads(
+        TxnRequest.Read.newBuilder().setKeyspace(keyspace).setKey(ByteString.copyFrom(key)));
+    return this;
+  }
+
+  /// Writes a value that never expires.
+  public Txn put(String keyspace, byte[] key, byte[] value) {
+    return put(keyspace, key, value, Duration.ZERO);
+  }
+
+  /// @param ttl the value is seen for so long, in whole milliseconds, rounded up; zero = for ever
+  public Txn put(String keyspace, byte[] key, byte[] value, Duration ttl) {
+    request.addWrites(
+        write(keyspace, key).setPut(ByteString.copyFrom(value)).setTtlMs(Wire.ttlMs(ttl)));
+    return this;
+  }
+
+  public Txn delete(String keyspace, byte[] key) {
+    request.addWrites(write(keyspace, key).setDelete(true));
+    return this;
+  }
+
+  TxnRequest request() {
+    return request.build();
+  }
+
+  private static TxnRequest.Check.Builder check(String keyspace, byte[] key) {
+    return TxnRequest.Check.newBuilder().setKeyspace(keyspace).setKey(ByteString.copyFrom(key));
+  }
+
+  private static TxnRequest.Write.Builder write(String keyspace, byte[] key) {
+    return TxnRequest.Write.newBuilder().setKeyspace(keyspace).setKey(ByteString.copyFrom(key));
+  }
+}

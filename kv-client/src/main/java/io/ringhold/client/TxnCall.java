@@ -1,0 +1,66 @@
+package io.ringhold.client;
+
+import io.ringhold.api.v1.KvGrpc;
+import io.ringhold.api.v1.TxnRequest;
+import io.ringhold.api.v1.TxnResponse;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// Sends a [Txn] to the leader of its first key, which coordinates it.
+record TxnCall(Calls calls, Wire.Guard guard) {
+  TxnResult run(TxnRequest asked) {
+    TxnRequest request = guard.wire().hasFence() ? fenced(asked) : asked;
+    byte[] first = places(request).findFirst().map(one -> one.key().toByteArray()).orElse(null);
+    Calls.Routing routing = map -> first == null ? 0 : map.shardOf(first);
+    TxnResponse answer =
+        request.getWritesCount() == 0
+            ? calls.read(KvGrpc.getTxnMethod(), routing, request)
+            : calls.write(
+                KvGrpc.getTxnMethod(),
+                routing,
+                identity -> request.toBuilder().setIdentity(identity).build());
+    return new TxnResult(
+        answer.getTransaction(),
+        answer.getReadsList().stream().map(Wire::read).toList(),
+        answer.getVersionsList(),
+        answer.getExistedList(),
+        answer.getReceiptsList().stream().map(Wire::receipt).toList());
+  }
+
+  /// The lease comes last, so that the caller's checks keep their positions.
+  private TxnRequest fenced(TxnRequest asked) {
+    var fence = guard.inTransaction();
+    List<String> keyspaces =
+        (asked.getWritesCount() == 0 ? places(asked).limit(1) : written(asked))
+            .map(Place::keyspace)
+            .distinct()
+            .toList();
+    if (keyspaces.size() > 1) {
+      throw new IllegalArgumentException(
+          "a fence protects one keyspace, but the transaction writes to %s; nothing was changed. Name the lease with Txn.ifHeld instead"
+              .formatted(keyspaces));
+    }
+    var request = asked.toBuilder();
+    for (String keyspace : keyspaces) {
+      request.addChecks(
+          TxnRequest.Check.newBuilder()
+              .setKeyspace(keyspace)
+              .setKey(fence.getLease())
+              .setIfHeld(fence.getToken()));
+    }
+    return request.build();
+  }
+
+  /// The writes come first, since their shards have the most to do.
+  private static Stream<Place> places(TxnRequest request) {
+    return Stream.concat(
+        written(request),
+        Stream.concat(
+            request.getChecksList().stream().map(one -> new Place(one.getKeyspace(), one.getKey())),
+            request.getReadsList().stream().map(one -> new Place(one.getKeyspace(), one.getKey()))));
+  }
+
+  private static Stream<Place> written(TxnRequest request) {
+    return request.getWritesList().stream().map(one -> new Place(one.getKeyspace(), one.getKey()));
+  }
+}
