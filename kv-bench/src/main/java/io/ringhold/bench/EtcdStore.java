@@ -7,9 +7,13 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
+import io.ringhold.bench.etcd.Compare;
 import io.ringhold.bench.etcd.KVGrpc;
+import io.ringhold.bench.etcd.KeyValue;
 import io.ringhold.bench.etcd.PutRequest;
 import io.ringhold.bench.etcd.RangeRequest;
+import io.ringhold.bench.etcd.RequestOp;
+import io.ringhold.bench.etcd.TxnRequest;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -49,10 +53,36 @@ final class EtcdStore implements Store {
 
   @Override
   public void get(byte[] key) {
-    var request = RangeRequest.newBuilder().setKey(bytes(key)).build();
-    if (next().range(request).getKvsCount() != 1) {
+    var _ = read(key);
+  }
+
+  private KeyValue read(byte[] key) {
+    var found = next().range(RangeRequest.newBuilder().setKey(bytes(key)).build());
+    if (found.getKvsCount() != 1) {
       throw new IllegalStateException("lost: " + new String(key, UTF_8));
     }
+    return found.getKvs(0);
+  }
+
+  @Override
+  public Accounts.Balance balance(byte[] account) {
+    KeyValue found = read(account);
+    return Accounts.Balance.of(found.getValue().toByteArray(), found.getModRevision());
+  }
+
+  @Override
+  public boolean book(List<Accounts.Booking> bookings) {
+    var request = TxnRequest.newBuilder();
+    for (var one : bookings) {
+      request.addCompare(
+          Compare.newBuilder()
+              .setTarget(Compare.CompareTarget.MOD)
+              .setKey(bytes(one.key()))
+              .setModRevision(one.ifVersion()));
+      var put = PutRequest.newBuilder().setKey(bytes(one.key())).setValue(bytes(one.value()));
+      request.addSuccess(RequestOp.newBuilder().setRequestPut(put));
+    }
+    return next().txn(request.build()).getSucceeded();
   }
 
   @Override

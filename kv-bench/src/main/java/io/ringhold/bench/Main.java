@@ -25,6 +25,11 @@ import picocli.CommandLine.Option;
       "Then how soon a new cluster is warm, how fast a lock goes from client to client,",
       "and how long writes pause when the leader is killed, and in a rolling restart.",
       "Servers and load share this machine; CPU and context switches (csw) are those of the servers alone."
+    },
+    footer = {
+      "",
+      "Transactions across shards, beside etcd:",
+      "  bench --only throughput --workloads transfer --outstanding 64 --shards 3"
     })
 final class Main implements Callable<Integer> {
   private static final int KEYS_MIN = 200;
@@ -89,8 +94,15 @@ final class Main implements Callable<Integer> {
       names = "--workloads",
       split = ",",
       defaultValue = "PUT,GET,SCAN,MIX",
-      description = "Default: ${DEFAULT-VALUE}. INCREMENT needs --no-etcd.")
+      description =
+          "Default: ${DEFAULT-VALUE}. INCREMENT needs --no-etcd. TRANSFER moves 1 between two of 10,000 accounts: two gets and a transaction, again after a conflict. It counts those that commit, and needs servers that have transactions.")
   private List<Workload> workloads = List.of();
+
+  @Option(
+      names = "--shards",
+      defaultValue = "1",
+      description = "Of each Ringhold cluster that is started. Default: ${DEFAULT-VALUE}.")
+  private int shards;
 
   @Option(
       names = "--outstanding",
@@ -157,6 +169,7 @@ final class Main implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException, ExecutionException {
     List<Part> parts = parts();
+    requireFittingShards(parts);
     List<Subject> subjects = new ArrayList<>();
     try (var servers = new Servers(data == null ? home.resolve("kv-bench/target") : data)) {
       start(subjects, servers, parts);
@@ -176,6 +189,9 @@ final class Main implements Callable<Integer> {
       Duration filling = cells.fill(subject);
       if (parts.contains(Part.WARMUP)) {
         earlyRates.add(WarmUp.begin(subject, cells.records(), filling));
+      }
+      if (workloads.contains(Workload.TRANSFER)) {
+        cells.openAccounts(subject);
       }
     }
     if (parts.contains(Part.THROUGHPUT) || parts.contains(Part.WARMUP)) {
@@ -213,6 +229,16 @@ final class Main implements Callable<Integer> {
     return only;
   }
 
+  private void requireFittingShards(List<Part> parts) {
+    if (shards < 1) {
+      throw new IllegalArgumentException("--shards is 1 or more, not " + shards);
+    }
+    if (shards > 1 && (endpoints != null || withTls || !parts.equals(List.of(Part.THROUGHPUT)))) {
+      throw new IllegalArgumentException(
+          "--shards needs --only throughput, and does not go with --endpoints or --tls");
+    }
+  }
+
   private Subject keep(Cluster cluster) {
     clusters.add(cluster);
     return cluster.subject();
@@ -224,9 +250,9 @@ final class Main implements Callable<Integer> {
       subjects.add(new Subject("ringhold", new RingholdStore(endpoints), List.of()));
       return;
     }
-    subjects.add(keep(new RingholdCluster("ringhold", home, servers)));
+    subjects.add(keep(new RingholdCluster("ringhold", home, shards, servers)));
     if (other != null) {
-      subjects.add(keep(new RingholdCluster("other", other.toAbsolutePath(), servers)));
+      subjects.add(keep(new RingholdCluster("other", other.toAbsolutePath(), shards, servers)));
       startEtcd(subjects, servers, parts);
       return;
     }

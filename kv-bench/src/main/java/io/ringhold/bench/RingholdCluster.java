@@ -24,6 +24,7 @@ final class RingholdCluster implements Cluster {
 
   private final String name;
   private final Path home;
+  private final int shards;
   private final Servers servers;
   private final int port;
   private final RingholdStore store;
@@ -34,10 +35,11 @@ final class RingholdCluster implements Cluster {
   ///
   /// @param name of the subject, and of its directory
   /// @param home of the checkout
-  RingholdCluster(String name, Path home, Servers servers)
+  RingholdCluster(String name, Path home, int shards, Servers servers)
       throws IOException, InterruptedException {
     this.name = name;
     this.home = home;
+    this.shards = shards;
     this.servers = servers;
     port = Ports.base(NODES);
     local("up", "--detach", "--nodes=" + NODES, "--base-port=" + port);
@@ -53,6 +55,7 @@ final class RingholdCluster implements Cluster {
     var builder = new ProcessBuilder(command).redirectError(Redirect.INHERIT);
     // The user's own commands shall go on meaning the user's own cluster.
     builder.environment().put("XDG_STATE_HOME", servers.directory().toString());
+    builder.environment().put("RINGHOLD_SHARDS", Integer.toString(shards));
     var kv = builder.start();
     servers.add(kv.toHandle());
     // Its servers outlive it, and it does not name them when it fails or is interrupted.

@@ -6,10 +6,12 @@ import io.ringhold.client.Answer;
 import io.ringhold.client.ClusterHealth;
 import io.ringhold.client.ClusterMap;
 import io.ringhold.client.Condition;
+import io.ringhold.client.ConditionFailedException;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.KvClientOptions;
 import io.ringhold.client.ReadLevel;
 import io.ringhold.client.ScanRange;
+import io.ringhold.client.Txn;
 import java.net.URI;
 import java.util.List;
 
@@ -60,11 +62,34 @@ final class RingholdStore implements Store {
   }
 
   @Override
+  public Accounts.Balance balance(byte[] account) {
+    return client
+        .get("", account, ReadLevel.LINEARIZABLE)
+        .entry()
+        .map(entry -> Accounts.Balance.of(entry.value(), entry.version()))
+        .orElseThrow(() -> new IllegalStateException("lost: " + new String(account, UTF_8)));
+  }
+
+  @Override
+  public boolean book(List<Accounts.Booking> bookings) {
+    var txn = new Txn();
+    for (var one : bookings) {
+      txn.ifVersion("", one.key(), one.ifVersion()).put("", one.key(), one.value());
+    }
+    try {
+      client.txn(txn);
+      return true;
+    } catch (ConditionFailedException _) {
+      return false;
+    }
+  }
+
+  @Override
   public void close() {
     client.close();
   }
 
-  /// The node that leads the one shard of a new cluster; empty unless all shards are whole.
+  /// The node that leads the last shard; empty unless all shards are whole.
   String leaderIfWhole() {
     return client.admin().health() instanceof Answer.Known<ClusterHealth>(var health)
             && health.level() == ClusterHealth.Level.WHOLE

@@ -11,6 +11,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.IntConsumer;
 
 /// Runs cells against stores in turn.
 ///
@@ -32,22 +33,31 @@ record Rounds(
   /// Writes every record once, and returns how long that took.
   Duration fill(Subject subject) throws InterruptedException, ExecutionException {
     long began = System.nanoTime();
+    forEach(
+        records.count(),
+        number ->
+            subject.store().put(records.key(number), records.value(ThreadLocalRandom.current())));
+    return Duration.ofNanos(System.nanoTime() - began);
+  }
+
+  void openAccounts(Subject subject) throws InterruptedException, ExecutionException {
+    byte[] balance = Accounts.value(Accounts.OPENING_BALANCE);
+    forEach(Accounts.COUNT, number -> subject.store().put(Accounts.key(number), balance));
+  }
+
+  private static void forEach(int count, IntConsumer put)
+      throws InterruptedException, ExecutionException {
     var threads = Thread.ofVirtual().factory();
     try (var writers = Executors.newFixedThreadPool(FILLING_AT_ONCE, threads)) {
       var writes = new ArrayList<Future<?>>();
-      for (int i = 0; i < records.count(); i++) {
+      for (int i = 0; i < count; i++) {
         int number = i;
-        writes.add(
-            writers.submit(() ->
-                subject
-                    .store()
-                    .put(records.key(number), records.value(ThreadLocalRandom.current()))));
+        writes.add(writers.submit(() -> put.accept(number)));
       }
       for (var write : writes) {
         write.get();
       }
     }
-    return Duration.ofNanos(System.nanoTime() - began);
   }
 
   /// Lets servers and clients run until their compilers have little left to do.

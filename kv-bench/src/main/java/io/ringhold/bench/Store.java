@@ -1,5 +1,7 @@
 package io.ringhold.bench;
 
+import java.util.List;
+
 /// A key-value store under load. Calls block, come from many threads, and throw when they fail.
 interface Store extends AutoCloseable {
   void put(byte[] key, byte[] value);
@@ -12,6 +14,21 @@ interface Store extends AutoCloseable {
 
   default void increment(byte[] key) {
     throw new UnsupportedOperationException("INCREMENT measures only a STRONG keyspace over gRPC");
+  }
+
+  /// Reads an account with the store's strongest guarantee.
+  default Accounts.Balance balance(byte[] account) {
+    throw noTransfers();
+  }
+
+  /// Writes all or nothing. False if an account has another version.
+  default boolean book(List<Accounts.Booking> bookings) {
+    throw noTransfers();
+  }
+
+  private static UnsupportedOperationException noTransfers() {
+    return new UnsupportedOperationException(
+        "TRANSFER measures only a STRONG keyspace over gRPC, and etcd");
   }
 
   @Override

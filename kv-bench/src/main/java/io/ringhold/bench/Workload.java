@@ -15,7 +15,9 @@ enum Workload {
   /// Puts and gets, as many of the one as of the other.
   MIX,
   /// Adds 1 to the same key. Only for a STRONG keyspace over gRPC.
-  INCREMENT;
+  INCREMENT,
+  /// Reads two accounts and writes both in a transaction, until that meets no conflict.
+  TRANSFER;
 
   private static final int SCAN_ENTRIES = 100;
   private static final byte[] COUNTER = "counter".getBytes(UTF_8);
@@ -27,6 +29,7 @@ enum Workload {
       case SCAN ->
           store.scan(records.key(random.nextInt(records.count() - SCAN_ENTRIES)), SCAN_ENTRIES);
       case INCREMENT -> store.increment(COUNTER);
+      case TRANSFER -> Accounts.transfer(store, random);
       case MIX -> (random.nextBoolean() ? PUT : GET).request(store, records, random);
     }
   }
@@ -39,7 +42,7 @@ enum Workload {
           case GET -> outstanding >= 64 ? 3 : outstanding >= 16 ? 2.2 : 1.3;
           case SCAN -> outstanding >= 64 ? 3 : 2.5;
           case MIX -> outstanding >= 64 ? 3 : outstanding >= 16 ? 2 : 1.1;
-          case INCREMENT -> 0;
+          case INCREMENT, TRANSFER -> 0;
         };
     return goal == 0 ? OptionalDouble.empty() : OptionalDouble.of(goal);
   }

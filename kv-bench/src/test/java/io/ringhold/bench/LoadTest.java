@@ -56,6 +56,18 @@ class LoadTest {
     }
 
     @Override
+    public Accounts.Balance balance(byte[] account) {
+      call("balance");
+      return new Accounts.Balance(1, 1);
+    }
+
+    @Override
+    public boolean book(List<Accounts.Booking> bookings) {
+      call("book");
+      return true;
+    }
+
+    @Override
     public void close() {}
   }
 
