@@ -67,8 +67,8 @@ func (c *Client) retry(ctx context.Context, p policy, attempt func(context.Conte
 		case last.verdict == inDoubt && p.effect != reads:
 			doubt = new(last)
 		}
-		// A quota, or a caller who gives up, says nothing against the node.
-		if last.reason != "QUOTA_EXCEEDED" && !errors.Is(ctx.Err(), context.Canceled) {
+		// A quota, a locked key, or a caller who gives up, says nothing against the node.
+		if last.reason != "QUOTA_EXCEEDED" && last.reason != "LOCKED" && !errors.Is(ctx.Err(), context.Canceled) {
 			c.nodes.leave(to)
 		}
 		missing[to.address] = last.verdict == absent

@@ -7,7 +7,7 @@ import (
 	"ringhold.io/ringhold/internal/api"
 )
 
-// A Batch gathers up to 1,000 puts and deletes of keys with the same {tag}, in one goroutine.
+// A Batch gathers up to 1,000 puts and deletes of any keys of a store, in one goroutine.
 type Batch[V any] struct {
 	store      Store[V]
 	operations []*api.BatchOperation

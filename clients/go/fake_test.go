@@ -36,15 +36,16 @@ type fake struct {
 	store   Store[string]
 
 	// For negative controls.
-	ignoresIdentities, ignoresPositions, ignoresRenewals bool
+	ignoresIdentities, ignoresPositions, ignoresRenewals, ignoresSnapshots bool
 
-	mutex    sync.Mutex
-	faults   map[string][]fault
-	entries  map[string]*api.Entry
-	history  []*api.Change
-	answers  map[string]any
-	leaseEnd time.Time
-	last     any // request
+	mutex     sync.Mutex
+	faults    map[string][]fault
+	entries   map[string]*api.Entry
+	history   []*api.Change
+	answers   map[string]any
+	snapshots map[string]map[string]*api.Entry
+	leaseEnd  time.Time
+	last      any // request
 }
 
 // A fault stands between the client and one call.
@@ -85,6 +86,7 @@ func onFake(t *testing.T, name string, test func(*testing.T, context.Context, *f
 	t.Run(name, func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			f := &fake{servers: map[string]*grpc.Server{}, faults: map[string][]fault{}, entries: map[string]*api.Entry{}, answers: map[string]any{}}
+			f.snapshots = map[string]map[string]*api.Entry{}
 			listeners := map[string]*bufconn.Listener{"a:1": bufconn.Listen(1 << 16), "b:1": bufconn.Listen(1 << 16)}
 			for address, listener := range listeners {
 				server := grpc.NewServer(grpc.UnaryInterceptor(f.intercept))
@@ -144,6 +146,12 @@ func (f *fake) nextFault(method string) (next fault) {
 	}
 	next, f.faults[method] = f.faults[method][0], f.faults[method][1:]
 	return next
+}
+
+func (f *fake) locked(change func()) {
+	f.mutex.Lock()
+	defer f.mutex.Unlock()
+	change()
 }
 
 func (f *fake) value(key string) string {
@@ -222,6 +230,22 @@ func (f *fake) Edit(_ context.Context, r *api.EditRequest) (*api.EditResponse, e
 	return &api.EditResponse{}, errorOf(f.set(r.Key, value, r.Condition))
 }
 
+func (f *fake) Txn(_ context.Context, r *api.TxnRequest) (*api.TxnResponse, error) {
+	for _, check := range r.Checks {
+		switch version := f.entries[string(check.Key)].GetVersion(); {
+		case check.GetIfHeld() != 0 && version != check.GetIfHeld():
+			return nil, no(Fenced)
+		case check.GetIfHeld() == 0 && version != check.GetIfVersion():
+			return nil, no(ConditionFailed)
+		}
+	}
+	for _, write := range r.Writes {
+		Must(f.set(write.Key, write.GetPut(), nil))
+		f.history[len(f.history)-1].Transaction = "t"
+	}
+	return &api.TxnResponse{}, nil
+}
+
 func (*fake) Update(context.Context, *api.UpdateRequest) (*api.Siblings, error) {
 	return &api.Siblings{}, nil
 }
@@ -262,16 +286,26 @@ func (f *fake) RenewLease(_ context.Context, r *api.RenewLeaseRequest) (*api.Put
 func (f *fake) Scan(r *api.ScanRequest, out grpc.ServerStreamingServer[api.ScanPage]) error {
 	f.mutex.Lock()
 	defer f.mutex.Unlock()
-	keys := slices.DeleteFunc(slices.Sorted(maps.Keys(f.entries)), func(key string) bool { return key < string(r.Start) || key >= string(r.End) })
+	entries, snapshot := f.entries, ""
+	if r.Snapshot != nil && !f.ignoresSnapshots {
+		if snapshot = *r.Snapshot; snapshot == "" {
+			snapshot = strconv.Itoa(len(f.history))
+			f.snapshots[snapshot] = maps.Clone(f.entries)
+		}
+		if entries = f.snapshots[snapshot]; entries == nil {
+			return no(SnapshotEnded)
+		}
+	}
+	keys := slices.DeleteFunc(slices.Sorted(maps.Keys(entries)), func(key string) bool { return key < string(r.Start) || key >= string(r.End) })
 	if len(keys) == 0 {
-		return out.Send(&api.ScanPage{})
+		return out.Send(&api.ScanPage{Snapshot: snapshot})
 	}
 	key, resume := keys[0], keys[0]+"\x00"
 	if r.Reverse {
 		key, resume = keys[len(keys)-1], keys[len(keys)-1]
 	}
 	return losesAnswer(out.Context(), func() error {
-		return out.Send(&api.ScanPage{Entries: []*api.Entry{f.entries[key]}, Resume: []byte(resume)})
+		return out.Send(&api.ScanPage{Entries: []*api.Entry{entries[key]}, Resume: []byte(resume), Snapshot: snapshot})
 	})
 }
 

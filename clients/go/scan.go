@@ -15,9 +15,13 @@ type Range struct {
 	Reverse  bool // begin with the last key
 }
 
-type content bool
+type content int
 
-const onlyKeys, withValues content = true, false
+const (
+	onlyKeys content = iota
+	withValues
+	ofSnapshot // with values
+)
 
 // Scan visits the entries of the store in key order. It is no snapshot, but a key that exists all
 // the time comes exactly once. Any error but [CodecFailed] ends it.
@@ -28,6 +32,18 @@ func (s Store[V]) Scan(ctx context.Context) iter.Seq2[Entry[V], error] {
 // ScanRange is like Scan for a part of the store.
 func (s Store[V]) ScanRange(ctx context.Context, keys Range) iter.Seq2[Entry[V], error] {
 	return flatten(s.pages(ctx, keys, withValues), s.entry)
+}
+
+// Snapshot is like Scan, but all entries are from one state that the whole cluster had. Each loop
+// over it takes a new snapshot, which pauses all writes for a moment. After [SnapshotEnded], discard
+// what you have read and begin again.
+func (s Store[V]) Snapshot(ctx context.Context) iter.Seq2[Entry[V], error] {
+	return s.SnapshotRange(ctx, Range{})
+}
+
+// SnapshotRange is like Snapshot for a part of the store.
+func (s Store[V]) SnapshotRange(ctx context.Context, keys Range) iter.Seq2[Entry[V], error] {
+	return flatten(s.pages(ctx, keys, ofSnapshot), s.entry)
 }
 
 // Keys is like Scan without the values.
@@ -59,12 +75,20 @@ func (s Store[V]) pages(ctx context.Context, keys Range, wanted content) iter.Se
 		if _, request.End = s.keys.bounds(); keys.To != "" {
 			request.End = s.keys.absolute(keys.To)
 		}
+		if wanted == ofSnapshot {
+			request.Snapshot = new("")
+		}
 		pages := stream[api.ScanPage]{client: s.keys.client, life: ctx}
 		pages.open = func(ctx context.Context, kv api.KvClient) (grpc.ServerStreamingClient[api.ScanPage], error) {
 			return kv.Scan(ctx, request)
 		}
 		for {
 			page, err := pages.next()
+			if wanted == ofSnapshot && err == nil {
+				if request.Snapshot = &page.Snapshot; page.Snapshot == "" {
+					page, err = nil, refusal("SNAPSHOT_UNSUPPORTED", "the node is too old for snapshots; upgrade all nodes, or use Scan")
+				}
+			}
 			if !yield(page.GetEntries(), err) || page.GetResume() == nil {
 				return
 			}

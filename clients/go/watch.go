@@ -18,6 +18,8 @@ type Change[V any] struct {
 	Deleted   bool
 	Version   uint64
 	ExpiresAt time.Time // zero if it never expires
+	// Transaction is the same in all changes of one transaction, and empty for other writes.
+	Transaction string
 }
 
 // A Watch gives each change of a store once, and those of one key in their order. When its node
@@ -58,7 +60,7 @@ func (w *Watch[V]) Next() (change Change[V], err error) {
 	}
 	wire := w.pending[0]
 	w.pending = w.pending[1:]
-	change = Change[V]{Key: w.store.keys.relative(wire.Key), Deleted: wire.Value == nil, Version: wire.Version, ExpiresAt: expiry(wire.ExpiresAtMs)}
+	change = Change[V]{Key: w.store.keys.relative(wire.Key), Deleted: wire.Value == nil, Version: wire.Version, ExpiresAt: expiry(wire.ExpiresAtMs), Transaction: wire.Transaction}
 	if !change.Deleted {
 		change.Value, err = w.store.decode(change.Key, wire.Value)
 	}

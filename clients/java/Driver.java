@@ -9,20 +9,25 @@ import io.ringhold.client.Lease;
 import io.ringhold.client.Ringhold;
 import io.ringhold.client.Store;
 import io.ringhold.client.Stored;
+import io.ringhold.client.Transaction;
 import io.ringhold.client.WriteOption;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /// Carries out the commands of clients/cases/README.md with the Java client.
 public final class Driver {
   private final Ringhold ringhold;
+  private final List<String> origins = new ArrayList<>();
   private Store<String> store;
   private Changes<String> changes;
   private Lease lock;
@@ -65,13 +70,19 @@ public final class Driver {
       case "persist" -> store.persist(key);
       case "get-many" -> list(store.getMany(words).entrySet().stream());
       case "delete-many" -> store.deleteMany(words);
-      case "batch" -> ok(() -> store.batch(batch -> words.forEach(word -> add(batch, word))));
+      case "batch" -> ok(() -> batch(words));
+      case "transact" -> transact(words);
+      case "snapshot" -> snapshot(words);
       case "scan" -> list(store.scan().stream().map(entry -> entry.key() + "=" + entry.value()));
       case "keys" -> list(store.keys().stream());
       case "count" -> store.count();
       case "delete-prefix" -> store.deletePrefix(key);
       case "watch" -> ok(this::watch);
       case "next" -> change(changes.next());
+      case "origin" -> {
+        String last = origins.get(origins.size() - 1);
+        yield last.isEmpty() ? "none" : Collections.frequency(origins, last);
+      }
       case "lock" -> {
         lock = store.lock(key, millis(argument));
         yield lock.fence().token();
@@ -115,6 +126,10 @@ public final class Driver {
     return entry.value() + " " + entry.version() + " " + expiry;
   }
 
+  private void batch(List<String> operations) {
+    store.batch(batch -> operations.forEach(operation -> add(batch, operation)));
+  }
+
   private static void add(Batch<String> batch, String operation) {
     String[] parts = operation.split("=", 2);
     if (parts.length == 2) {
@@ -124,6 +139,47 @@ public final class Driver {
     }
   }
 
+  private String transact(List<String> steps) {
+    var runs = new AtomicInteger();
+    try {
+      String values = ringhold.transact(tx -> run(tx, steps, runs.incrementAndGet()));
+      return runs + " " + values;
+    } catch (Failed e) {
+      return runs + " failed";
+    }
+  }
+
+  private String run(Transaction tx, List<String> steps, int run) {
+    List<String> values = new ArrayList<>();
+    for (String step : steps) {
+      String[] parts = step.split("[:=]", 3);
+      switch (parts[0]) {
+        case "get" -> values.add(tx.get(store, parts[1]).orElse("none"));
+        case "put" -> tx.put(store, parts[1], parts[2]);
+        case "delete" -> tx.delete(store, parts[1]);
+        case "meanwhile" -> {
+          if (run == 1) {
+            store.put(parts[1], parts[2]);
+          }
+        }
+        case "fail" -> throw new Failed();
+        default -> throw new IllegalArgumentException("unknown step " + step);
+      }
+    }
+    return list(values.stream());
+  }
+
+  private String snapshot(List<String> meanwhile) {
+    List<String> pairs = new ArrayList<>();
+    for (Stored<String> entry : store.snapshot("")) {
+      if (pairs.isEmpty() && !meanwhile.isEmpty()) {
+        batch(meanwhile);
+      }
+      pairs.add(entry.key() + "=" + entry.value());
+    }
+    return list(pairs.stream());
+  }
+
   private void watch() {
     if (changes != null) {
       changes.close();
@@ -131,7 +187,8 @@ public final class Driver {
     changes = store.watch();
   }
 
-  private static String change(Changes.Event<String> event) {
+  private String change(Changes.Event<String> event) {
+    origins.add(changes.transaction());
     String key = event.key();
     return event.value().map(value -> "put " + key + " " + value).orElse("delete " + key);
   }
@@ -186,4 +243,7 @@ public final class Driver {
   private static Duration millis(String word) {
     return Duration.ofMillis(Long.parseLong(word));
   }
+
+  /// The step `fail` of a transaction.
+  private static final class Failed extends RuntimeException {}
 }

@@ -2,6 +2,7 @@
 
 import asyncio
 import inspect
+import re
 import sys
 from collections.abc import AsyncIterator, Iterable, Iterator
 from contextlib import AbstractContextManager, AsyncExitStack
@@ -9,6 +10,11 @@ from datetime import timedelta
 from typing import Any
 
 import ringhold
+from ringhold._runtime import finish
+
+
+class Failed(Exception):
+    """The step `fail` of a transaction."""
 
 
 async def done(result: Any) -> Any:
@@ -42,6 +48,7 @@ class Driver:
         self.stack = stack
         self.watching = self.locking = stack.push_async_exit(AsyncExitStack())
         self.context = ""
+        self.origins: list[str] = []  # the transactions of the changes so far
 
     def options(self, words: list[str]) -> dict[str, object]:
         options: dict[str, object] = {}
@@ -82,10 +89,11 @@ class Driver:
             case ["get-many", *keys]:
                 return map("=".join, (await done(self.store.get_many(*keys))).items())
             case ["batch", *steps]:
-                parts = (step.partition("=") for step in steps)
-                await done(
-                    self.store.batch(*(ringhold.Put(k, v) if put else ringhold.Delete(k) for k, put, v in parts))
-                )
+                await self.batch(steps)
+            case ["transact", *steps]:
+                return await self.transact(steps)
+            case ["snapshot", *meanwhile]:
+                return await self.snapshot(meanwhile)
             case ["scan"]:
                 return [f"{entry.key}={entry.value}" for entry in await done(self.store.scan())]
             case ["watch"]:
@@ -93,7 +101,10 @@ class Driver:
                 self.watch = await enter(self.watching, self.store.watch())
             case ["next"]:
                 change = next(self.watch) if isinstance(self.watch, Iterator) else await anext(self.watch)
+                self.origins.append(change.transaction)
                 return f"delete {change.key}" if change.deleted else f"put {change.key} {change.value}"
+            case ["origin"]:
+                return self.origins.count(self.origins[-1]) if self.origins[-1] else None
             case ["lock", key, ms]:
                 self.locking = self.stack.push_async_exit(AsyncExitStack())
                 self.lock = await enter(self.locking, self.store.lock(key, ttl=int(ms) / 1000))
@@ -114,6 +125,47 @@ class Driver:
             case _:
                 raise ValueError(f"unknown command: {words}")
         return "ok"
+
+    async def batch(self, steps: list[str]) -> None:
+        parts = (step.partition("=") for step in steps)
+        await done(self.store.batch(*(ringhold.Put(k, v) if put else ringhold.Delete(k) for k, put, v in parts)))
+
+    async def transact(self, steps: list[str]) -> str:
+        runs = 0
+
+        async def work(tx: Any) -> list[str]:
+            nonlocal runs
+            runs, values = runs + 1, []
+            for step in steps:
+                match re.split("[:=]", step, maxsplit=2):
+                    case ["get", key]:
+                        values.append(text(await done(tx.get(self.store, key))))
+                    case ["put" | "delete" as verb, *arguments]:
+                        getattr(tx, verb)(self.store, *arguments)
+                    case ["meanwhile", key, value]:
+                        if runs == 1:
+                            await done(self.store.put(key, value))
+                    case ["fail"]:
+                        raise Failed
+                    case _:
+                        raise ValueError(f"unknown step: {step}")
+            return values
+
+        blocks = isinstance(self.client, ringhold.Client)
+        try:
+            values = await done(self.client.transact((lambda tx: finish(work(tx))) if blocks else work))
+        except Failed:
+            return f"{runs} failed"
+        return f"{runs} {text(values)}"
+
+    async def snapshot(self, meanwhile: list[str]) -> list[str]:
+        entries = self.store.snapshot()
+        first = next(entries, None) if isinstance(entries, Iterator) else await anext(entries, None)
+        if first is None:
+            return []
+        if meanwhile:
+            await self.batch(meanwhile)
+        return [f"{entry.key}={entry.value}" for entry in [first, *await done(entries)]]
 
     async def available(self, store: Any, words: list[str]) -> object:
         match words:

@@ -38,6 +38,7 @@ def driver(connected: Driver, proxy: Proxy) -> Iterator[Driver]:
         pytest.param("Edit", "update n ! -> 1!", "get n -> 1!", id="update"),
         pytest.param("Put", "put n 2 if-version=$first -> $second", "entry n -> 2 $second stays", id="put"),
         pytest.param("Delete", "delete n -> true", "get n -> none", id="delete"),
+        pytest.param("Txn", "transact get:n put:n=2 put:m=3 -> 1 [1]", "scan -> [m=3 n=2]", id="transact"),
         pytest.param("DeleteMany", "delete-many n m -> 1", "get n -> none", id="delete-many"),
     ],
 )

@@ -47,6 +47,7 @@ class FakeCluster:
         # Negative controls take a protection out of the requests.
         self.ignored: list[str] = []
         self.nodes: dict[str, grpc.Server] = {}
+        self._snapshots: list[dict[bytes, wire.Entry]] = []
         self._answers: dict[tuple[bytes, int], Message] = {}
         self._guard = threading.RLock()
 
@@ -86,6 +87,8 @@ class FakeCluster:
             step.send(context)
         if method == "Watch":
             return self._watch(int(request.position or len(self.history)), context)
+        if method == "Scan":
+            return self._scan(request, context)
         try:
             answer = self._once(method, request)
         except Fault as fault:
@@ -102,6 +105,21 @@ class FakeCluster:
                 return
         yield wire.WatchResponse(changes=self.history[position : position + 2], position=str(position + 2))
         LOST.send(context)
+
+    def _scan(self, request: wire.ScanRequest, context: grpc.ServicerContext) -> Iterator[wire.ScanPage]:
+        """Breaks after two pages of one entry."""
+        entries, snapshot = dict(self.entries), request.snapshot
+        if request.HasField("snapshot"):
+            snapshot = snapshot or str(len(self._snapshots))
+            self._snapshots.append(entries)
+            entries = self._snapshots[int(snapshot)]
+        keys = [key for key in entries if request.start <= key and (not request.end or key < request.end)]
+        for key in sorted(keys, reverse=request.reverse)[:2]:
+            keys.remove(key)
+            resume = key if request.reverse else key + b"\0"
+            yield wire.ScanPage(entries=[entries[key]], resume=resume if keys else None, snapshot=snapshot)
+        if keys:
+            LOST.send(context)
 
     def _once(self, method: str, request: Any) -> Message:
         identity = getattr(request, "identity", wire.RequestIdentity())
@@ -128,6 +146,13 @@ class FakeCluster:
                 return wire.PutResponse(version=self.write(request.key, request.value))
             case "Delete":
                 return wire.DeleteResponse(existed=request.key in self.entries, version=self.write(request.key, None))
+            case "Txn":
+                for check in request.checks:
+                    reason = "FENCED" if check.if_held else "CONDITION_FAILED"
+                    self._require(check.key, check.if_held or check.if_version, reason)
+                for write in request.writes:
+                    self.write(write.key, None if write.delete else write.put)
+                    self.history[-1].transaction = "t"
             case "AcquireLease":
                 self._require(request.key, 0, "CONDITION_FAILED")
                 return wire.PutResponse(version=self.write(request.key, request.value))

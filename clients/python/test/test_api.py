@@ -15,7 +15,7 @@ from ringhold.v1 import kv_pb2 as wire
 PROJECT = Path(__file__).parents[1]
 
 
-@pytest.mark.parametrize("name", ["Client", "Keyspace", "Store", "Available", "Watch", "Lock"])
+@pytest.mark.parametrize("name", ["Client", "Keyspace", "Store", "Available", "Watch", "Lock", "Transaction"])
 def test_both_clients_have_the_same_calls(name: str) -> None:
     def calls(kind: type) -> dict[str, object]:
         methods = inspect.getmembers(kind, inspect.isfunction)

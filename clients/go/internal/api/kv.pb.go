@@ -46,9 +46,9 @@ const (
 type BatchRequest_Scope int32
 
 const (
-	// Like ATOMIC, but keys with different {tag}s are accepted as long as they happen to be in one shard.
+	// Like ATOMIC, as long as the keys are in one shard. Otherwise the batch is refused with CROSS_SHARD_BATCH.
 	BatchRequest_SCOPE_UNSPECIFIED BatchRequest_Scope = 0
-	// Either all operations are applied, or none. All keys must have the same {tag}; otherwise the batch is refused with CROSS_SHARD_BATCH.
+	// Either all operations are applied, or none. With keys of different {tag}s, the batch is a transaction.
 	BatchRequest_ATOMIC BatchRequest_Scope = 1
 	// The batch is split by shard. The part of each shard is atomic, the whole batch is not.
 	BatchRequest_PER_SHARD BatchRequest_Scope = 2
@@ -322,7 +322,8 @@ func (*Condition_IfAbsent) isCondition_Kind() {}
 
 func (*Condition_IfVersion) isCondition_Kind() {}
 
-// Names a lease in the same keyspace. It protects only keys with its {tag}: the lease `jobs` protects `{jobs}/1`.
+// Names a lease in the same keyspace. It protects puts and deletes of any key. An edit, and a put that attaches, need the {tag} of the
+// lease: the lease `jobs` has the tag of `{jobs}/1`.
 type Fence struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Lease []byte                 `protobuf:"bytes,1,opt,name=lease,proto3" json:"lease,omitempty"`
@@ -1193,6 +1194,157 @@ func (x *BatchResponse) GetExisted() []bool {
 	return nil
 }
 
+// It has up to 1,000 checks, 1,000 reads and 1,000 writes, and 3 MiB of keys and values. It reads a key once, and writes it once.
+type TxnRequest struct {
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Checks []*TxnRequest_Check    `protobuf:"bytes,1,rep,name=checks,proto3" json:"checks,omitempty"`
+	// They see the state before the writes, and may find up to 3 MiB.
+	Reads         []*TxnRequest_Read  `protobuf:"bytes,2,rep,name=reads,proto3" json:"reads,omitempty"`
+	Writes        []*TxnRequest_Write `protobuf:"bytes,3,rep,name=writes,proto3" json:"writes,omitempty"`
+	Identity      *RequestIdentity    `protobuf:"bytes,4,opt,name=identity,proto3" json:"identity,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TxnRequest) Reset() {
+	*x = TxnRequest{}
+	mi := &file_ringhold_v1_kv_proto_msgTypes[15]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TxnRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TxnRequest) ProtoMessage() {}
+
+func (x *TxnRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_ringhold_v1_kv_proto_msgTypes[15]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TxnRequest.ProtoReflect.Descriptor instead.
+func (*TxnRequest) Descriptor() ([]byte, []int) {
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{15}
+}
+
+func (x *TxnRequest) GetChecks() []*TxnRequest_Check {
+	if x != nil {
+		return x.Checks
+	}
+	return nil
+}
+
+func (x *TxnRequest) GetReads() []*TxnRequest_Read {
+	if x != nil {
+		return x.Reads
+	}
+	return nil
+}
+
+func (x *TxnRequest) GetWrites() []*TxnRequest_Write {
+	if x != nil {
+		return x.Writes
+	}
+	return nil
+}
+
+func (x *TxnRequest) GetIdentity() *RequestIdentity {
+	if x != nil {
+		return x.Identity
+	}
+	return nil
+}
+
+type TxnResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Watchers find it in each of its changes.
+	Transaction string `protobuf:"bytes,1,opt,name=transaction,proto3" json:"transaction,omitempty"`
+	// One for each read, in the order of the request.
+	Reads []*GetResponse `protobuf:"bytes,2,rep,name=reads,proto3" json:"reads,omitempty"`
+	// One for each write.
+	Versions []uint64 `protobuf:"varint,3,rep,packed,name=versions,proto3" json:"versions,omitempty"`
+	// One for each write: whether the key of a delete existed.
+	Existed []bool `protobuf:"varint,4,rep,packed,name=existed,proto3" json:"existed,omitempty"`
+	// One for each shard that has answered.
+	Receipts      []*Receipt `protobuf:"bytes,5,rep,name=receipts,proto3" json:"receipts,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TxnResponse) Reset() {
+	*x = TxnResponse{}
+	mi := &file_ringhold_v1_kv_proto_msgTypes[16]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TxnResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TxnResponse) ProtoMessage() {}
+
+func (x *TxnResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_ringhold_v1_kv_proto_msgTypes[16]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TxnResponse.ProtoReflect.Descriptor instead.
+func (*TxnResponse) Descriptor() ([]byte, []int) {
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{16}
+}
+
+func (x *TxnResponse) GetTransaction() string {
+	if x != nil {
+		return x.Transaction
+	}
+	return ""
+}
+
+func (x *TxnResponse) GetReads() []*GetResponse {
+	if x != nil {
+		return x.Reads
+	}
+	return nil
+}
+
+func (x *TxnResponse) GetVersions() []uint64 {
+	if x != nil {
+		return x.Versions
+	}
+	return nil
+}
+
+func (x *TxnResponse) GetExisted() []bool {
+	if x != nil {
+		return x.Existed
+	}
+	return nil
+}
+
+func (x *TxnResponse) GetReceipts() []*Receipt {
+	if x != nil {
+		return x.Receipts
+	}
+	return nil
+}
+
 type ScanRequest struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
 	Keyspace string                 `protobuf:"bytes,1,opt,name=keyspace,proto3" json:"keyspace,omitempty"`
@@ -1207,14 +1359,17 @@ type ScanRequest struct {
 	// In an AVAILABLE keyspace leave it out to read R replicas, or choose `stale` to read one.
 	Level *ReadLevel `protobuf:"bytes,6,opt,name=level,proto3" json:"level,omitempty"`
 	// Leave the values out. An older node sends them all the same.
-	KeysOnly      bool `protobuf:"varint,7,opt,name=keys_only,json=keysOnly,proto3" json:"keys_only,omitempty"`
+	KeysOnly bool `protobuf:"varint,7,opt,name=keys_only,json=keysOnly,proto3" json:"keys_only,omitempty"`
+	// If set, all pages show one state that the whole cluster had: see docs/transactions.md. Empty takes a new snapshot. To continue, send
+	// that of the last page. It cannot be combined with a weaker level. An older node ignores it, and its pages have no `snapshot`.
+	Snapshot      *string `protobuf:"bytes,8,opt,name=snapshot,proto3,oneof" json:"snapshot,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ScanRequest) Reset() {
 	*x = ScanRequest{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[15]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1226,7 +1381,7 @@ func (x *ScanRequest) String() string {
 func (*ScanRequest) ProtoMessage() {}
 
 func (x *ScanRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[15]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1239,7 +1394,7 @@ func (x *ScanRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScanRequest.ProtoReflect.Descriptor instead.
 func (*ScanRequest) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{15}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *ScanRequest) GetKeyspace() string {
@@ -1291,7 +1446,14 @@ func (x *ScanRequest) GetKeysOnly() bool {
 	return false
 }
 
-// A page is not a snapshot. Its entries come from one or more reads of each shard. One read returns up to 512 entries of one state of its
+func (x *ScanRequest) GetSnapshot() string {
+	if x != nil && x.Snapshot != nil {
+		return *x.Snapshot
+	}
+	return ""
+}
+
+// Unless a snapshot was asked for, the entries of a page come from one or more reads of each shard. One read returns up to 512 entries of one state of its
 // shard; entries that do not fit into the page come with the next one.
 type ScanPage struct {
 	state   protoimpl.MessageState `protogen:"open.v1"`
@@ -1300,14 +1462,16 @@ type ScanPage struct {
 	Receipts []*Receipt `protobuf:"bytes,2,rep,name=receipts,proto3" json:"receipts,omitempty"`
 	// To continue after this page with a new request, use this as `start` of a forward scan, or as `end` of a reverse one. Not set on the
 	// last page.
-	Resume        []byte `protobuf:"bytes,3,opt,name=resume,proto3,oneof" json:"resume,omitempty"`
+	Resume []byte `protobuf:"bytes,3,opt,name=resume,proto3,oneof" json:"resume,omitempty"`
+	// The snapshot that this page is from, if any. It ends with the page that has no `resume`.
+	Snapshot      string `protobuf:"bytes,4,opt,name=snapshot,proto3" json:"snapshot,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ScanPage) Reset() {
 	*x = ScanPage{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[16]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1319,7 +1483,7 @@ func (x *ScanPage) String() string {
 func (*ScanPage) ProtoMessage() {}
 
 func (x *ScanPage) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[16]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1332,7 +1496,7 @@ func (x *ScanPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScanPage.ProtoReflect.Descriptor instead.
 func (*ScanPage) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{16}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *ScanPage) GetEntries() []*Entry {
@@ -1356,6 +1520,13 @@ func (x *ScanPage) GetResume() []byte {
 	return nil
 }
 
+func (x *ScanPage) GetSnapshot() string {
+	if x != nil {
+		return x.Snapshot
+	}
+	return ""
+}
+
 type EditRequest struct {
 	state     protoimpl.MessageState `protogen:"open.v1"`
 	Keyspace  string                 `protobuf:"bytes,1,opt,name=keyspace,proto3" json:"keyspace,omitempty"`
@@ -1374,7 +1545,7 @@ type EditRequest struct {
 
 func (x *EditRequest) Reset() {
 	*x = EditRequest{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[17]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1386,7 +1557,7 @@ func (x *EditRequest) String() string {
 func (*EditRequest) ProtoMessage() {}
 
 func (x *EditRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[17]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1399,7 +1570,7 @@ func (x *EditRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EditRequest.ProtoReflect.Descriptor instead.
 func (*EditRequest) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{17}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *EditRequest) GetKeyspace() string {
@@ -1501,7 +1672,7 @@ type EditResponse struct {
 
 func (x *EditResponse) Reset() {
 	*x = EditResponse{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[18]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1513,7 +1684,7 @@ func (x *EditResponse) String() string {
 func (*EditResponse) ProtoMessage() {}
 
 func (x *EditResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[18]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1526,7 +1697,7 @@ func (x *EditResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EditResponse.ProtoReflect.Descriptor instead.
 func (*EditResponse) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{18}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *EditResponse) GetReceipt() *Receipt {
@@ -1561,7 +1732,7 @@ type GetManyRequest struct {
 
 func (x *GetManyRequest) Reset() {
 	*x = GetManyRequest{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[19]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1573,7 +1744,7 @@ func (x *GetManyRequest) String() string {
 func (*GetManyRequest) ProtoMessage() {}
 
 func (x *GetManyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[19]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1586,7 +1757,7 @@ func (x *GetManyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetManyRequest.ProtoReflect.Descriptor instead.
 func (*GetManyRequest) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{19}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *GetManyRequest) GetKeyspace() string {
@@ -1620,7 +1791,7 @@ type GetManyResponse struct {
 
 func (x *GetManyResponse) Reset() {
 	*x = GetManyResponse{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[20]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1632,7 +1803,7 @@ func (x *GetManyResponse) String() string {
 func (*GetManyResponse) ProtoMessage() {}
 
 func (x *GetManyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[20]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1645,7 +1816,7 @@ func (x *GetManyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetManyResponse.ProtoReflect.Descriptor instead.
 func (*GetManyResponse) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{20}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *GetManyResponse) GetAnswers() []*GetResponse {
@@ -1668,7 +1839,7 @@ type DeleteManyRequest struct {
 
 func (x *DeleteManyRequest) Reset() {
 	*x = DeleteManyRequest{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[21]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1680,7 +1851,7 @@ func (x *DeleteManyRequest) String() string {
 func (*DeleteManyRequest) ProtoMessage() {}
 
 func (x *DeleteManyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[21]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1693,7 +1864,7 @@ func (x *DeleteManyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteManyRequest.ProtoReflect.Descriptor instead.
 func (*DeleteManyRequest) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{21}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *DeleteManyRequest) GetKeyspace() string {
@@ -1731,13 +1902,14 @@ type CountRequest struct {
 	Start         []byte                 `protobuf:"bytes,2,opt,name=start,proto3" json:"start,omitempty"`
 	End           []byte                 `protobuf:"bytes,3,opt,name=end,proto3" json:"end,omitempty"`
 	Level         *ReadLevel             `protobuf:"bytes,4,opt,name=level,proto3" json:"level,omitempty"`
+	Snapshot      *string                `protobuf:"bytes,5,opt,name=snapshot,proto3,oneof" json:"snapshot,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *CountRequest) Reset() {
 	*x = CountRequest{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[22]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1749,7 +1921,7 @@ func (x *CountRequest) String() string {
 func (*CountRequest) ProtoMessage() {}
 
 func (x *CountRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[22]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1762,7 +1934,7 @@ func (x *CountRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountRequest.ProtoReflect.Descriptor instead.
 func (*CountRequest) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{22}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *CountRequest) GetKeyspace() string {
@@ -1793,6 +1965,13 @@ func (x *CountRequest) GetLevel() *ReadLevel {
 	return nil
 }
 
+func (x *CountRequest) GetSnapshot() string {
+	if x != nil && x.Snapshot != nil {
+		return *x.Snapshot
+	}
+	return ""
+}
+
 type DeleteRangeRequest struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
 	Keyspace string                 `protobuf:"bytes,1,opt,name=keyspace,proto3" json:"keyspace,omitempty"`
@@ -1807,7 +1986,7 @@ type DeleteRangeRequest struct {
 
 func (x *DeleteRangeRequest) Reset() {
 	*x = DeleteRangeRequest{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[23]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1819,7 +1998,7 @@ func (x *DeleteRangeRequest) String() string {
 func (*DeleteRangeRequest) ProtoMessage() {}
 
 func (x *DeleteRangeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[23]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1832,7 +2011,7 @@ func (x *DeleteRangeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteRangeRequest.ProtoReflect.Descriptor instead.
 func (*DeleteRangeRequest) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{23}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *DeleteRangeRequest) GetKeyspace() string {
@@ -1868,14 +2047,16 @@ type RangeStep struct {
 	// How many keys this call has counted or deleted.
 	Keys uint64 `protobuf:"varint,1,opt,name=keys,proto3" json:"keys,omitempty"`
 	// Call again with this as `start`. Not set when the range is complete.
-	Resume        []byte `protobuf:"bytes,2,opt,name=resume,proto3,oneof" json:"resume,omitempty"`
+	Resume []byte `protobuf:"bytes,2,opt,name=resume,proto3,oneof" json:"resume,omitempty"`
+	// Of a count, as in ScanPage.
+	Snapshot      string `protobuf:"bytes,3,opt,name=snapshot,proto3" json:"snapshot,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *RangeStep) Reset() {
 	*x = RangeStep{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[24]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1887,7 +2068,7 @@ func (x *RangeStep) String() string {
 func (*RangeStep) ProtoMessage() {}
 
 func (x *RangeStep) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[24]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1900,7 +2081,7 @@ func (x *RangeStep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RangeStep.ProtoReflect.Descriptor instead.
 func (*RangeStep) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{24}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *RangeStep) GetKeys() uint64 {
@@ -1917,6 +2098,13 @@ func (x *RangeStep) GetResume() []byte {
 	return nil
 }
 
+func (x *RangeStep) GetSnapshot() string {
+	if x != nil {
+		return x.Snapshot
+	}
+	return ""
+}
+
 type PipelineRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// At most 1,000.
@@ -1927,7 +2115,7 @@ type PipelineRequest struct {
 
 func (x *PipelineRequest) Reset() {
 	*x = PipelineRequest{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[25]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1939,7 +2127,7 @@ func (x *PipelineRequest) String() string {
 func (*PipelineRequest) ProtoMessage() {}
 
 func (x *PipelineRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[25]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1952,7 +2140,7 @@ func (x *PipelineRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PipelineRequest.ProtoReflect.Descriptor instead.
 func (*PipelineRequest) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{25}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *PipelineRequest) GetRequests() []*PipelineRequest_One {
@@ -1971,7 +2159,7 @@ type PipelineResponse struct {
 
 func (x *PipelineResponse) Reset() {
 	*x = PipelineResponse{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[26]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1983,7 +2171,7 @@ func (x *PipelineResponse) String() string {
 func (*PipelineResponse) ProtoMessage() {}
 
 func (x *PipelineResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[26]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1996,7 +2184,7 @@ func (x *PipelineResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PipelineResponse.ProtoReflect.Descriptor instead.
 func (*PipelineResponse) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{26}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *PipelineResponse) GetResponses() []*PipelineResponse_One {
@@ -2012,14 +2200,16 @@ type SqlRequest struct {
 	// From the last response to exactly this statement and these parameters; empty at first.
 	Cursor string `protobuf:"bytes,2,opt,name=cursor,proto3" json:"cursor,omitempty"`
 	// One for each ? in the statement, in their order. A node that does not know them refuses the ?.
-	Parameters    []*SqlValue `protobuf:"bytes,3,rep,name=parameters,proto3" json:"parameters,omitempty"`
+	Parameters []*SqlValue `protobuf:"bytes,3,rep,name=parameters,proto3" json:"parameters,omitempty"`
+	// A SELECT reads one snapshot in all its calls. Send it with each of them.
+	Snapshot      bool `protobuf:"varint,4,opt,name=snapshot,proto3" json:"snapshot,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *SqlRequest) Reset() {
 	*x = SqlRequest{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[27]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2031,7 +2221,7 @@ func (x *SqlRequest) String() string {
 func (*SqlRequest) ProtoMessage() {}
 
 func (x *SqlRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[27]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2044,7 +2234,7 @@ func (x *SqlRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SqlRequest.ProtoReflect.Descriptor instead.
 func (*SqlRequest) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{27}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *SqlRequest) GetStatement() string {
@@ -2068,6 +2258,13 @@ func (x *SqlRequest) GetParameters() []*SqlValue {
 	return nil
 }
 
+func (x *SqlRequest) GetSnapshot() bool {
+	if x != nil {
+		return x.Snapshot
+	}
+	return false
+}
+
 type SqlResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Empty for a statement that writes.
@@ -2079,14 +2276,16 @@ type SqlResponse struct {
 	// Empty when the statement is complete. Otherwise send the statement again with it, also if there were no rows.
 	Cursor string `protobuf:"bytes,5,opt,name=cursor,proto3" json:"cursor,omitempty"`
 	// For people: likely mistakes, such as a column that no row has. Only the last response has them.
-	Notices       []string `protobuf:"bytes,6,rep,name=notices,proto3" json:"notices,omitempty"`
+	Notices []string `protobuf:"bytes,6,rep,name=notices,proto3" json:"notices,omitempty"`
+	// The rows are from a snapshot. An older node ignores the request for one, and leaves this false.
+	Snapshot      bool `protobuf:"varint,7,opt,name=snapshot,proto3" json:"snapshot,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *SqlResponse) Reset() {
 	*x = SqlResponse{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[28]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2098,7 +2297,7 @@ func (x *SqlResponse) String() string {
 func (*SqlResponse) ProtoMessage() {}
 
 func (x *SqlResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[28]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2111,7 +2310,7 @@ func (x *SqlResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SqlResponse.ProtoReflect.Descriptor instead.
 func (*SqlResponse) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{28}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *SqlResponse) GetColumns() []string {
@@ -2156,6 +2355,13 @@ func (x *SqlResponse) GetNotices() []string {
 	return nil
 }
 
+func (x *SqlResponse) GetSnapshot() bool {
+	if x != nil {
+		return x.Snapshot
+	}
+	return false
+}
+
 type SqlValue struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Not set for NULL.
@@ -2177,7 +2383,7 @@ type SqlValue struct {
 
 func (x *SqlValue) Reset() {
 	*x = SqlValue{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[29]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2189,7 +2395,7 @@ func (x *SqlValue) String() string {
 func (*SqlValue) ProtoMessage() {}
 
 func (x *SqlValue) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[29]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2202,7 +2408,7 @@ func (x *SqlValue) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SqlValue.ProtoReflect.Descriptor instead.
 func (*SqlValue) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{29}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *SqlValue) GetKind() isSqlValue_Kind {
@@ -2324,7 +2530,7 @@ type ClusterMapRequest struct {
 
 func (x *ClusterMapRequest) Reset() {
 	*x = ClusterMapRequest{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[30]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2336,7 +2542,7 @@ func (x *ClusterMapRequest) String() string {
 func (*ClusterMapRequest) ProtoMessage() {}
 
 func (x *ClusterMapRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[30]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2349,7 +2555,7 @@ func (x *ClusterMapRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClusterMapRequest.ProtoReflect.Descriptor instead.
 func (*ClusterMapRequest) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{30}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{32}
 }
 
 type ClusterMapResponse struct {
@@ -2368,7 +2574,7 @@ type ClusterMapResponse struct {
 
 func (x *ClusterMapResponse) Reset() {
 	*x = ClusterMapResponse{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[31]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2380,7 +2586,7 @@ func (x *ClusterMapResponse) String() string {
 func (*ClusterMapResponse) ProtoMessage() {}
 
 func (x *ClusterMapResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[31]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2393,7 +2599,7 @@ func (x *ClusterMapResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClusterMapResponse.ProtoReflect.Descriptor instead.
 func (*ClusterMapResponse) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{31}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *ClusterMapResponse) GetCluster() string {
@@ -2439,7 +2645,7 @@ type MapRequest struct {
 
 func (x *MapRequest) Reset() {
 	*x = MapRequest{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[32]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2451,7 +2657,7 @@ func (x *MapRequest) String() string {
 func (*MapRequest) ProtoMessage() {}
 
 func (x *MapRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[32]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2464,7 +2670,7 @@ func (x *MapRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MapRequest.ProtoReflect.Descriptor instead.
 func (*MapRequest) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{32}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{34}
 }
 
 // The fields mean what those of ClusterMapResponse do.
@@ -2481,7 +2687,7 @@ type MapResponse struct {
 
 func (x *MapResponse) Reset() {
 	*x = MapResponse{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[33]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2493,7 +2699,7 @@ func (x *MapResponse) String() string {
 func (*MapResponse) ProtoMessage() {}
 
 func (x *MapResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[33]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2506,7 +2712,7 @@ func (x *MapResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MapResponse.ProtoReflect.Descriptor instead.
 func (*MapResponse) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{33}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *MapResponse) GetCluster() string {
@@ -2554,7 +2760,7 @@ type AcquireLeaseRequest struct {
 
 func (x *AcquireLeaseRequest) Reset() {
 	*x = AcquireLeaseRequest{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[34]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2566,7 +2772,7 @@ func (x *AcquireLeaseRequest) String() string {
 func (*AcquireLeaseRequest) ProtoMessage() {}
 
 func (x *AcquireLeaseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[34]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2579,7 +2785,7 @@ func (x *AcquireLeaseRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AcquireLeaseRequest.ProtoReflect.Descriptor instead.
 func (*AcquireLeaseRequest) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{34}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *AcquireLeaseRequest) GetKeyspace() string {
@@ -2635,7 +2841,7 @@ type RenewLeaseRequest struct {
 
 func (x *RenewLeaseRequest) Reset() {
 	*x = RenewLeaseRequest{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[35]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2647,7 +2853,7 @@ func (x *RenewLeaseRequest) String() string {
 func (*RenewLeaseRequest) ProtoMessage() {}
 
 func (x *RenewLeaseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[35]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2660,7 +2866,7 @@ func (x *RenewLeaseRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RenewLeaseRequest.ProtoReflect.Descriptor instead.
 func (*RenewLeaseRequest) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{35}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *RenewLeaseRequest) GetKeyspace() string {
@@ -2702,7 +2908,7 @@ type WatchRequest struct {
 
 func (x *WatchRequest) Reset() {
 	*x = WatchRequest{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[36]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2714,7 +2920,7 @@ func (x *WatchRequest) String() string {
 func (*WatchRequest) ProtoMessage() {}
 
 func (x *WatchRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[36]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2727,7 +2933,7 @@ func (x *WatchRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchRequest.ProtoReflect.Descriptor instead.
 func (*WatchRequest) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{36}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *WatchRequest) GetKeyspace() string {
@@ -2787,7 +2993,7 @@ type WatchResponse struct {
 
 func (x *WatchResponse) Reset() {
 	*x = WatchResponse{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[37]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2799,7 +3005,7 @@ func (x *WatchResponse) String() string {
 func (*WatchResponse) ProtoMessage() {}
 
 func (x *WatchResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[37]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2812,7 +3018,7 @@ func (x *WatchResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchResponse.ProtoReflect.Descriptor instead.
 func (*WatchResponse) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{37}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *WatchResponse) GetChanges() []*Change {
@@ -2852,13 +3058,15 @@ type Change struct {
 	Leased bool `protobuf:"varint,7,opt,name=leased,proto3" json:"leased,omitempty"`
 	// Old values were asked for, but the shard has not recorded this one.
 	OldValueUnknown bool `protobuf:"varint,8,opt,name=old_value_unknown,json=oldValueUnknown,proto3" json:"old_value_unknown,omitempty"`
-	unknownFields   protoimpl.UnknownFields
-	sizeCache       protoimpl.SizeCache
+	// The same in all changes of one transaction, in all shards. Empty for other writes.
+	Transaction   string `protobuf:"bytes,9,opt,name=transaction,proto3" json:"transaction,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Change) Reset() {
 	*x = Change{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[38]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2870,7 +3078,7 @@ func (x *Change) String() string {
 func (*Change) ProtoMessage() {}
 
 func (x *Change) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[38]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2883,7 +3091,7 @@ func (x *Change) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Change.ProtoReflect.Descriptor instead.
 func (*Change) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{38}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *Change) GetKey() []byte {
@@ -2942,6 +3150,13 @@ func (x *Change) GetOldValueUnknown() bool {
 	return false
 }
 
+func (x *Change) GetTransaction() string {
+	if x != nil {
+		return x.Transaction
+	}
+	return ""
+}
+
 type GetSiblingsRequest struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
 	Keyspace string                 `protobuf:"bytes,1,opt,name=keyspace,proto3" json:"keyspace,omitempty"`
@@ -2954,7 +3169,7 @@ type GetSiblingsRequest struct {
 
 func (x *GetSiblingsRequest) Reset() {
 	*x = GetSiblingsRequest{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[39]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2966,7 +3181,7 @@ func (x *GetSiblingsRequest) String() string {
 func (*GetSiblingsRequest) ProtoMessage() {}
 
 func (x *GetSiblingsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[39]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2979,7 +3194,7 @@ func (x *GetSiblingsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetSiblingsRequest.ProtoReflect.Descriptor instead.
 func (*GetSiblingsRequest) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{39}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *GetSiblingsRequest) GetKeyspace() string {
@@ -3030,7 +3245,7 @@ type UpdateRequest struct {
 
 func (x *UpdateRequest) Reset() {
 	*x = UpdateRequest{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[40]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3042,7 +3257,7 @@ func (x *UpdateRequest) String() string {
 func (*UpdateRequest) ProtoMessage() {}
 
 func (x *UpdateRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[40]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3055,7 +3270,7 @@ func (x *UpdateRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateRequest.ProtoReflect.Descriptor instead.
 func (*UpdateRequest) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{40}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *UpdateRequest) GetKeyspace() string {
@@ -3191,7 +3406,7 @@ type Siblings struct {
 
 func (x *Siblings) Reset() {
 	*x = Siblings{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[41]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3203,7 +3418,7 @@ func (x *Siblings) String() string {
 func (*Siblings) ProtoMessage() {}
 
 func (x *Siblings) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[41]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3216,7 +3431,7 @@ func (x *Siblings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Siblings.ProtoReflect.Descriptor instead.
 func (*Siblings) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{41}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *Siblings) GetValues() [][]byte {
@@ -3245,7 +3460,7 @@ type BatchOperation_Put struct {
 
 func (x *BatchOperation_Put) Reset() {
 	*x = BatchOperation_Put{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[42]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3257,7 +3472,7 @@ func (x *BatchOperation_Put) String() string {
 func (*BatchOperation_Put) ProtoMessage() {}
 
 func (x *BatchOperation_Put) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[42]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3311,7 +3526,7 @@ type BatchOperation_Delete struct {
 
 func (x *BatchOperation_Delete) Reset() {
 	*x = BatchOperation_Delete{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[43]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3323,7 +3538,7 @@ func (x *BatchOperation_Delete) String() string {
 func (*BatchOperation_Delete) ProtoMessage() {}
 
 func (x *BatchOperation_Delete) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[43]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3353,6 +3568,298 @@ func (x *BatchOperation_Delete) GetCondition() *Condition {
 	return nil
 }
 
+type TxnRequest_Check struct {
+	state    protoimpl.MessageState `protogen:"open.v1"`
+	Keyspace string                 `protobuf:"bytes,1,opt,name=keyspace,proto3" json:"keyspace,omitempty"`
+	Key      []byte                 `protobuf:"bytes,2,opt,name=key,proto3" json:"key,omitempty"`
+	// Types that are valid to be assigned to Kind:
+	//
+	//	*TxnRequest_Check_IfAbsent
+	//	*TxnRequest_Check_IfVersion
+	//	*TxnRequest_Check_IfValue
+	//	*TxnRequest_Check_IfHeld
+	Kind          isTxnRequest_Check_Kind `protobuf_oneof:"kind"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TxnRequest_Check) Reset() {
+	*x = TxnRequest_Check{}
+	mi := &file_ringhold_v1_kv_proto_msgTypes[46]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TxnRequest_Check) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TxnRequest_Check) ProtoMessage() {}
+
+func (x *TxnRequest_Check) ProtoReflect() protoreflect.Message {
+	mi := &file_ringhold_v1_kv_proto_msgTypes[46]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TxnRequest_Check.ProtoReflect.Descriptor instead.
+func (*TxnRequest_Check) Descriptor() ([]byte, []int) {
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{15, 0}
+}
+
+func (x *TxnRequest_Check) GetKeyspace() string {
+	if x != nil {
+		return x.Keyspace
+	}
+	return ""
+}
+
+func (x *TxnRequest_Check) GetKey() []byte {
+	if x != nil {
+		return x.Key
+	}
+	return nil
+}
+
+func (x *TxnRequest_Check) GetKind() isTxnRequest_Check_Kind {
+	if x != nil {
+		return x.Kind
+	}
+	return nil
+}
+
+func (x *TxnRequest_Check) GetIfAbsent() bool {
+	if x != nil {
+		if x, ok := x.Kind.(*TxnRequest_Check_IfAbsent); ok {
+			return x.IfAbsent
+		}
+	}
+	return false
+}
+
+func (x *TxnRequest_Check) GetIfVersion() uint64 {
+	if x != nil {
+		if x, ok := x.Kind.(*TxnRequest_Check_IfVersion); ok {
+			return x.IfVersion
+		}
+	}
+	return 0
+}
+
+func (x *TxnRequest_Check) GetIfValue() []byte {
+	if x != nil {
+		if x, ok := x.Kind.(*TxnRequest_Check_IfValue); ok {
+			return x.IfValue
+		}
+	}
+	return nil
+}
+
+func (x *TxnRequest_Check) GetIfHeld() uint64 {
+	if x != nil {
+		if x, ok := x.Kind.(*TxnRequest_Check_IfHeld); ok {
+			return x.IfHeld
+		}
+	}
+	return 0
+}
+
+type isTxnRequest_Check_Kind interface {
+	isTxnRequest_Check_Kind()
+}
+
+type TxnRequest_Check_IfAbsent struct {
+	// Must be true.
+	IfAbsent bool `protobuf:"varint,3,opt,name=if_absent,json=ifAbsent,proto3,oneof"`
+}
+
+type TxnRequest_Check_IfVersion struct {
+	IfVersion uint64 `protobuf:"varint,4,opt,name=if_version,json=ifVersion,proto3,oneof"`
+}
+
+type TxnRequest_Check_IfValue struct {
+	IfValue []byte `protobuf:"bytes,5,opt,name=if_value,json=ifValue,proto3,oneof"`
+}
+
+type TxnRequest_Check_IfHeld struct {
+	// The key is a lease with this token.
+	IfHeld uint64 `protobuf:"varint,6,opt,name=if_held,json=ifHeld,proto3,oneof"`
+}
+
+func (*TxnRequest_Check_IfAbsent) isTxnRequest_Check_Kind() {}
+
+func (*TxnRequest_Check_IfVersion) isTxnRequest_Check_Kind() {}
+
+func (*TxnRequest_Check_IfValue) isTxnRequest_Check_Kind() {}
+
+func (*TxnRequest_Check_IfHeld) isTxnRequest_Check_Kind() {}
+
+type TxnRequest_Read struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Keyspace      string                 `protobuf:"bytes,1,opt,name=keyspace,proto3" json:"keyspace,omitempty"`
+	Key           []byte                 `protobuf:"bytes,2,opt,name=key,proto3" json:"key,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TxnRequest_Read) Reset() {
+	*x = TxnRequest_Read{}
+	mi := &file_ringhold_v1_kv_proto_msgTypes[47]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TxnRequest_Read) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TxnRequest_Read) ProtoMessage() {}
+
+func (x *TxnRequest_Read) ProtoReflect() protoreflect.Message {
+	mi := &file_ringhold_v1_kv_proto_msgTypes[47]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TxnRequest_Read.ProtoReflect.Descriptor instead.
+func (*TxnRequest_Read) Descriptor() ([]byte, []int) {
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{15, 1}
+}
+
+func (x *TxnRequest_Read) GetKeyspace() string {
+	if x != nil {
+		return x.Keyspace
+	}
+	return ""
+}
+
+func (x *TxnRequest_Read) GetKey() []byte {
+	if x != nil {
+		return x.Key
+	}
+	return nil
+}
+
+type TxnRequest_Write struct {
+	state    protoimpl.MessageState `protogen:"open.v1"`
+	Keyspace string                 `protobuf:"bytes,1,opt,name=keyspace,proto3" json:"keyspace,omitempty"`
+	Key      []byte                 `protobuf:"bytes,2,opt,name=key,proto3" json:"key,omitempty"`
+	// Types that are valid to be assigned to Change:
+	//
+	//	*TxnRequest_Write_Put
+	//	*TxnRequest_Write_Delete
+	Change isTxnRequest_Write_Change `protobuf_oneof:"change"`
+	// Of a put; 0 = never.
+	TtlMs         int64 `protobuf:"varint,5,opt,name=ttl_ms,json=ttlMs,proto3" json:"ttl_ms,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TxnRequest_Write) Reset() {
+	*x = TxnRequest_Write{}
+	mi := &file_ringhold_v1_kv_proto_msgTypes[48]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TxnRequest_Write) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TxnRequest_Write) ProtoMessage() {}
+
+func (x *TxnRequest_Write) ProtoReflect() protoreflect.Message {
+	mi := &file_ringhold_v1_kv_proto_msgTypes[48]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TxnRequest_Write.ProtoReflect.Descriptor instead.
+func (*TxnRequest_Write) Descriptor() ([]byte, []int) {
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{15, 2}
+}
+
+func (x *TxnRequest_Write) GetKeyspace() string {
+	if x != nil {
+		return x.Keyspace
+	}
+	return ""
+}
+
+func (x *TxnRequest_Write) GetKey() []byte {
+	if x != nil {
+		return x.Key
+	}
+	return nil
+}
+
+func (x *TxnRequest_Write) GetChange() isTxnRequest_Write_Change {
+	if x != nil {
+		return x.Change
+	}
+	return nil
+}
+
+func (x *TxnRequest_Write) GetPut() []byte {
+	if x != nil {
+		if x, ok := x.Change.(*TxnRequest_Write_Put); ok {
+			return x.Put
+		}
+	}
+	return nil
+}
+
+func (x *TxnRequest_Write) GetDelete() bool {
+	if x != nil {
+		if x, ok := x.Change.(*TxnRequest_Write_Delete); ok {
+			return x.Delete
+		}
+	}
+	return false
+}
+
+func (x *TxnRequest_Write) GetTtlMs() int64 {
+	if x != nil {
+		return x.TtlMs
+	}
+	return 0
+}
+
+type isTxnRequest_Write_Change interface {
+	isTxnRequest_Write_Change()
+}
+
+type TxnRequest_Write_Put struct {
+	Put []byte `protobuf:"bytes,3,opt,name=put,proto3,oneof"`
+}
+
+type TxnRequest_Write_Delete struct {
+	// Must be true.
+	Delete bool `protobuf:"varint,4,opt,name=delete,proto3,oneof"`
+}
+
+func (*TxnRequest_Write_Put) isTxnRequest_Write_Change() {}
+
+func (*TxnRequest_Write_Delete) isTxnRequest_Write_Change() {}
+
 type EditRequest_Increment struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	By    int64                  `protobuf:"zigzag64,1,opt,name=by,proto3" json:"by,omitempty"`
@@ -3364,7 +3871,7 @@ type EditRequest_Increment struct {
 
 func (x *EditRequest_Increment) Reset() {
 	*x = EditRequest_Increment{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[44]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3376,7 +3883,7 @@ func (x *EditRequest_Increment) String() string {
 func (*EditRequest_Increment) ProtoMessage() {}
 
 func (x *EditRequest_Increment) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[44]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3389,7 +3896,7 @@ func (x *EditRequest_Increment) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EditRequest_Increment.ProtoReflect.Descriptor instead.
 func (*EditRequest_Increment) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{17, 0}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{19, 0}
 }
 
 func (x *EditRequest_Increment) GetBy() int64 {
@@ -3416,6 +3923,7 @@ type PipelineRequest_One struct {
 	//	*PipelineRequest_One_GetSiblings
 	//	*PipelineRequest_One_Update
 	//	*PipelineRequest_One_Edit
+	//	*PipelineRequest_One_Txn
 	Request       isPipelineRequest_One_Request `protobuf_oneof:"request"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3423,7 +3931,7 @@ type PipelineRequest_One struct {
 
 func (x *PipelineRequest_One) Reset() {
 	*x = PipelineRequest_One{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[45]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3435,7 +3943,7 @@ func (x *PipelineRequest_One) String() string {
 func (*PipelineRequest_One) ProtoMessage() {}
 
 func (x *PipelineRequest_One) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[45]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3448,7 +3956,7 @@ func (x *PipelineRequest_One) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PipelineRequest_One.ProtoReflect.Descriptor instead.
 func (*PipelineRequest_One) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{25, 0}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{27, 0}
 }
 
 func (x *PipelineRequest_One) GetRequest() isPipelineRequest_One_Request {
@@ -3512,6 +4020,15 @@ func (x *PipelineRequest_One) GetEdit() *EditRequest {
 	return nil
 }
 
+func (x *PipelineRequest_One) GetTxn() *TxnRequest {
+	if x != nil {
+		if x, ok := x.Request.(*PipelineRequest_One_Txn); ok {
+			return x.Txn
+		}
+	}
+	return nil
+}
+
 type isPipelineRequest_One_Request interface {
 	isPipelineRequest_One_Request()
 }
@@ -3540,6 +4057,10 @@ type PipelineRequest_One_Edit struct {
 	Edit *EditRequest `protobuf:"bytes,6,opt,name=edit,proto3,oneof"`
 }
 
+type PipelineRequest_One_Txn struct {
+	Txn *TxnRequest `protobuf:"bytes,7,opt,name=txn,proto3,oneof"`
+}
+
 func (*PipelineRequest_One_Put) isPipelineRequest_One_Request() {}
 
 func (*PipelineRequest_One_Get) isPipelineRequest_One_Request() {}
@@ -3551,6 +4072,8 @@ func (*PipelineRequest_One_GetSiblings) isPipelineRequest_One_Request() {}
 func (*PipelineRequest_One_Update) isPipelineRequest_One_Request() {}
 
 func (*PipelineRequest_One_Edit) isPipelineRequest_One_Request() {}
+
+func (*PipelineRequest_One_Txn) isPipelineRequest_One_Request() {}
 
 type PipelineResponse_One struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -3564,6 +4087,7 @@ type PipelineResponse_One struct {
 	//	*PipelineResponse_One_Error
 	//	*PipelineResponse_One_Siblings
 	//	*PipelineResponse_One_Edit
+	//	*PipelineResponse_One_Txn
 	Response      isPipelineResponse_One_Response `protobuf_oneof:"response"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3571,7 +4095,7 @@ type PipelineResponse_One struct {
 
 func (x *PipelineResponse_One) Reset() {
 	*x = PipelineResponse_One{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[46]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3583,7 +4107,7 @@ func (x *PipelineResponse_One) String() string {
 func (*PipelineResponse_One) ProtoMessage() {}
 
 func (x *PipelineResponse_One) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[46]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3596,7 +4120,7 @@ func (x *PipelineResponse_One) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PipelineResponse_One.ProtoReflect.Descriptor instead.
 func (*PipelineResponse_One) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{26, 0}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{28, 0}
 }
 
 func (x *PipelineResponse_One) GetRequest() uint32 {
@@ -3667,6 +4191,15 @@ func (x *PipelineResponse_One) GetEdit() *EditResponse {
 	return nil
 }
 
+func (x *PipelineResponse_One) GetTxn() *TxnResponse {
+	if x != nil {
+		if x, ok := x.Response.(*PipelineResponse_One_Txn); ok {
+			return x.Txn
+		}
+	}
+	return nil
+}
+
 type isPipelineResponse_One_Response interface {
 	isPipelineResponse_One_Response()
 }
@@ -3696,6 +4229,10 @@ type PipelineResponse_One_Edit struct {
 	Edit *EditResponse `protobuf:"bytes,7,opt,name=edit,proto3,oneof"`
 }
 
+type PipelineResponse_One_Txn struct {
+	Txn *TxnResponse `protobuf:"bytes,8,opt,name=txn,proto3,oneof"`
+}
+
 func (*PipelineResponse_One_Put) isPipelineResponse_One_Response() {}
 
 func (*PipelineResponse_One_Get) isPipelineResponse_One_Response() {}
@@ -3708,6 +4245,8 @@ func (*PipelineResponse_One_Siblings) isPipelineResponse_One_Response() {}
 
 func (*PipelineResponse_One_Edit) isPipelineResponse_One_Response() {}
 
+func (*PipelineResponse_One_Txn) isPipelineResponse_One_Response() {}
+
 type SqlResponse_Row struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Values        []*SqlValue            `protobuf:"bytes,1,rep,name=values,proto3" json:"values,omitempty"`
@@ -3717,7 +4256,7 @@ type SqlResponse_Row struct {
 
 func (x *SqlResponse_Row) Reset() {
 	*x = SqlResponse_Row{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[47]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3729,7 +4268,7 @@ func (x *SqlResponse_Row) String() string {
 func (*SqlResponse_Row) ProtoMessage() {}
 
 func (x *SqlResponse_Row) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[47]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3742,7 +4281,7 @@ func (x *SqlResponse_Row) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SqlResponse_Row.ProtoReflect.Descriptor instead.
 func (*SqlResponse_Row) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{28, 0}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{30, 0}
 }
 
 func (x *SqlResponse_Row) GetValues() []*SqlValue {
@@ -3763,7 +4302,7 @@ type ClusterMapResponse_Node struct {
 
 func (x *ClusterMapResponse_Node) Reset() {
 	*x = ClusterMapResponse_Node{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[48]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3775,7 +4314,7 @@ func (x *ClusterMapResponse_Node) String() string {
 func (*ClusterMapResponse_Node) ProtoMessage() {}
 
 func (x *ClusterMapResponse_Node) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[48]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3788,7 +4327,7 @@ func (x *ClusterMapResponse_Node) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClusterMapResponse_Node.ProtoReflect.Descriptor instead.
 func (*ClusterMapResponse_Node) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{31, 0}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{33, 0}
 }
 
 func (x *ClusterMapResponse_Node) GetName() string {
@@ -3819,7 +4358,7 @@ type ClusterMapResponse_Shard struct {
 
 func (x *ClusterMapResponse_Shard) Reset() {
 	*x = ClusterMapResponse_Shard{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[49]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3831,7 +4370,7 @@ func (x *ClusterMapResponse_Shard) String() string {
 func (*ClusterMapResponse_Shard) ProtoMessage() {}
 
 func (x *ClusterMapResponse_Shard) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[49]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3844,7 +4383,7 @@ func (x *ClusterMapResponse_Shard) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClusterMapResponse_Shard.ProtoReflect.Descriptor instead.
 func (*ClusterMapResponse_Shard) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{31, 1}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{33, 1}
 }
 
 func (x *ClusterMapResponse_Shard) GetShard() uint32 {
@@ -3885,7 +4424,7 @@ type MapResponse_Node struct {
 
 func (x *MapResponse_Node) Reset() {
 	*x = MapResponse_Node{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[50]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3897,7 +4436,7 @@ func (x *MapResponse_Node) String() string {
 func (*MapResponse_Node) ProtoMessage() {}
 
 func (x *MapResponse_Node) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[50]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3910,7 +4449,7 @@ func (x *MapResponse_Node) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MapResponse_Node.ProtoReflect.Descriptor instead.
 func (*MapResponse_Node) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{33, 0}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{35, 0}
 }
 
 func (x *MapResponse_Node) GetName() string {
@@ -3939,7 +4478,7 @@ type MapResponse_Shard struct {
 
 func (x *MapResponse_Shard) Reset() {
 	*x = MapResponse_Shard{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[51]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3951,7 +4490,7 @@ func (x *MapResponse_Shard) String() string {
 func (*MapResponse_Shard) ProtoMessage() {}
 
 func (x *MapResponse_Shard) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[51]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3964,7 +4503,7 @@ func (x *MapResponse_Shard) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MapResponse_Shard.ProtoReflect.Descriptor instead.
 func (*MapResponse_Shard) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{33, 1}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{35, 1}
 }
 
 func (x *MapResponse_Shard) GetShard() uint32 {
@@ -4092,7 +4631,38 @@ const file_ringhold_v1_kv_proto_rawDesc = "" +
 	"\rBatchResponse\x120\n" +
 	"\breceipts\x18\x01 \x03(\v2\x14.ringhold.v1.ReceiptR\breceipts\x12\x1a\n" +
 	"\bversions\x18\x02 \x03(\x04R\bversions\x12\x18\n" +
-	"\aexisted\x18\x03 \x03(\bR\aexisted\"\xcc\x01\n" +
+	"\aexisted\x18\x03 \x03(\bR\aexisted\"\xdd\x04\n" +
+	"\n" +
+	"TxnRequest\x125\n" +
+	"\x06checks\x18\x01 \x03(\v2\x1d.ringhold.v1.TxnRequest.CheckR\x06checks\x122\n" +
+	"\x05reads\x18\x02 \x03(\v2\x1c.ringhold.v1.TxnRequest.ReadR\x05reads\x125\n" +
+	"\x06writes\x18\x03 \x03(\v2\x1d.ringhold.v1.TxnRequest.WriteR\x06writes\x128\n" +
+	"\bidentity\x18\x04 \x01(\v2\x1c.ringhold.v1.RequestIdentityR\bidentity\x1a\xb5\x01\n" +
+	"\x05Check\x12\x1a\n" +
+	"\bkeyspace\x18\x01 \x01(\tR\bkeyspace\x12\x10\n" +
+	"\x03key\x18\x02 \x01(\fR\x03key\x12\x1d\n" +
+	"\tif_absent\x18\x03 \x01(\bH\x00R\bifAbsent\x12\x1f\n" +
+	"\n" +
+	"if_version\x18\x04 \x01(\x04H\x00R\tifVersion\x12\x1b\n" +
+	"\bif_value\x18\x05 \x01(\fH\x00R\aifValue\x12\x19\n" +
+	"\aif_held\x18\x06 \x01(\x04H\x00R\x06ifHeldB\x06\n" +
+	"\x04kind\x1a4\n" +
+	"\x04Read\x12\x1a\n" +
+	"\bkeyspace\x18\x01 \x01(\tR\bkeyspace\x12\x10\n" +
+	"\x03key\x18\x02 \x01(\fR\x03key\x1a\x84\x01\n" +
+	"\x05Write\x12\x1a\n" +
+	"\bkeyspace\x18\x01 \x01(\tR\bkeyspace\x12\x10\n" +
+	"\x03key\x18\x02 \x01(\fR\x03key\x12\x12\n" +
+	"\x03put\x18\x03 \x01(\fH\x00R\x03put\x12\x18\n" +
+	"\x06delete\x18\x04 \x01(\bH\x00R\x06delete\x12\x15\n" +
+	"\x06ttl_ms\x18\x05 \x01(\x03R\x05ttlMsB\b\n" +
+	"\x06change\"\xc7\x01\n" +
+	"\vTxnResponse\x12 \n" +
+	"\vtransaction\x18\x01 \x01(\tR\vtransaction\x12.\n" +
+	"\x05reads\x18\x02 \x03(\v2\x18.ringhold.v1.GetResponseR\x05reads\x12\x1a\n" +
+	"\bversions\x18\x03 \x03(\x04R\bversions\x12\x18\n" +
+	"\aexisted\x18\x04 \x03(\bR\aexisted\x120\n" +
+	"\breceipts\x18\x05 \x03(\v2\x14.ringhold.v1.ReceiptR\breceipts\"\xfa\x01\n" +
 	"\vScanRequest\x12\x1a\n" +
 	"\bkeyspace\x18\x01 \x01(\tR\bkeyspace\x12\x14\n" +
 	"\x05start\x18\x02 \x01(\fR\x05start\x12\x10\n" +
@@ -4100,11 +4670,14 @@ const file_ringhold_v1_kv_proto_rawDesc = "" +
 	"\areverse\x18\x04 \x01(\bR\areverse\x12\x14\n" +
 	"\x05limit\x18\x05 \x01(\x04R\x05limit\x12,\n" +
 	"\x05level\x18\x06 \x01(\v2\x16.ringhold.v1.ReadLevelR\x05level\x12\x1b\n" +
-	"\tkeys_only\x18\a \x01(\bR\bkeysOnly\"\x92\x01\n" +
+	"\tkeys_only\x18\a \x01(\bR\bkeysOnly\x12\x1f\n" +
+	"\bsnapshot\x18\b \x01(\tH\x00R\bsnapshot\x88\x01\x01B\v\n" +
+	"\t_snapshot\"\xae\x01\n" +
 	"\bScanPage\x12,\n" +
 	"\aentries\x18\x01 \x03(\v2\x12.ringhold.v1.EntryR\aentries\x120\n" +
 	"\breceipts\x18\x02 \x03(\v2\x14.ringhold.v1.ReceiptR\breceipts\x12\x1b\n" +
-	"\x06resume\x18\x03 \x01(\fH\x00R\x06resume\x88\x01\x01B\t\n" +
+	"\x06resume\x18\x03 \x01(\fH\x00R\x06resume\x88\x01\x01\x12\x1a\n" +
+	"\bsnapshot\x18\x04 \x01(\tR\bsnapshotB\t\n" +
 	"\a_resume\"\xde\x02\n" +
 	"\vEditRequest\x12\x1a\n" +
 	"\bkeyspace\x18\x01 \x01(\tR\bkeyspace\x12\x10\n" +
@@ -4132,33 +4705,37 @@ const file_ringhold_v1_kv_proto_rawDesc = "" +
 	"\bkeyspace\x18\x01 \x01(\tR\bkeyspace\x12\x12\n" +
 	"\x04keys\x18\x02 \x03(\fR\x04keys\x128\n" +
 	"\bidentity\x18\x03 \x01(\v2\x1c.ringhold.v1.RequestIdentityR\bidentity\x12(\n" +
-	"\x05fence\x18\x04 \x01(\v2\x12.ringhold.v1.FenceR\x05fence\"\x80\x01\n" +
+	"\x05fence\x18\x04 \x01(\v2\x12.ringhold.v1.FenceR\x05fence\"\xae\x01\n" +
 	"\fCountRequest\x12\x1a\n" +
 	"\bkeyspace\x18\x01 \x01(\tR\bkeyspace\x12\x14\n" +
 	"\x05start\x18\x02 \x01(\fR\x05start\x12\x10\n" +
 	"\x03end\x18\x03 \x01(\fR\x03end\x12,\n" +
-	"\x05level\x18\x04 \x01(\v2\x16.ringhold.v1.ReadLevelR\x05level\"j\n" +
+	"\x05level\x18\x04 \x01(\v2\x16.ringhold.v1.ReadLevelR\x05level\x12\x1f\n" +
+	"\bsnapshot\x18\x05 \x01(\tH\x00R\bsnapshot\x88\x01\x01B\v\n" +
+	"\t_snapshot\"j\n" +
 	"\x12DeleteRangeRequest\x12\x1a\n" +
 	"\bkeyspace\x18\x01 \x01(\tR\bkeyspace\x12\x14\n" +
 	"\x05start\x18\x02 \x01(\fR\x05start\x12\x10\n" +
 	"\x03end\x18\x03 \x01(\fR\x03end\x12\x10\n" +
-	"\x03all\x18\x04 \x01(\bR\x03all\"G\n" +
+	"\x03all\x18\x04 \x01(\bR\x03all\"c\n" +
 	"\tRangeStep\x12\x12\n" +
 	"\x04keys\x18\x01 \x01(\x04R\x04keys\x12\x1b\n" +
-	"\x06resume\x18\x02 \x01(\fH\x00R\x06resume\x88\x01\x01B\t\n" +
-	"\a_resume\"\x9e\x03\n" +
+	"\x06resume\x18\x02 \x01(\fH\x00R\x06resume\x88\x01\x01\x12\x1a\n" +
+	"\bsnapshot\x18\x03 \x01(\tR\bsnapshotB\t\n" +
+	"\a_resume\"\xcb\x03\n" +
 	"\x0fPipelineRequest\x12<\n" +
-	"\brequests\x18\x01 \x03(\v2 .ringhold.v1.PipelineRequest.OneR\brequests\x1a\xcc\x02\n" +
+	"\brequests\x18\x01 \x03(\v2 .ringhold.v1.PipelineRequest.OneR\brequests\x1a\xf9\x02\n" +
 	"\x03One\x12+\n" +
 	"\x03put\x18\x01 \x01(\v2\x17.ringhold.v1.PutRequestH\x00R\x03put\x12+\n" +
 	"\x03get\x18\x02 \x01(\v2\x17.ringhold.v1.GetRequestH\x00R\x03get\x124\n" +
 	"\x06delete\x18\x03 \x01(\v2\x1a.ringhold.v1.DeleteRequestH\x00R\x06delete\x12D\n" +
 	"\fget_siblings\x18\x04 \x01(\v2\x1f.ringhold.v1.GetSiblingsRequestH\x00R\vgetSiblings\x124\n" +
 	"\x06update\x18\x05 \x01(\v2\x1a.ringhold.v1.UpdateRequestH\x00R\x06update\x12.\n" +
-	"\x04edit\x18\x06 \x01(\v2\x18.ringhold.v1.EditRequestH\x00R\x04editB\t\n" +
-	"\arequest\"\x92\x03\n" +
+	"\x04edit\x18\x06 \x01(\v2\x18.ringhold.v1.EditRequestH\x00R\x04edit\x12+\n" +
+	"\x03txn\x18\a \x01(\v2\x17.ringhold.v1.TxnRequestH\x00R\x03txnB\t\n" +
+	"\arequest\"\xc0\x03\n" +
 	"\x10PipelineResponse\x12?\n" +
-	"\tresponses\x18\x01 \x03(\v2!.ringhold.v1.PipelineResponse.OneR\tresponses\x1a\xbc\x02\n" +
+	"\tresponses\x18\x01 \x03(\v2!.ringhold.v1.PipelineResponse.OneR\tresponses\x1a\xea\x02\n" +
 	"\x03One\x12\x18\n" +
 	"\arequest\x18\x01 \x01(\rR\arequest\x12,\n" +
 	"\x03put\x18\x02 \x01(\v2\x18.ringhold.v1.PutResponseH\x00R\x03put\x12,\n" +
@@ -4166,23 +4743,26 @@ const file_ringhold_v1_kv_proto_rawDesc = "" +
 	"\x06delete\x18\x04 \x01(\v2\x1b.ringhold.v1.DeleteResponseH\x00R\x06delete\x12\x16\n" +
 	"\x05error\x18\x05 \x01(\fH\x00R\x05error\x123\n" +
 	"\bsiblings\x18\x06 \x01(\v2\x15.ringhold.v1.SiblingsH\x00R\bsiblings\x12/\n" +
-	"\x04edit\x18\a \x01(\v2\x19.ringhold.v1.EditResponseH\x00R\x04editB\n" +
+	"\x04edit\x18\a \x01(\v2\x19.ringhold.v1.EditResponseH\x00R\x04edit\x12,\n" +
+	"\x03txn\x18\b \x01(\v2\x18.ringhold.v1.TxnResponseH\x00R\x03txnB\n" +
 	"\n" +
-	"\bresponse\"y\n" +
+	"\bresponse\"\x95\x01\n" +
 	"\n" +
 	"SqlRequest\x12\x1c\n" +
 	"\tstatement\x18\x01 \x01(\tR\tstatement\x12\x16\n" +
 	"\x06cursor\x18\x02 \x01(\tR\x06cursor\x125\n" +
 	"\n" +
 	"parameters\x18\x03 \x03(\v2\x15.ringhold.v1.SqlValueR\n" +
-	"parameters\"\xef\x01\n" +
+	"parameters\x12\x1a\n" +
+	"\bsnapshot\x18\x04 \x01(\bR\bsnapshot\"\x8b\x02\n" +
 	"\vSqlResponse\x12\x18\n" +
 	"\acolumns\x18\x01 \x03(\tR\acolumns\x120\n" +
 	"\x04rows\x18\x02 \x03(\v2\x1c.ringhold.v1.SqlResponse.RowR\x04rows\x12\x12\n" +
 	"\x04read\x18\x03 \x01(\x04R\x04read\x12\x18\n" +
 	"\achanged\x18\x04 \x01(\x04R\achanged\x12\x16\n" +
 	"\x06cursor\x18\x05 \x01(\tR\x06cursor\x12\x18\n" +
-	"\anotices\x18\x06 \x03(\tR\anotices\x1a4\n" +
+	"\anotices\x18\x06 \x03(\tR\anotices\x12\x1a\n" +
+	"\bsnapshot\x18\a \x01(\bR\bsnapshot\x1a4\n" +
 	"\x03Row\x12-\n" +
 	"\x06values\x18\x01 \x03(\v2\x15.ringhold.v1.SqlValueR\x06values\"\xba\x01\n" +
 	"\bSqlValue\x12\x14\n" +
@@ -4248,7 +4828,7 @@ const file_ringhold_v1_kv_proto_rawDesc = "" +
 	"\rWatchResponse\x12-\n" +
 	"\achanges\x18\x01 \x03(\v2\x13.ringhold.v1.ChangeR\achanges\x12\x1a\n" +
 	"\bposition\x18\x02 \x01(\tR\bposition\x12.\n" +
-	"\x13began_after_version\x18\x03 \x01(\bR\x11beganAfterVersion\"\x95\x02\n" +
+	"\x13began_after_version\x18\x03 \x01(\bR\x11beganAfterVersion\"\xb7\x02\n" +
 	"\x06Change\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x19\n" +
 	"\x05value\x18\x02 \x01(\fH\x00R\x05value\x88\x01\x01\x12\x18\n" +
@@ -4257,7 +4837,8 @@ const file_ringhold_v1_kv_proto_rawDesc = "" +
 	"\rexpires_at_ms\x18\x05 \x01(\x03R\vexpiresAtMs\x12 \n" +
 	"\told_value\x18\x06 \x01(\fH\x01R\boldValue\x88\x01\x01\x12\x16\n" +
 	"\x06leased\x18\a \x01(\bR\x06leased\x12*\n" +
-	"\x11old_value_unknown\x18\b \x01(\bR\x0foldValueUnknownB\b\n" +
+	"\x11old_value_unknown\x18\b \x01(\bR\x0foldValueUnknown\x12 \n" +
+	"\vtransaction\x18\t \x01(\tR\vtransactionB\b\n" +
 	"\x06_valueB\f\n" +
 	"\n" +
 	"_old_value\"P\n" +
@@ -4280,12 +4861,14 @@ const file_ringhold_v1_kv_proto_rawDesc = "" +
 	"\x06change\"<\n" +
 	"\bSiblings\x12\x16\n" +
 	"\x06values\x18\x01 \x03(\fR\x06values\x12\x18\n" +
-	"\acontext\x18\x02 \x01(\tR\acontext2\xf4\t\n" +
+	"\acontext\x18\x02 \x01(\tR\acontext2\xae\n" +
+	"\n" +
 	"\x02Kv\x128\n" +
 	"\x03Put\x12\x17.ringhold.v1.PutRequest\x1a\x18.ringhold.v1.PutResponse\x128\n" +
 	"\x03Get\x12\x17.ringhold.v1.GetRequest\x1a\x18.ringhold.v1.GetResponse\x12A\n" +
 	"\x06Delete\x12\x1a.ringhold.v1.DeleteRequest\x1a\x1b.ringhold.v1.DeleteResponse\x12>\n" +
-	"\x05Batch\x12\x19.ringhold.v1.BatchRequest\x1a\x1a.ringhold.v1.BatchResponse\x129\n" +
+	"\x05Batch\x12\x19.ringhold.v1.BatchRequest\x1a\x1a.ringhold.v1.BatchResponse\x128\n" +
+	"\x03Txn\x12\x17.ringhold.v1.TxnRequest\x1a\x18.ringhold.v1.TxnResponse\x129\n" +
 	"\x04Scan\x12\x18.ringhold.v1.ScanRequest\x1a\x15.ringhold.v1.ScanPage0\x01\x12;\n" +
 	"\x04Edit\x12\x18.ringhold.v1.EditRequest\x1a\x19.ringhold.v1.EditResponse\x12D\n" +
 	"\aGetMany\x12\x1b.ringhold.v1.GetManyRequest\x1a\x1c.ringhold.v1.GetManyResponse\x12H\n" +
@@ -4319,7 +4902,7 @@ func file_ringhold_v1_kv_proto_rawDescGZIP() []byte {
 }
 
 var file_ringhold_v1_kv_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_ringhold_v1_kv_proto_msgTypes = make([]protoimpl.MessageInfo, 52)
+var file_ringhold_v1_kv_proto_msgTypes = make([]protoimpl.MessageInfo, 57)
 var file_ringhold_v1_kv_proto_goTypes = []any{
 	(BatchRequest_Scope)(0),          // 0: ringhold.v1.BatchRequest.Scope
 	(*Receipt)(nil),                  // 1: ringhold.v1.Receipt
@@ -4337,43 +4920,48 @@ var file_ringhold_v1_kv_proto_goTypes = []any{
 	(*BatchOperation)(nil),           // 13: ringhold.v1.BatchOperation
 	(*BatchRequest)(nil),             // 14: ringhold.v1.BatchRequest
 	(*BatchResponse)(nil),            // 15: ringhold.v1.BatchResponse
-	(*ScanRequest)(nil),              // 16: ringhold.v1.ScanRequest
-	(*ScanPage)(nil),                 // 17: ringhold.v1.ScanPage
-	(*EditRequest)(nil),              // 18: ringhold.v1.EditRequest
-	(*EditResponse)(nil),             // 19: ringhold.v1.EditResponse
-	(*GetManyRequest)(nil),           // 20: ringhold.v1.GetManyRequest
-	(*GetManyResponse)(nil),          // 21: ringhold.v1.GetManyResponse
-	(*DeleteManyRequest)(nil),        // 22: ringhold.v1.DeleteManyRequest
-	(*CountRequest)(nil),             // 23: ringhold.v1.CountRequest
-	(*DeleteRangeRequest)(nil),       // 24: ringhold.v1.DeleteRangeRequest
-	(*RangeStep)(nil),                // 25: ringhold.v1.RangeStep
-	(*PipelineRequest)(nil),          // 26: ringhold.v1.PipelineRequest
-	(*PipelineResponse)(nil),         // 27: ringhold.v1.PipelineResponse
-	(*SqlRequest)(nil),               // 28: ringhold.v1.SqlRequest
-	(*SqlResponse)(nil),              // 29: ringhold.v1.SqlResponse
-	(*SqlValue)(nil),                 // 30: ringhold.v1.SqlValue
-	(*ClusterMapRequest)(nil),        // 31: ringhold.v1.ClusterMapRequest
-	(*ClusterMapResponse)(nil),       // 32: ringhold.v1.ClusterMapResponse
-	(*MapRequest)(nil),               // 33: ringhold.v1.MapRequest
-	(*MapResponse)(nil),              // 34: ringhold.v1.MapResponse
-	(*AcquireLeaseRequest)(nil),      // 35: ringhold.v1.AcquireLeaseRequest
-	(*RenewLeaseRequest)(nil),        // 36: ringhold.v1.RenewLeaseRequest
-	(*WatchRequest)(nil),             // 37: ringhold.v1.WatchRequest
-	(*WatchResponse)(nil),            // 38: ringhold.v1.WatchResponse
-	(*Change)(nil),                   // 39: ringhold.v1.Change
-	(*GetSiblingsRequest)(nil),       // 40: ringhold.v1.GetSiblingsRequest
-	(*UpdateRequest)(nil),            // 41: ringhold.v1.UpdateRequest
-	(*Siblings)(nil),                 // 42: ringhold.v1.Siblings
-	(*BatchOperation_Put)(nil),       // 43: ringhold.v1.BatchOperation.Put
-	(*BatchOperation_Delete)(nil),    // 44: ringhold.v1.BatchOperation.Delete
-	(*EditRequest_Increment)(nil),    // 45: ringhold.v1.EditRequest.Increment
-	(*PipelineRequest_One)(nil),      // 46: ringhold.v1.PipelineRequest.One
-	(*PipelineResponse_One)(nil),     // 47: ringhold.v1.PipelineResponse.One
-	(*SqlResponse_Row)(nil),          // 48: ringhold.v1.SqlResponse.Row
-	(*ClusterMapResponse_Node)(nil),  // 49: ringhold.v1.ClusterMapResponse.Node
-	(*ClusterMapResponse_Shard)(nil), // 50: ringhold.v1.ClusterMapResponse.Shard
-	(*MapResponse_Node)(nil),         // 51: ringhold.v1.MapResponse.Node
-	(*MapResponse_Shard)(nil),        // 52: ringhold.v1.MapResponse.Shard
+	(*TxnRequest)(nil),               // 16: ringhold.v1.TxnRequest
+	(*TxnResponse)(nil),              // 17: ringhold.v1.TxnResponse
+	(*ScanRequest)(nil),              // 18: ringhold.v1.ScanRequest
+	(*ScanPage)(nil),                 // 19: ringhold.v1.ScanPage
+	(*EditRequest)(nil),              // 20: ringhold.v1.EditRequest
+	(*EditResponse)(nil),             // 21: ringhold.v1.EditResponse
+	(*GetManyRequest)(nil),           // 22: ringhold.v1.GetManyRequest
+	(*GetManyResponse)(nil),          // 23: ringhold.v1.GetManyResponse
+	(*DeleteManyRequest)(nil),        // 24: ringhold.v1.DeleteManyRequest
+	(*CountRequest)(nil),             // 25: ringhold.v1.CountRequest
+	(*DeleteRangeRequest)(nil),       // 26: ringhold.v1.DeleteRangeRequest
+	(*RangeStep)(nil),                // 27: ringhold.v1.RangeStep
+	(*PipelineRequest)(nil),          // 28: ringhold.v1.PipelineRequest
+	(*PipelineResponse)(nil),         // 29: ringhold.v1.PipelineResponse
+	(*SqlRequest)(nil),               // 30: ringhold.v1.SqlRequest
+	(*SqlResponse)(nil),              // 31: ringhold.v1.SqlResponse
+	(*SqlValue)(nil),                 // 32: ringhold.v1.SqlValue
+	(*ClusterMapRequest)(nil),        // 33: ringhold.v1.ClusterMapRequest
+	(*ClusterMapResponse)(nil),       // 34: ringhold.v1.ClusterMapResponse
+	(*MapRequest)(nil),               // 35: ringhold.v1.MapRequest
+	(*MapResponse)(nil),              // 36: ringhold.v1.MapResponse
+	(*AcquireLeaseRequest)(nil),      // 37: ringhold.v1.AcquireLeaseRequest
+	(*RenewLeaseRequest)(nil),        // 38: ringhold.v1.RenewLeaseRequest
+	(*WatchRequest)(nil),             // 39: ringhold.v1.WatchRequest
+	(*WatchResponse)(nil),            // 40: ringhold.v1.WatchResponse
+	(*Change)(nil),                   // 41: ringhold.v1.Change
+	(*GetSiblingsRequest)(nil),       // 42: ringhold.v1.GetSiblingsRequest
+	(*UpdateRequest)(nil),            // 43: ringhold.v1.UpdateRequest
+	(*Siblings)(nil),                 // 44: ringhold.v1.Siblings
+	(*BatchOperation_Put)(nil),       // 45: ringhold.v1.BatchOperation.Put
+	(*BatchOperation_Delete)(nil),    // 46: ringhold.v1.BatchOperation.Delete
+	(*TxnRequest_Check)(nil),         // 47: ringhold.v1.TxnRequest.Check
+	(*TxnRequest_Read)(nil),          // 48: ringhold.v1.TxnRequest.Read
+	(*TxnRequest_Write)(nil),         // 49: ringhold.v1.TxnRequest.Write
+	(*EditRequest_Increment)(nil),    // 50: ringhold.v1.EditRequest.Increment
+	(*PipelineRequest_One)(nil),      // 51: ringhold.v1.PipelineRequest.One
+	(*PipelineResponse_One)(nil),     // 52: ringhold.v1.PipelineResponse.One
+	(*SqlResponse_Row)(nil),          // 53: ringhold.v1.SqlResponse.Row
+	(*ClusterMapResponse_Node)(nil),  // 54: ringhold.v1.ClusterMapResponse.Node
+	(*ClusterMapResponse_Shard)(nil), // 55: ringhold.v1.ClusterMapResponse.Shard
+	(*MapResponse_Node)(nil),         // 56: ringhold.v1.MapResponse.Node
+	(*MapResponse_Shard)(nil),        // 57: ringhold.v1.MapResponse.Shard
 }
 var file_ringhold_v1_kv_proto_depIdxs = []int32{
 	4,  // 0: ringhold.v1.Condition.fence:type_name -> ringhold.v1.Fence
@@ -4387,91 +4975,101 @@ var file_ringhold_v1_kv_proto_depIdxs = []int32{
 	3,  // 8: ringhold.v1.DeleteRequest.condition:type_name -> ringhold.v1.Condition
 	2,  // 9: ringhold.v1.DeleteRequest.identity:type_name -> ringhold.v1.RequestIdentity
 	1,  // 10: ringhold.v1.DeleteResponse.receipt:type_name -> ringhold.v1.Receipt
-	43, // 11: ringhold.v1.BatchOperation.put:type_name -> ringhold.v1.BatchOperation.Put
-	44, // 12: ringhold.v1.BatchOperation.delete:type_name -> ringhold.v1.BatchOperation.Delete
+	45, // 11: ringhold.v1.BatchOperation.put:type_name -> ringhold.v1.BatchOperation.Put
+	46, // 12: ringhold.v1.BatchOperation.delete:type_name -> ringhold.v1.BatchOperation.Delete
 	13, // 13: ringhold.v1.BatchRequest.operations:type_name -> ringhold.v1.BatchOperation
 	0,  // 14: ringhold.v1.BatchRequest.scope:type_name -> ringhold.v1.BatchRequest.Scope
 	2,  // 15: ringhold.v1.BatchRequest.identity:type_name -> ringhold.v1.RequestIdentity
 	1,  // 16: ringhold.v1.BatchResponse.receipts:type_name -> ringhold.v1.Receipt
-	5,  // 17: ringhold.v1.ScanRequest.level:type_name -> ringhold.v1.ReadLevel
-	6,  // 18: ringhold.v1.ScanPage.entries:type_name -> ringhold.v1.Entry
-	1,  // 19: ringhold.v1.ScanPage.receipts:type_name -> ringhold.v1.Receipt
-	3,  // 20: ringhold.v1.EditRequest.condition:type_name -> ringhold.v1.Condition
-	2,  // 21: ringhold.v1.EditRequest.identity:type_name -> ringhold.v1.RequestIdentity
-	45, // 22: ringhold.v1.EditRequest.increment:type_name -> ringhold.v1.EditRequest.Increment
-	1,  // 23: ringhold.v1.EditResponse.receipt:type_name -> ringhold.v1.Receipt
-	5,  // 24: ringhold.v1.GetManyRequest.level:type_name -> ringhold.v1.ReadLevel
-	10, // 25: ringhold.v1.GetManyResponse.answers:type_name -> ringhold.v1.GetResponse
-	2,  // 26: ringhold.v1.DeleteManyRequest.identity:type_name -> ringhold.v1.RequestIdentity
-	4,  // 27: ringhold.v1.DeleteManyRequest.fence:type_name -> ringhold.v1.Fence
-	5,  // 28: ringhold.v1.CountRequest.level:type_name -> ringhold.v1.ReadLevel
-	46, // 29: ringhold.v1.PipelineRequest.requests:type_name -> ringhold.v1.PipelineRequest.One
-	47, // 30: ringhold.v1.PipelineResponse.responses:type_name -> ringhold.v1.PipelineResponse.One
-	30, // 31: ringhold.v1.SqlRequest.parameters:type_name -> ringhold.v1.SqlValue
-	48, // 32: ringhold.v1.SqlResponse.rows:type_name -> ringhold.v1.SqlResponse.Row
-	49, // 33: ringhold.v1.ClusterMapResponse.nodes:type_name -> ringhold.v1.ClusterMapResponse.Node
-	50, // 34: ringhold.v1.ClusterMapResponse.shards:type_name -> ringhold.v1.ClusterMapResponse.Shard
-	51, // 35: ringhold.v1.MapResponse.nodes:type_name -> ringhold.v1.MapResponse.Node
-	52, // 36: ringhold.v1.MapResponse.shards:type_name -> ringhold.v1.MapResponse.Shard
-	2,  // 37: ringhold.v1.AcquireLeaseRequest.identity:type_name -> ringhold.v1.RequestIdentity
-	39, // 38: ringhold.v1.WatchResponse.changes:type_name -> ringhold.v1.Change
-	3,  // 39: ringhold.v1.BatchOperation.Put.condition:type_name -> ringhold.v1.Condition
-	3,  // 40: ringhold.v1.BatchOperation.Delete.condition:type_name -> ringhold.v1.Condition
-	7,  // 41: ringhold.v1.PipelineRequest.One.put:type_name -> ringhold.v1.PutRequest
-	9,  // 42: ringhold.v1.PipelineRequest.One.get:type_name -> ringhold.v1.GetRequest
-	11, // 43: ringhold.v1.PipelineRequest.One.delete:type_name -> ringhold.v1.DeleteRequest
-	40, // 44: ringhold.v1.PipelineRequest.One.get_siblings:type_name -> ringhold.v1.GetSiblingsRequest
-	41, // 45: ringhold.v1.PipelineRequest.One.update:type_name -> ringhold.v1.UpdateRequest
-	18, // 46: ringhold.v1.PipelineRequest.One.edit:type_name -> ringhold.v1.EditRequest
-	8,  // 47: ringhold.v1.PipelineResponse.One.put:type_name -> ringhold.v1.PutResponse
-	10, // 48: ringhold.v1.PipelineResponse.One.get:type_name -> ringhold.v1.GetResponse
-	12, // 49: ringhold.v1.PipelineResponse.One.delete:type_name -> ringhold.v1.DeleteResponse
-	42, // 50: ringhold.v1.PipelineResponse.One.siblings:type_name -> ringhold.v1.Siblings
-	19, // 51: ringhold.v1.PipelineResponse.One.edit:type_name -> ringhold.v1.EditResponse
-	30, // 52: ringhold.v1.SqlResponse.Row.values:type_name -> ringhold.v1.SqlValue
-	7,  // 53: ringhold.v1.Kv.Put:input_type -> ringhold.v1.PutRequest
-	9,  // 54: ringhold.v1.Kv.Get:input_type -> ringhold.v1.GetRequest
-	11, // 55: ringhold.v1.Kv.Delete:input_type -> ringhold.v1.DeleteRequest
-	14, // 56: ringhold.v1.Kv.Batch:input_type -> ringhold.v1.BatchRequest
-	16, // 57: ringhold.v1.Kv.Scan:input_type -> ringhold.v1.ScanRequest
-	18, // 58: ringhold.v1.Kv.Edit:input_type -> ringhold.v1.EditRequest
-	20, // 59: ringhold.v1.Kv.GetMany:input_type -> ringhold.v1.GetManyRequest
-	22, // 60: ringhold.v1.Kv.DeleteMany:input_type -> ringhold.v1.DeleteManyRequest
-	23, // 61: ringhold.v1.Kv.Count:input_type -> ringhold.v1.CountRequest
-	24, // 62: ringhold.v1.Kv.DeleteRange:input_type -> ringhold.v1.DeleteRangeRequest
-	26, // 63: ringhold.v1.Kv.Pipeline:input_type -> ringhold.v1.PipelineRequest
-	28, // 64: ringhold.v1.Kv.Sql:input_type -> ringhold.v1.SqlRequest
-	37, // 65: ringhold.v1.Kv.Watch:input_type -> ringhold.v1.WatchRequest
-	35, // 66: ringhold.v1.Kv.AcquireLease:input_type -> ringhold.v1.AcquireLeaseRequest
-	36, // 67: ringhold.v1.Kv.RenewLease:input_type -> ringhold.v1.RenewLeaseRequest
-	40, // 68: ringhold.v1.Kv.GetSiblings:input_type -> ringhold.v1.GetSiblingsRequest
-	41, // 69: ringhold.v1.Kv.Update:input_type -> ringhold.v1.UpdateRequest
-	31, // 70: ringhold.v1.Kv.ClusterMap:input_type -> ringhold.v1.ClusterMapRequest
-	33, // 71: ringhold.v1.Kv.Map:input_type -> ringhold.v1.MapRequest
-	8,  // 72: ringhold.v1.Kv.Put:output_type -> ringhold.v1.PutResponse
-	10, // 73: ringhold.v1.Kv.Get:output_type -> ringhold.v1.GetResponse
-	12, // 74: ringhold.v1.Kv.Delete:output_type -> ringhold.v1.DeleteResponse
-	15, // 75: ringhold.v1.Kv.Batch:output_type -> ringhold.v1.BatchResponse
-	17, // 76: ringhold.v1.Kv.Scan:output_type -> ringhold.v1.ScanPage
-	19, // 77: ringhold.v1.Kv.Edit:output_type -> ringhold.v1.EditResponse
-	21, // 78: ringhold.v1.Kv.GetMany:output_type -> ringhold.v1.GetManyResponse
-	15, // 79: ringhold.v1.Kv.DeleteMany:output_type -> ringhold.v1.BatchResponse
-	25, // 80: ringhold.v1.Kv.Count:output_type -> ringhold.v1.RangeStep
-	25, // 81: ringhold.v1.Kv.DeleteRange:output_type -> ringhold.v1.RangeStep
-	27, // 82: ringhold.v1.Kv.Pipeline:output_type -> ringhold.v1.PipelineResponse
-	29, // 83: ringhold.v1.Kv.Sql:output_type -> ringhold.v1.SqlResponse
-	38, // 84: ringhold.v1.Kv.Watch:output_type -> ringhold.v1.WatchResponse
-	8,  // 85: ringhold.v1.Kv.AcquireLease:output_type -> ringhold.v1.PutResponse
-	8,  // 86: ringhold.v1.Kv.RenewLease:output_type -> ringhold.v1.PutResponse
-	42, // 87: ringhold.v1.Kv.GetSiblings:output_type -> ringhold.v1.Siblings
-	42, // 88: ringhold.v1.Kv.Update:output_type -> ringhold.v1.Siblings
-	32, // 89: ringhold.v1.Kv.ClusterMap:output_type -> ringhold.v1.ClusterMapResponse
-	34, // 90: ringhold.v1.Kv.Map:output_type -> ringhold.v1.MapResponse
-	72, // [72:91] is the sub-list for method output_type
-	53, // [53:72] is the sub-list for method input_type
-	53, // [53:53] is the sub-list for extension type_name
-	53, // [53:53] is the sub-list for extension extendee
-	0,  // [0:53] is the sub-list for field type_name
+	47, // 17: ringhold.v1.TxnRequest.checks:type_name -> ringhold.v1.TxnRequest.Check
+	48, // 18: ringhold.v1.TxnRequest.reads:type_name -> ringhold.v1.TxnRequest.Read
+	49, // 19: ringhold.v1.TxnRequest.writes:type_name -> ringhold.v1.TxnRequest.Write
+	2,  // 20: ringhold.v1.TxnRequest.identity:type_name -> ringhold.v1.RequestIdentity
+	10, // 21: ringhold.v1.TxnResponse.reads:type_name -> ringhold.v1.GetResponse
+	1,  // 22: ringhold.v1.TxnResponse.receipts:type_name -> ringhold.v1.Receipt
+	5,  // 23: ringhold.v1.ScanRequest.level:type_name -> ringhold.v1.ReadLevel
+	6,  // 24: ringhold.v1.ScanPage.entries:type_name -> ringhold.v1.Entry
+	1,  // 25: ringhold.v1.ScanPage.receipts:type_name -> ringhold.v1.Receipt
+	3,  // 26: ringhold.v1.EditRequest.condition:type_name -> ringhold.v1.Condition
+	2,  // 27: ringhold.v1.EditRequest.identity:type_name -> ringhold.v1.RequestIdentity
+	50, // 28: ringhold.v1.EditRequest.increment:type_name -> ringhold.v1.EditRequest.Increment
+	1,  // 29: ringhold.v1.EditResponse.receipt:type_name -> ringhold.v1.Receipt
+	5,  // 30: ringhold.v1.GetManyRequest.level:type_name -> ringhold.v1.ReadLevel
+	10, // 31: ringhold.v1.GetManyResponse.answers:type_name -> ringhold.v1.GetResponse
+	2,  // 32: ringhold.v1.DeleteManyRequest.identity:type_name -> ringhold.v1.RequestIdentity
+	4,  // 33: ringhold.v1.DeleteManyRequest.fence:type_name -> ringhold.v1.Fence
+	5,  // 34: ringhold.v1.CountRequest.level:type_name -> ringhold.v1.ReadLevel
+	51, // 35: ringhold.v1.PipelineRequest.requests:type_name -> ringhold.v1.PipelineRequest.One
+	52, // 36: ringhold.v1.PipelineResponse.responses:type_name -> ringhold.v1.PipelineResponse.One
+	32, // 37: ringhold.v1.SqlRequest.parameters:type_name -> ringhold.v1.SqlValue
+	53, // 38: ringhold.v1.SqlResponse.rows:type_name -> ringhold.v1.SqlResponse.Row
+	54, // 39: ringhold.v1.ClusterMapResponse.nodes:type_name -> ringhold.v1.ClusterMapResponse.Node
+	55, // 40: ringhold.v1.ClusterMapResponse.shards:type_name -> ringhold.v1.ClusterMapResponse.Shard
+	56, // 41: ringhold.v1.MapResponse.nodes:type_name -> ringhold.v1.MapResponse.Node
+	57, // 42: ringhold.v1.MapResponse.shards:type_name -> ringhold.v1.MapResponse.Shard
+	2,  // 43: ringhold.v1.AcquireLeaseRequest.identity:type_name -> ringhold.v1.RequestIdentity
+	41, // 44: ringhold.v1.WatchResponse.changes:type_name -> ringhold.v1.Change
+	3,  // 45: ringhold.v1.BatchOperation.Put.condition:type_name -> ringhold.v1.Condition
+	3,  // 46: ringhold.v1.BatchOperation.Delete.condition:type_name -> ringhold.v1.Condition
+	7,  // 47: ringhold.v1.PipelineRequest.One.put:type_name -> ringhold.v1.PutRequest
+	9,  // 48: ringhold.v1.PipelineRequest.One.get:type_name -> ringhold.v1.GetRequest
+	11, // 49: ringhold.v1.PipelineRequest.One.delete:type_name -> ringhold.v1.DeleteRequest
+	42, // 50: ringhold.v1.PipelineRequest.One.get_siblings:type_name -> ringhold.v1.GetSiblingsRequest
+	43, // 51: ringhold.v1.PipelineRequest.One.update:type_name -> ringhold.v1.UpdateRequest
+	20, // 52: ringhold.v1.PipelineRequest.One.edit:type_name -> ringhold.v1.EditRequest
+	16, // 53: ringhold.v1.PipelineRequest.One.txn:type_name -> ringhold.v1.TxnRequest
+	8,  // 54: ringhold.v1.PipelineResponse.One.put:type_name -> ringhold.v1.PutResponse
+	10, // 55: ringhold.v1.PipelineResponse.One.get:type_name -> ringhold.v1.GetResponse
+	12, // 56: ringhold.v1.PipelineResponse.One.delete:type_name -> ringhold.v1.DeleteResponse
+	44, // 57: ringhold.v1.PipelineResponse.One.siblings:type_name -> ringhold.v1.Siblings
+	21, // 58: ringhold.v1.PipelineResponse.One.edit:type_name -> ringhold.v1.EditResponse
+	17, // 59: ringhold.v1.PipelineResponse.One.txn:type_name -> ringhold.v1.TxnResponse
+	32, // 60: ringhold.v1.SqlResponse.Row.values:type_name -> ringhold.v1.SqlValue
+	7,  // 61: ringhold.v1.Kv.Put:input_type -> ringhold.v1.PutRequest
+	9,  // 62: ringhold.v1.Kv.Get:input_type -> ringhold.v1.GetRequest
+	11, // 63: ringhold.v1.Kv.Delete:input_type -> ringhold.v1.DeleteRequest
+	14, // 64: ringhold.v1.Kv.Batch:input_type -> ringhold.v1.BatchRequest
+	16, // 65: ringhold.v1.Kv.Txn:input_type -> ringhold.v1.TxnRequest
+	18, // 66: ringhold.v1.Kv.Scan:input_type -> ringhold.v1.ScanRequest
+	20, // 67: ringhold.v1.Kv.Edit:input_type -> ringhold.v1.EditRequest
+	22, // 68: ringhold.v1.Kv.GetMany:input_type -> ringhold.v1.GetManyRequest
+	24, // 69: ringhold.v1.Kv.DeleteMany:input_type -> ringhold.v1.DeleteManyRequest
+	25, // 70: ringhold.v1.Kv.Count:input_type -> ringhold.v1.CountRequest
+	26, // 71: ringhold.v1.Kv.DeleteRange:input_type -> ringhold.v1.DeleteRangeRequest
+	28, // 72: ringhold.v1.Kv.Pipeline:input_type -> ringhold.v1.PipelineRequest
+	30, // 73: ringhold.v1.Kv.Sql:input_type -> ringhold.v1.SqlRequest
+	39, // 74: ringhold.v1.Kv.Watch:input_type -> ringhold.v1.WatchRequest
+	37, // 75: ringhold.v1.Kv.AcquireLease:input_type -> ringhold.v1.AcquireLeaseRequest
+	38, // 76: ringhold.v1.Kv.RenewLease:input_type -> ringhold.v1.RenewLeaseRequest
+	42, // 77: ringhold.v1.Kv.GetSiblings:input_type -> ringhold.v1.GetSiblingsRequest
+	43, // 78: ringhold.v1.Kv.Update:input_type -> ringhold.v1.UpdateRequest
+	33, // 79: ringhold.v1.Kv.ClusterMap:input_type -> ringhold.v1.ClusterMapRequest
+	35, // 80: ringhold.v1.Kv.Map:input_type -> ringhold.v1.MapRequest
+	8,  // 81: ringhold.v1.Kv.Put:output_type -> ringhold.v1.PutResponse
+	10, // 82: ringhold.v1.Kv.Get:output_type -> ringhold.v1.GetResponse
+	12, // 83: ringhold.v1.Kv.Delete:output_type -> ringhold.v1.DeleteResponse
+	15, // 84: ringhold.v1.Kv.Batch:output_type -> ringhold.v1.BatchResponse
+	17, // 85: ringhold.v1.Kv.Txn:output_type -> ringhold.v1.TxnResponse
+	19, // 86: ringhold.v1.Kv.Scan:output_type -> ringhold.v1.ScanPage
+	21, // 87: ringhold.v1.Kv.Edit:output_type -> ringhold.v1.EditResponse
+	23, // 88: ringhold.v1.Kv.GetMany:output_type -> ringhold.v1.GetManyResponse
+	15, // 89: ringhold.v1.Kv.DeleteMany:output_type -> ringhold.v1.BatchResponse
+	27, // 90: ringhold.v1.Kv.Count:output_type -> ringhold.v1.RangeStep
+	27, // 91: ringhold.v1.Kv.DeleteRange:output_type -> ringhold.v1.RangeStep
+	29, // 92: ringhold.v1.Kv.Pipeline:output_type -> ringhold.v1.PipelineResponse
+	31, // 93: ringhold.v1.Kv.Sql:output_type -> ringhold.v1.SqlResponse
+	40, // 94: ringhold.v1.Kv.Watch:output_type -> ringhold.v1.WatchResponse
+	8,  // 95: ringhold.v1.Kv.AcquireLease:output_type -> ringhold.v1.PutResponse
+	8,  // 96: ringhold.v1.Kv.RenewLease:output_type -> ringhold.v1.PutResponse
+	44, // 97: ringhold.v1.Kv.GetSiblings:output_type -> ringhold.v1.Siblings
+	44, // 98: ringhold.v1.Kv.Update:output_type -> ringhold.v1.Siblings
+	34, // 99: ringhold.v1.Kv.ClusterMap:output_type -> ringhold.v1.ClusterMapResponse
+	36, // 100: ringhold.v1.Kv.Map:output_type -> ringhold.v1.MapResponse
+	81, // [81:101] is the sub-list for method output_type
+	61, // [61:81] is the sub-list for method input_type
+	61, // [61:61] is the sub-list for extension type_name
+	61, // [61:61] is the sub-list for extension extendee
+	0,  // [0:61] is the sub-list for field type_name
 }
 
 func init() { file_ringhold_v1_kv_proto_init() }
@@ -4494,14 +5092,16 @@ func file_ringhold_v1_kv_proto_init() {
 		(*BatchOperation_Put_)(nil),
 		(*BatchOperation_Delete_)(nil),
 	}
-	file_ringhold_v1_kv_proto_msgTypes[16].OneofWrappers = []any{}
-	file_ringhold_v1_kv_proto_msgTypes[17].OneofWrappers = []any{
+	file_ringhold_v1_kv_proto_msgTypes[17].OneofWrappers = []any{}
+	file_ringhold_v1_kv_proto_msgTypes[18].OneofWrappers = []any{}
+	file_ringhold_v1_kv_proto_msgTypes[19].OneofWrappers = []any{
 		(*EditRequest_Increment_)(nil),
 		(*EditRequest_TtlMs)(nil),
 		(*EditRequest_Value)(nil),
 	}
 	file_ringhold_v1_kv_proto_msgTypes[24].OneofWrappers = []any{}
-	file_ringhold_v1_kv_proto_msgTypes[29].OneofWrappers = []any{
+	file_ringhold_v1_kv_proto_msgTypes[26].OneofWrappers = []any{}
+	file_ringhold_v1_kv_proto_msgTypes[31].OneofWrappers = []any{
 		(*SqlValue_Flag)(nil),
 		(*SqlValue_Integer)(nil),
 		(*SqlValue_Real)(nil),
@@ -4509,30 +5109,42 @@ func file_ringhold_v1_kv_proto_init() {
 		(*SqlValue_Binary)(nil),
 		(*SqlValue_Json)(nil),
 	}
-	file_ringhold_v1_kv_proto_msgTypes[36].OneofWrappers = []any{}
 	file_ringhold_v1_kv_proto_msgTypes[38].OneofWrappers = []any{}
-	file_ringhold_v1_kv_proto_msgTypes[40].OneofWrappers = []any{
+	file_ringhold_v1_kv_proto_msgTypes[40].OneofWrappers = []any{}
+	file_ringhold_v1_kv_proto_msgTypes[42].OneofWrappers = []any{
 		(*UpdateRequest_Put)(nil),
 		(*UpdateRequest_Delete)(nil),
 		(*UpdateRequest_Increment)(nil),
 		(*UpdateRequest_Add)(nil),
 		(*UpdateRequest_Remove)(nil),
 	}
-	file_ringhold_v1_kv_proto_msgTypes[45].OneofWrappers = []any{
+	file_ringhold_v1_kv_proto_msgTypes[46].OneofWrappers = []any{
+		(*TxnRequest_Check_IfAbsent)(nil),
+		(*TxnRequest_Check_IfVersion)(nil),
+		(*TxnRequest_Check_IfValue)(nil),
+		(*TxnRequest_Check_IfHeld)(nil),
+	}
+	file_ringhold_v1_kv_proto_msgTypes[48].OneofWrappers = []any{
+		(*TxnRequest_Write_Put)(nil),
+		(*TxnRequest_Write_Delete)(nil),
+	}
+	file_ringhold_v1_kv_proto_msgTypes[50].OneofWrappers = []any{
 		(*PipelineRequest_One_Put)(nil),
 		(*PipelineRequest_One_Get)(nil),
 		(*PipelineRequest_One_Delete)(nil),
 		(*PipelineRequest_One_GetSiblings)(nil),
 		(*PipelineRequest_One_Update)(nil),
 		(*PipelineRequest_One_Edit)(nil),
+		(*PipelineRequest_One_Txn)(nil),
 	}
-	file_ringhold_v1_kv_proto_msgTypes[46].OneofWrappers = []any{
+	file_ringhold_v1_kv_proto_msgTypes[51].OneofWrappers = []any{
 		(*PipelineResponse_One_Put)(nil),
 		(*PipelineResponse_One_Get)(nil),
 		(*PipelineResponse_One_Delete)(nil),
 		(*PipelineResponse_One_Error)(nil),
 		(*PipelineResponse_One_Siblings)(nil),
 		(*PipelineResponse_One_Edit)(nil),
+		(*PipelineResponse_One_Txn)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
@@ -4540,7 +5152,7 @@ func file_ringhold_v1_kv_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_ringhold_v1_kv_proto_rawDesc), len(file_ringhold_v1_kv_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   52,
+			NumMessages:   57,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -45,6 +45,7 @@ const (
 	Kv_Get_FullMethodName          = "/ringhold.v1.Kv/Get"
 	Kv_Delete_FullMethodName       = "/ringhold.v1.Kv/Delete"
 	Kv_Batch_FullMethodName        = "/ringhold.v1.Kv/Batch"
+	Kv_Txn_FullMethodName          = "/ringhold.v1.Kv/Txn"
 	Kv_Scan_FullMethodName         = "/ringhold.v1.Kv/Scan"
 	Kv_Edit_FullMethodName         = "/ringhold.v1.Kv/Edit"
 	Kv_GetMany_FullMethodName      = "/ringhold.v1.Kv/GetMany"
@@ -72,8 +73,11 @@ type KvClient interface {
 	Get(ctx context.Context, in *GetRequest, opts ...grpc.CallOption) (*GetResponse, error)
 	// Deletes one key. If the key does not exist, `existed` is false; this is not an error.
 	Delete(ctx context.Context, in *DeleteRequest, opts ...grpc.CallOption) (*DeleteResponse, error)
-	// Applies up to 1,000 puts and deletes. Within one shard either all of them are applied, or none.
+	// Applies up to 1,000 puts and deletes: all of them or none, unless its scope says otherwise.
 	Batch(ctx context.Context, in *BatchRequest, opts ...grpc.CallOption) (*BatchResponse, error)
+	// Checks, reads and writes any keys of STRONG keyspaces in one step: see docs/transactions.md. If a check does not hold, it writes nothing
+	// and fails with CONDITION_FAILED or FENCED. The metadata `operation` is the position of that check.
+	Txn(ctx context.Context, in *TxnRequest, opts ...grpc.CallOption) (*TxnResponse, error)
 	// Returns the entries of a key range, sorted by key, as a stream of pages.
 	Scan(ctx context.Context, in *ScanRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[ScanPage], error)
 	// Writes one key, depending on what it holds: increments it, changes its time to live, or replaces its value and keeps the time to live.
@@ -87,7 +91,7 @@ type KvClient interface {
 	Count(ctx context.Context, in *CountRequest, opts ...grpc.CallOption) (*RangeStep, error)
 	// Deletes the first keys of a range, up to 1,000. It has no identity: a retry deletes the keys that are first by then.
 	DeleteRange(ctx context.Context, in *DeleteRangeRequest, opts ...grpc.CallOption) (*RangeStep, error)
-	// Carries out several puts, gets and deletes as if each had come in a call of its own, and answers each as soon as it is done. They are no
+	// Carries out several small requests as if each had come in a call of its own, and answers each as soon as it is done. They are no
 	// batch: some may fail, and nothing keeps their order. A client with many small requests at once saves most of what its calls cost.
 	Pipeline(ctx context.Context, in *PipelineRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[PipelineResponse], error)
 	// Runs an SQL statement, or continues one: see docs/sql.md. It has no identity, so do not retry a statement that writes unless the
@@ -154,6 +158,16 @@ func (c *kvClient) Batch(ctx context.Context, in *BatchRequest, opts ...grpc.Cal
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(BatchResponse)
 	err := c.cc.Invoke(ctx, Kv_Batch_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *kvClient) Txn(ctx context.Context, in *TxnRequest, opts ...grpc.CallOption) (*TxnResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(TxnResponse)
+	err := c.cc.Invoke(ctx, Kv_Txn_FullMethodName, in, out, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -348,8 +362,11 @@ type KvServer interface {
 	Get(context.Context, *GetRequest) (*GetResponse, error)
 	// Deletes one key. If the key does not exist, `existed` is false; this is not an error.
 	Delete(context.Context, *DeleteRequest) (*DeleteResponse, error)
-	// Applies up to 1,000 puts and deletes. Within one shard either all of them are applied, or none.
+	// Applies up to 1,000 puts and deletes: all of them or none, unless its scope says otherwise.
 	Batch(context.Context, *BatchRequest) (*BatchResponse, error)
+	// Checks, reads and writes any keys of STRONG keyspaces in one step: see docs/transactions.md. If a check does not hold, it writes nothing
+	// and fails with CONDITION_FAILED or FENCED. The metadata `operation` is the position of that check.
+	Txn(context.Context, *TxnRequest) (*TxnResponse, error)
 	// Returns the entries of a key range, sorted by key, as a stream of pages.
 	Scan(*ScanRequest, grpc.ServerStreamingServer[ScanPage]) error
 	// Writes one key, depending on what it holds: increments it, changes its time to live, or replaces its value and keeps the time to live.
@@ -363,7 +380,7 @@ type KvServer interface {
 	Count(context.Context, *CountRequest) (*RangeStep, error)
 	// Deletes the first keys of a range, up to 1,000. It has no identity: a retry deletes the keys that are first by then.
 	DeleteRange(context.Context, *DeleteRangeRequest) (*RangeStep, error)
-	// Carries out several puts, gets and deletes as if each had come in a call of its own, and answers each as soon as it is done. They are no
+	// Carries out several small requests as if each had come in a call of its own, and answers each as soon as it is done. They are no
 	// batch: some may fail, and nothing keeps their order. A client with many small requests at once saves most of what its calls cost.
 	Pipeline(*PipelineRequest, grpc.ServerStreamingServer[PipelineResponse]) error
 	// Runs an SQL statement, or continues one: see docs/sql.md. It has no identity, so do not retry a statement that writes unless the
@@ -407,6 +424,9 @@ func (UnimplementedKvServer) Delete(context.Context, *DeleteRequest) (*DeleteRes
 }
 func (UnimplementedKvServer) Batch(context.Context, *BatchRequest) (*BatchResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Batch not implemented")
+}
+func (UnimplementedKvServer) Txn(context.Context, *TxnRequest) (*TxnResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method Txn not implemented")
 }
 func (UnimplementedKvServer) Scan(*ScanRequest, grpc.ServerStreamingServer[ScanPage]) error {
 	return status.Error(codes.Unimplemented, "method Scan not implemented")
@@ -542,6 +562,24 @@ func _Kv_Batch_Handler(srv interface{}, ctx context.Context, dec func(interface{
 	}
 	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
 		return srv.(KvServer).Batch(ctx, req.(*BatchRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Kv_Txn_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(TxnRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(KvServer).Txn(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Kv_Txn_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(KvServer).Txn(ctx, req.(*TxnRequest))
 	}
 	return interceptor(ctx, in, info, handler)
 }
@@ -817,6 +855,10 @@ var Kv_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "Batch",
 			Handler:    _Kv_Batch_Handler,
+		},
+		{
+			MethodName: "Txn",
+			Handler:    _Kv_Txn_Handler,
 		},
 		{
 			MethodName: "Edit",

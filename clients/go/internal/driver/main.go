@@ -24,6 +24,7 @@ type driver struct {
 	endWatch context.CancelFunc
 	lock     *ringhold.Lock
 	seen     string
+	origins  []string // the transactions of the changes so far
 }
 
 func main() {
@@ -92,16 +93,11 @@ func (d *driver) run(ctx context.Context, command string, words []string) (answe
 	case "delete-many":
 		return d.store.DeleteMany(ctx, words)
 	case "batch":
-		batch := d.store.Batch()
-		for _, word := range words {
-			if key, value, isPut := strings.Cut(word, "="); isPut {
-				batch.Put(key, value)
-			} else {
-				batch.Delete(key)
-			}
-		}
-		_, err = batch.Commit(ctx)
-		return "ok", err
+		return "ok", d.batch(ctx, words)
+	case "transact":
+		return d.transact(ctx, words)
+	case "snapshot":
+		return d.snapshot(ctx, words)
 	case "scan":
 		return collect(d.store.Scan(ctx), func(entry ringhold.Entry[string]) string { return entry.Key + "=" + entry.Value })
 	case "keys":
@@ -117,10 +113,15 @@ func (d *driver) run(ctx context.Context, command string, words []string) (answe
 		return "ok", err
 	case "next":
 		change, err := d.watch.Next()
+		d.origins = append(d.origins, change.Transaction)
 		if change.Deleted {
 			return "delete " + change.Key, err
 		}
 		return "put " + change.Key + " " + change.Value, err
+	case "origin":
+		last := d.origins[len(d.origins)-1]
+		same := slices.DeleteFunc(slices.Clone(d.origins), func(origin string) bool { return origin != last })
+		return orNone(len(same), last != "", nil)
 	case "lock":
 		lock, err := d.store.Lock(ctx, words[0], duration(words[1]))
 		if err != nil {
@@ -162,6 +163,71 @@ func (d *driver) options(words []string) (options []ringhold.Option) {
 		}
 	}
 	return options
+}
+
+func (d *driver) batch(ctx context.Context, words []string) error {
+	batch := d.store.Batch()
+	for _, word := range words {
+		if key, value, isPut := strings.Cut(word, "="); isPut {
+			batch.Put(key, value)
+		} else {
+			batch.Delete(key)
+		}
+	}
+	_, err := batch.Commit(ctx)
+	return err
+}
+
+var errFailed = errors.New("failed")
+
+func (d *driver) transact(ctx context.Context, steps []string) (any, error) {
+	var runs int
+	var values []any
+	err := d.client.Transact(ctx, func(tx *ringhold.Transaction) (err error) {
+		runs, values = runs+1, nil
+		for _, step := range steps {
+			verb, operation, _ := strings.Cut(step, ":")
+			switch key, value, _ := strings.Cut(operation, "="); verb {
+			case "get":
+				var read any
+				read, err = orNone(d.store.In(tx).Get(key))
+				values = append(values, read)
+			case "put":
+				err = d.store.In(tx).Put(key, value)
+			case "delete":
+				err = d.store.In(tx).Delete(key)
+			case "meanwhile":
+				if runs == 1 {
+					_, err = d.store.Put(ctx, key, value)
+				}
+			case "fail":
+				err = errFailed
+			default:
+				log.Fatalf("unknown step %q", step)
+			}
+			if err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	if err == errFailed {
+		return fmt.Sprint(runs, " failed"), nil
+	}
+	return fmt.Sprint(runs, values), err
+}
+
+func (d *driver) snapshot(ctx context.Context, meanwhile []string) (pairs []string, err error) {
+	for entry, err := range d.store.Snapshot(ctx) {
+		if err == nil && pairs == nil && len(meanwhile) > 0 {
+			err = d.batch(ctx, meanwhile)
+		}
+		if err != nil {
+			return nil, err
+		}
+		pairs = append(pairs, entry.Key+"="+entry.Value)
+	}
+	return pairs, nil
 }
 
 func (d *driver) sql(ctx context.Context, statement string, words []string) (any, error) {

@@ -1,7 +1,7 @@
 """The blocking client of Ringhold. `ringhold.aio` has the same for asyncio."""
 
 from . import aio
-from ._blocking import Available, Client, Keyspace, Lock, Store, Watch, connect
+from ._blocking import Available, Client, Keyspace, Lock, Store, Transaction, Watch, connect
 from ._errors import ConditionFailed, Error, Fenced, Indeterminate, Refused, Unavailable
 from ._settings import Password, Tls, Token, TokenFile
 from ._sql import SqlResult
@@ -33,6 +33,7 @@ __all__ = [
     "Tls",
     "Token",
     "TokenFile",
+    "Transaction",
     "Unavailable",
     "Watch",
     "aio",

@@ -1,10 +1,11 @@
 """The classes of `aio` without `await`. They have no logic of their own: see `_runtime`."""
 
+import inspect
 import math
 from collections.abc import AsyncIterator, Callable, Coroutine, Iterator, Sequence
 from contextlib import AbstractAsyncContextManager, contextmanager
 from functools import wraps
-from typing import Any, Concatenate, Generic, ParamSpec, Self, TypeVar
+from typing import Any, Concatenate, Generic, ParamSpec, Self, TypeAlias, TypeVar
 
 from . import aio
 from ._calls import Calls
@@ -16,6 +17,7 @@ from ._values import Change, Codec, Duration, Entry, Fence, V, seconds
 C = TypeVar("C")
 P = ParamSpec("P")
 R = TypeVar("R")
+Work: TypeAlias = Callable[["Transaction"], R]
 
 
 class Blocking(Generic[C]):
@@ -110,6 +112,9 @@ class Store(Blocking[aio.Store[V]]):
     def scan(self, prefix: str = "", *, reverse: bool = False) -> Iterator[Entry[V]]:
         return iterated(self._core.scan(prefix, reverse=reverse))
 
+    def snapshot(self, prefix: str = "", *, reverse: bool = False) -> Iterator[Entry[V]]:
+        return iterated(self._core.snapshot(prefix, reverse=reverse))
+
     def keys(self, prefix: str = "", *, reverse: bool = False) -> Iterator[str]:
         return iterated(self._core.keys(prefix, reverse=reverse))
 
@@ -124,6 +129,21 @@ class Store(Blocking[aio.Store[V]]):
     ) -> Iterator[Lock]:
         with entered(self._core.lock(key, ttl=ttl, wait=wait, holder=holder)) as lock:
             yield Lock(lock)
+
+
+class Transaction(Blocking[aio.Transaction]):
+    __doc__ = aio.Transaction.__doc__
+
+    def get(self, store: "Store[V]", key: str) -> V | None:
+        return finish(self._core.get(store._core, key))
+
+    def put(
+        self, store: "Store[V]", key: str, value: V, *, ttl: Duration | None = None, fence: Fence | None = None
+    ) -> None:
+        self._core.put(store._core, key, value, ttl=ttl, fence=fence)
+
+    def delete(self, store: "Store[V]", key: str, *, fence: Fence | None = None) -> None:
+        self._core.delete(store._core, key, fence=fence)
 
 
 class Available(Blocking[aio.Available[V]]):
@@ -165,6 +185,18 @@ class Client(Blocking[aio.Client]):
 
     def keyspace(self, name: str) -> Keyspace:
         return Keyspace(self._core.keyspace(name))
+
+    def transact(self, work: "Work[R]") -> R:
+        async def run(transaction: aio.Transaction) -> R:
+            result = work(Transaction(transaction))
+            if inspect.iscoroutine(result):  # it has not run, and would look like an empty transaction
+                result.close()
+                raise TypeError("nothing was sent: this client cannot await the function; use ringhold.aio")
+            return result
+
+        return finish(self._core.transact(run))
+
+    transact.__doc__ = aio.Client.transact.__doc__
 
     def __enter__(self) -> Self:
         return self

@@ -24,6 +24,7 @@ Write: TypeAlias = (
     | wire.DeleteRequest
     | wire.EditRequest
     | wire.BatchRequest
+    | wire.TxnRequest
     | wire.DeleteManyRequest
     | wire.AcquireLeaseRequest
 )
@@ -59,6 +60,9 @@ class Calls:
             async with self.nodes.stream("Scan", request, until) as answers:
                 return await answers.next(until - self.runtime.now())
 
+        return await self.page_from(attempt)
+
+    async def page_from(self, attempt: Callable[[float], Awaitable[bytes]]) -> wire.ScanPage:
         async with self._place() as deadline:
             return wire.ScanPage.FromString(await self.retry(attempt, Effect.NONE, deadline))
 

@@ -24,7 +24,7 @@ PAUSE_SECONDS_MAX = 1.0
 REQUEST_BYTES_MAX = 8 << 20  # what a node takes
 SERVICE = "/ringhold.v1.Kv/"
 # Another node would say the same, and a new connection would add to the load.
-STAY = {"QUOTA_EXCEEDED", "OVERLOADED", "CLOCK_AHEAD"}
+STAY = {"QUOTA_EXCEEDED", "OVERLOADED", "CLOCK_AHEAD", "LOCKED"}
 
 
 @dataclass

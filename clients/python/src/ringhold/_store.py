@@ -2,7 +2,7 @@
 
 import math
 from collections.abc import AsyncIterator, Callable, Sequence
-from contextlib import asynccontextmanager
+from contextlib import aclosing, asynccontextmanager
 from dataclasses import replace
 from datetime import timedelta
 from itertools import accumulate
@@ -12,6 +12,7 @@ from ._attempts import pauses
 from ._calls import Calls
 from ._errors import ConditionFailed, Error, Refused, halfway
 from ._lock import Lock, holding
+from ._snapshot import snapshot_pages
 from ._values import Delete, Duration, Entry, Fence, Put, V, seconds, ttl_ms
 from ._view import View, condition, fenced
 from ._watch import Watch, watching
@@ -137,7 +138,7 @@ class Store(Generic[V]):
         return await self._delete(([entry.key for entry in page] async for page in pages), fence)
 
     async def batch(self, *operations: Put[V] | Delete, fence: Fence | None = None) -> list[int]:
-        """Applies all or none, and returns their versions. The keys need the same {tag}."""
+        """Applies all or none, and returns their versions."""
         steps = [self._view.operation(operation, fence) for operation in operations]
         request = wire.BatchRequest(keyspace=self._view.keyspace, operations=steps, scope=wire.BatchRequest.ATOMIC)
         return list((await self._calls.write("Batch", request, wire.BatchResponse)).versions)
@@ -147,6 +148,18 @@ class Store(Generic[V]):
         async for page in self._pages(prefix, reverse=reverse):
             for entry in page:
                 yield self._view.entry(entry)
+
+    async def snapshot(self, prefix: str = "", *, reverse: bool = False) -> AsyncIterator[Entry[V]]:
+        """Like `scan`, but of one state that the whole cluster had. Taking it pauses all writes for a moment.
+
+        After SNAPSHOT_ENDED, discard what you have read and begin again.
+        """
+        start, end = self._view.range(prefix)
+        request = wire.ScanRequest(keyspace=self._view.keyspace, start=start, end=end, reverse=reverse)
+        async with aclosing(snapshot_pages(self._calls, request)) as pages:
+            async for page in pages:
+                for entry in page.entries:
+                    yield self._view.entry(entry)
 
     async def keys(self, prefix: str = "", *, reverse: bool = False) -> AsyncIterator[str]:
         """Like `scan`, without the values."""

@@ -49,13 +49,17 @@ class Entry(Generic[V]):
 
 @dataclass(frozen=True)
 class Change(Generic[V]):
-    """`deleted` tells a delete from a value that the codec reads as None."""
+    """`deleted` tells a delete from a value that the codec reads as None.
+
+    `transaction` is the same in all changes of one transaction, and empty for other writes.
+    """
 
     key: str
     value: V | None
     version: int
     expires_at: datetime | None
     deleted: bool
+    transaction: str = ""
 
 
 @dataclass(frozen=True)

@@ -49,7 +49,7 @@ class View(Generic[V]):
     def change(self, change: wire.Change) -> Change[V]:
         name, deleted = self.name(change.key), not change.HasField("value")
         value = None if deleted else self.decode(name, change.value)
-        return Change(name, value, change.version, expiry(change.expires_at_ms), deleted)
+        return Change(name, value, change.version, expiry(change.expires_at_ms), deleted, change.transaction)
 
     def operation(self, step: Put[V] | Delete, fence: Fence | None) -> wire.BatchOperation:
         key = self.key(step.key)

@@ -12,11 +12,12 @@ from ._nodes import Nodes
 from ._runtime import Tasks
 from ._settings import Login, Tls, settings
 from ._store import Store
+from ._transaction import R, Transaction, Work, transact
 from ._values import BYTES, STRINGS, Codec, Duration, V, seconds
 from ._view import View
 from ._watch import Watch
 
-__all__ = ["Available", "Client", "Keyspace", "Lock", "Store", "Watch", "connect"]
+__all__ = ["Available", "Client", "Keyspace", "Lock", "Store", "Transaction", "Watch", "connect"]
 
 # Thousands of requests at once would all time out. A node works on at least 320.
 _REQUESTS_AT_ONCE = 256
@@ -55,6 +56,15 @@ class Client:
 
     def keyspace(self, name: str) -> Keyspace:
         return Keyspace(self._calls, name, "")
+
+    async def transact(self, work: "Work[R]") -> R:
+        """Runs `work`, and applies all its writes or none, at a moment when all that it has read still holds.
+
+        After a conflict `work` runs again, so it should have no other effects. If the conflicts last until the timeout,
+        it raises Unavailable with NOT_APPLIED. Reads may contradict each other until they are checked, so an exception
+        of `work` is passed on only if they still hold.
+        """
+        return await transact(self._calls, work)
 
     async def sql(self, statement: str, *parameters: _sql.Parameter) -> _sql.SqlResult:
         """Runs a statement to its end, with one parameter for each `?`. One that may have written is not retried."""

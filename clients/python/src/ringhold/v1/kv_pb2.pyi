@@ -199,8 +199,69 @@ class BatchResponse(_message.Message):
     existed: _containers.RepeatedScalarFieldContainer[bool]
     def __init__(self, receipts: _Optional[_Iterable[_Union[Receipt, _Mapping]]] = ..., versions: _Optional[_Iterable[int]] = ..., existed: _Optional[_Iterable[bool]] = ...) -> None: ...
 
+class TxnRequest(_message.Message):
+    __slots__ = ("checks", "reads", "writes", "identity")
+    class Check(_message.Message):
+        __slots__ = ("keyspace", "key", "if_absent", "if_version", "if_value", "if_held")
+        KEYSPACE_FIELD_NUMBER: _ClassVar[int]
+        KEY_FIELD_NUMBER: _ClassVar[int]
+        IF_ABSENT_FIELD_NUMBER: _ClassVar[int]
+        IF_VERSION_FIELD_NUMBER: _ClassVar[int]
+        IF_VALUE_FIELD_NUMBER: _ClassVar[int]
+        IF_HELD_FIELD_NUMBER: _ClassVar[int]
+        keyspace: str
+        key: bytes
+        if_absent: bool
+        if_version: int
+        if_value: bytes
+        if_held: int
+        def __init__(self, keyspace: _Optional[str] = ..., key: _Optional[bytes] = ..., if_absent: _Optional[bool] = ..., if_version: _Optional[int] = ..., if_value: _Optional[bytes] = ..., if_held: _Optional[int] = ...) -> None: ...
+    class Read(_message.Message):
+        __slots__ = ("keyspace", "key")
+        KEYSPACE_FIELD_NUMBER: _ClassVar[int]
+        KEY_FIELD_NUMBER: _ClassVar[int]
+        keyspace: str
+        key: bytes
+        def __init__(self, keyspace: _Optional[str] = ..., key: _Optional[bytes] = ...) -> None: ...
+    class Write(_message.Message):
+        __slots__ = ("keyspace", "key", "put", "delete", "ttl_ms")
+        KEYSPACE_FIELD_NUMBER: _ClassVar[int]
+        KEY_FIELD_NUMBER: _ClassVar[int]
+        PUT_FIELD_NUMBER: _ClassVar[int]
+        DELETE_FIELD_NUMBER: _ClassVar[int]
+        TTL_MS_FIELD_NUMBER: _ClassVar[int]
+        keyspace: str
+        key: bytes
+        put: bytes
+        delete: bool
+        ttl_ms: int
+        def __init__(self, keyspace: _Optional[str] = ..., key: _Optional[bytes] = ..., put: _Optional[bytes] = ..., delete: _Optional[bool] = ..., ttl_ms: _Optional[int] = ...) -> None: ...
+    CHECKS_FIELD_NUMBER: _ClassVar[int]
+    READS_FIELD_NUMBER: _ClassVar[int]
+    WRITES_FIELD_NUMBER: _ClassVar[int]
+    IDENTITY_FIELD_NUMBER: _ClassVar[int]
+    checks: _containers.RepeatedCompositeFieldContainer[TxnRequest.Check]
+    reads: _containers.RepeatedCompositeFieldContainer[TxnRequest.Read]
+    writes: _containers.RepeatedCompositeFieldContainer[TxnRequest.Write]
+    identity: RequestIdentity
+    def __init__(self, checks: _Optional[_Iterable[_Union[TxnRequest.Check, _Mapping]]] = ..., reads: _Optional[_Iterable[_Union[TxnRequest.Read, _Mapping]]] = ..., writes: _Optional[_Iterable[_Union[TxnRequest.Write, _Mapping]]] = ..., identity: _Optional[_Union[RequestIdentity, _Mapping]] = ...) -> None: ...
+
+class TxnResponse(_message.Message):
+    __slots__ = ("transaction", "reads", "versions", "existed", "receipts")
+    TRANSACTION_FIELD_NUMBER: _ClassVar[int]
+    READS_FIELD_NUMBER: _ClassVar[int]
+    VERSIONS_FIELD_NUMBER: _ClassVar[int]
+    EXISTED_FIELD_NUMBER: _ClassVar[int]
+    RECEIPTS_FIELD_NUMBER: _ClassVar[int]
+    transaction: str
+    reads: _containers.RepeatedCompositeFieldContainer[GetResponse]
+    versions: _containers.RepeatedScalarFieldContainer[int]
+    existed: _containers.RepeatedScalarFieldContainer[bool]
+    receipts: _containers.RepeatedCompositeFieldContainer[Receipt]
+    def __init__(self, transaction: _Optional[str] = ..., reads: _Optional[_Iterable[_Union[GetResponse, _Mapping]]] = ..., versions: _Optional[_Iterable[int]] = ..., existed: _Optional[_Iterable[bool]] = ..., receipts: _Optional[_Iterable[_Union[Receipt, _Mapping]]] = ...) -> None: ...
+
 class ScanRequest(_message.Message):
-    __slots__ = ("keyspace", "start", "end", "reverse", "limit", "level", "keys_only")
+    __slots__ = ("keyspace", "start", "end", "reverse", "limit", "level", "keys_only", "snapshot")
     KEYSPACE_FIELD_NUMBER: _ClassVar[int]
     START_FIELD_NUMBER: _ClassVar[int]
     END_FIELD_NUMBER: _ClassVar[int]
@@ -208,6 +269,7 @@ class ScanRequest(_message.Message):
     LIMIT_FIELD_NUMBER: _ClassVar[int]
     LEVEL_FIELD_NUMBER: _ClassVar[int]
     KEYS_ONLY_FIELD_NUMBER: _ClassVar[int]
+    SNAPSHOT_FIELD_NUMBER: _ClassVar[int]
     keyspace: str
     start: bytes
     end: bytes
@@ -215,17 +277,20 @@ class ScanRequest(_message.Message):
     limit: int
     level: ReadLevel
     keys_only: bool
-    def __init__(self, keyspace: _Optional[str] = ..., start: _Optional[bytes] = ..., end: _Optional[bytes] = ..., reverse: _Optional[bool] = ..., limit: _Optional[int] = ..., level: _Optional[_Union[ReadLevel, _Mapping]] = ..., keys_only: _Optional[bool] = ...) -> None: ...
+    snapshot: str
+    def __init__(self, keyspace: _Optional[str] = ..., start: _Optional[bytes] = ..., end: _Optional[bytes] = ..., reverse: _Optional[bool] = ..., limit: _Optional[int] = ..., level: _Optional[_Union[ReadLevel, _Mapping]] = ..., keys_only: _Optional[bool] = ..., snapshot: _Optional[str] = ...) -> None: ...
 
 class ScanPage(_message.Message):
-    __slots__ = ("entries", "receipts", "resume")
+    __slots__ = ("entries", "receipts", "resume", "snapshot")
     ENTRIES_FIELD_NUMBER: _ClassVar[int]
     RECEIPTS_FIELD_NUMBER: _ClassVar[int]
     RESUME_FIELD_NUMBER: _ClassVar[int]
+    SNAPSHOT_FIELD_NUMBER: _ClassVar[int]
     entries: _containers.RepeatedCompositeFieldContainer[Entry]
     receipts: _containers.RepeatedCompositeFieldContainer[Receipt]
     resume: bytes
-    def __init__(self, entries: _Optional[_Iterable[_Union[Entry, _Mapping]]] = ..., receipts: _Optional[_Iterable[_Union[Receipt, _Mapping]]] = ..., resume: _Optional[bytes] = ...) -> None: ...
+    snapshot: str
+    def __init__(self, entries: _Optional[_Iterable[_Union[Entry, _Mapping]]] = ..., receipts: _Optional[_Iterable[_Union[Receipt, _Mapping]]] = ..., resume: _Optional[bytes] = ..., snapshot: _Optional[str] = ...) -> None: ...
 
 class EditRequest(_message.Message):
     __slots__ = ("keyspace", "key", "condition", "identity", "increment", "ttl_ms", "value")
@@ -291,16 +356,18 @@ class DeleteManyRequest(_message.Message):
     def __init__(self, keyspace: _Optional[str] = ..., keys: _Optional[_Iterable[bytes]] = ..., identity: _Optional[_Union[RequestIdentity, _Mapping]] = ..., fence: _Optional[_Union[Fence, _Mapping]] = ...) -> None: ...
 
 class CountRequest(_message.Message):
-    __slots__ = ("keyspace", "start", "end", "level")
+    __slots__ = ("keyspace", "start", "end", "level", "snapshot")
     KEYSPACE_FIELD_NUMBER: _ClassVar[int]
     START_FIELD_NUMBER: _ClassVar[int]
     END_FIELD_NUMBER: _ClassVar[int]
     LEVEL_FIELD_NUMBER: _ClassVar[int]
+    SNAPSHOT_FIELD_NUMBER: _ClassVar[int]
     keyspace: str
     start: bytes
     end: bytes
     level: ReadLevel
-    def __init__(self, keyspace: _Optional[str] = ..., start: _Optional[bytes] = ..., end: _Optional[bytes] = ..., level: _Optional[_Union[ReadLevel, _Mapping]] = ...) -> None: ...
+    snapshot: str
+    def __init__(self, keyspace: _Optional[str] = ..., start: _Optional[bytes] = ..., end: _Optional[bytes] = ..., level: _Optional[_Union[ReadLevel, _Mapping]] = ..., snapshot: _Optional[str] = ...) -> None: ...
 
 class DeleteRangeRequest(_message.Message):
     __slots__ = ("keyspace", "start", "end", "all")
@@ -315,30 +382,34 @@ class DeleteRangeRequest(_message.Message):
     def __init__(self, keyspace: _Optional[str] = ..., start: _Optional[bytes] = ..., end: _Optional[bytes] = ..., all: _Optional[bool] = ...) -> None: ...
 
 class RangeStep(_message.Message):
-    __slots__ = ("keys", "resume")
+    __slots__ = ("keys", "resume", "snapshot")
     KEYS_FIELD_NUMBER: _ClassVar[int]
     RESUME_FIELD_NUMBER: _ClassVar[int]
+    SNAPSHOT_FIELD_NUMBER: _ClassVar[int]
     keys: int
     resume: bytes
-    def __init__(self, keys: _Optional[int] = ..., resume: _Optional[bytes] = ...) -> None: ...
+    snapshot: str
+    def __init__(self, keys: _Optional[int] = ..., resume: _Optional[bytes] = ..., snapshot: _Optional[str] = ...) -> None: ...
 
 class PipelineRequest(_message.Message):
     __slots__ = ("requests",)
     class One(_message.Message):
-        __slots__ = ("put", "get", "delete", "get_siblings", "update", "edit")
+        __slots__ = ("put", "get", "delete", "get_siblings", "update", "edit", "txn")
         PUT_FIELD_NUMBER: _ClassVar[int]
         GET_FIELD_NUMBER: _ClassVar[int]
         DELETE_FIELD_NUMBER: _ClassVar[int]
         GET_SIBLINGS_FIELD_NUMBER: _ClassVar[int]
         UPDATE_FIELD_NUMBER: _ClassVar[int]
         EDIT_FIELD_NUMBER: _ClassVar[int]
+        TXN_FIELD_NUMBER: _ClassVar[int]
         put: PutRequest
         get: GetRequest
         delete: DeleteRequest
         get_siblings: GetSiblingsRequest
         update: UpdateRequest
         edit: EditRequest
-        def __init__(self, put: _Optional[_Union[PutRequest, _Mapping]] = ..., get: _Optional[_Union[GetRequest, _Mapping]] = ..., delete: _Optional[_Union[DeleteRequest, _Mapping]] = ..., get_siblings: _Optional[_Union[GetSiblingsRequest, _Mapping]] = ..., update: _Optional[_Union[UpdateRequest, _Mapping]] = ..., edit: _Optional[_Union[EditRequest, _Mapping]] = ...) -> None: ...
+        txn: TxnRequest
+        def __init__(self, put: _Optional[_Union[PutRequest, _Mapping]] = ..., get: _Optional[_Union[GetRequest, _Mapping]] = ..., delete: _Optional[_Union[DeleteRequest, _Mapping]] = ..., get_siblings: _Optional[_Union[GetSiblingsRequest, _Mapping]] = ..., update: _Optional[_Union[UpdateRequest, _Mapping]] = ..., edit: _Optional[_Union[EditRequest, _Mapping]] = ..., txn: _Optional[_Union[TxnRequest, _Mapping]] = ...) -> None: ...
     REQUESTS_FIELD_NUMBER: _ClassVar[int]
     requests: _containers.RepeatedCompositeFieldContainer[PipelineRequest.One]
     def __init__(self, requests: _Optional[_Iterable[_Union[PipelineRequest.One, _Mapping]]] = ...) -> None: ...
@@ -346,7 +417,7 @@ class PipelineRequest(_message.Message):
 class PipelineResponse(_message.Message):
     __slots__ = ("responses",)
     class One(_message.Message):
-        __slots__ = ("request", "put", "get", "delete", "error", "siblings", "edit")
+        __slots__ = ("request", "put", "get", "delete", "error", "siblings", "edit", "txn")
         REQUEST_FIELD_NUMBER: _ClassVar[int]
         PUT_FIELD_NUMBER: _ClassVar[int]
         GET_FIELD_NUMBER: _ClassVar[int]
@@ -354,6 +425,7 @@ class PipelineResponse(_message.Message):
         ERROR_FIELD_NUMBER: _ClassVar[int]
         SIBLINGS_FIELD_NUMBER: _ClassVar[int]
         EDIT_FIELD_NUMBER: _ClassVar[int]
+        TXN_FIELD_NUMBER: _ClassVar[int]
         request: int
         put: PutResponse
         get: GetResponse
@@ -361,23 +433,26 @@ class PipelineResponse(_message.Message):
         error: bytes
         siblings: Siblings
         edit: EditResponse
-        def __init__(self, request: _Optional[int] = ..., put: _Optional[_Union[PutResponse, _Mapping]] = ..., get: _Optional[_Union[GetResponse, _Mapping]] = ..., delete: _Optional[_Union[DeleteResponse, _Mapping]] = ..., error: _Optional[bytes] = ..., siblings: _Optional[_Union[Siblings, _Mapping]] = ..., edit: _Optional[_Union[EditResponse, _Mapping]] = ...) -> None: ...
+        txn: TxnResponse
+        def __init__(self, request: _Optional[int] = ..., put: _Optional[_Union[PutResponse, _Mapping]] = ..., get: _Optional[_Union[GetResponse, _Mapping]] = ..., delete: _Optional[_Union[DeleteResponse, _Mapping]] = ..., error: _Optional[bytes] = ..., siblings: _Optional[_Union[Siblings, _Mapping]] = ..., edit: _Optional[_Union[EditResponse, _Mapping]] = ..., txn: _Optional[_Union[TxnResponse, _Mapping]] = ...) -> None: ...
     RESPONSES_FIELD_NUMBER: _ClassVar[int]
     responses: _containers.RepeatedCompositeFieldContainer[PipelineResponse.One]
     def __init__(self, responses: _Optional[_Iterable[_Union[PipelineResponse.One, _Mapping]]] = ...) -> None: ...
 
 class SqlRequest(_message.Message):
-    __slots__ = ("statement", "cursor", "parameters")
+    __slots__ = ("statement", "cursor", "parameters", "snapshot")
     STATEMENT_FIELD_NUMBER: _ClassVar[int]
     CURSOR_FIELD_NUMBER: _ClassVar[int]
     PARAMETERS_FIELD_NUMBER: _ClassVar[int]
+    SNAPSHOT_FIELD_NUMBER: _ClassVar[int]
     statement: str
     cursor: str
     parameters: _containers.RepeatedCompositeFieldContainer[SqlValue]
-    def __init__(self, statement: _Optional[str] = ..., cursor: _Optional[str] = ..., parameters: _Optional[_Iterable[_Union[SqlValue, _Mapping]]] = ...) -> None: ...
+    snapshot: bool
+    def __init__(self, statement: _Optional[str] = ..., cursor: _Optional[str] = ..., parameters: _Optional[_Iterable[_Union[SqlValue, _Mapping]]] = ..., snapshot: _Optional[bool] = ...) -> None: ...
 
 class SqlResponse(_message.Message):
-    __slots__ = ("columns", "rows", "read", "changed", "cursor", "notices")
+    __slots__ = ("columns", "rows", "read", "changed", "cursor", "notices", "snapshot")
     class Row(_message.Message):
         __slots__ = ("values",)
         VALUES_FIELD_NUMBER: _ClassVar[int]
@@ -389,13 +464,15 @@ class SqlResponse(_message.Message):
     CHANGED_FIELD_NUMBER: _ClassVar[int]
     CURSOR_FIELD_NUMBER: _ClassVar[int]
     NOTICES_FIELD_NUMBER: _ClassVar[int]
+    SNAPSHOT_FIELD_NUMBER: _ClassVar[int]
     columns: _containers.RepeatedScalarFieldContainer[str]
     rows: _containers.RepeatedCompositeFieldContainer[SqlResponse.Row]
     read: int
     changed: int
     cursor: str
     notices: _containers.RepeatedScalarFieldContainer[str]
-    def __init__(self, columns: _Optional[_Iterable[str]] = ..., rows: _Optional[_Iterable[_Union[SqlResponse.Row, _Mapping]]] = ..., read: _Optional[int] = ..., changed: _Optional[int] = ..., cursor: _Optional[str] = ..., notices: _Optional[_Iterable[str]] = ...) -> None: ...
+    snapshot: bool
+    def __init__(self, columns: _Optional[_Iterable[str]] = ..., rows: _Optional[_Iterable[_Union[SqlResponse.Row, _Mapping]]] = ..., read: _Optional[int] = ..., changed: _Optional[int] = ..., cursor: _Optional[str] = ..., notices: _Optional[_Iterable[str]] = ..., snapshot: _Optional[bool] = ...) -> None: ...
 
 class SqlValue(_message.Message):
     __slots__ = ("flag", "integer", "real", "text", "binary", "json", "decimal")
@@ -538,7 +615,7 @@ class WatchResponse(_message.Message):
     def __init__(self, changes: _Optional[_Iterable[_Union[Change, _Mapping]]] = ..., position: _Optional[str] = ..., began_after_version: _Optional[bool] = ...) -> None: ...
 
 class Change(_message.Message):
-    __slots__ = ("key", "value", "version", "written_at_ms", "expires_at_ms", "old_value", "leased", "old_value_unknown")
+    __slots__ = ("key", "value", "version", "written_at_ms", "expires_at_ms", "old_value", "leased", "old_value_unknown", "transaction")
     KEY_FIELD_NUMBER: _ClassVar[int]
     VALUE_FIELD_NUMBER: _ClassVar[int]
     VERSION_FIELD_NUMBER: _ClassVar[int]
@@ -547,6 +624,7 @@ class Change(_message.Message):
     OLD_VALUE_FIELD_NUMBER: _ClassVar[int]
     LEASED_FIELD_NUMBER: _ClassVar[int]
     OLD_VALUE_UNKNOWN_FIELD_NUMBER: _ClassVar[int]
+    TRANSACTION_FIELD_NUMBER: _ClassVar[int]
     key: bytes
     value: bytes
     version: int
@@ -555,7 +633,8 @@ class Change(_message.Message):
     old_value: bytes
     leased: bool
     old_value_unknown: bool
-    def __init__(self, key: _Optional[bytes] = ..., value: _Optional[bytes] = ..., version: _Optional[int] = ..., written_at_ms: _Optional[int] = ..., expires_at_ms: _Optional[int] = ..., old_value: _Optional[bytes] = ..., leased: _Optional[bool] = ..., old_value_unknown: _Optional[bool] = ...) -> None: ...
+    transaction: str
+    def __init__(self, key: _Optional[bytes] = ..., value: _Optional[bytes] = ..., version: _Optional[int] = ..., written_at_ms: _Optional[int] = ..., expires_at_ms: _Optional[int] = ..., old_value: _Optional[bytes] = ..., leased: _Optional[bool] = ..., old_value_unknown: _Optional[bool] = ..., transaction: _Optional[str] = ...) -> None: ...
 
 class GetSiblingsRequest(_message.Message):
     __slots__ = ("keyspace", "key", "r")

@@ -1,0 +1,113 @@
+package ringhold
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"ringhold.io/ringhold/internal/api"
+)
+
+// A Transaction is one run of the function of [Client.Transact]. Use it through [Store.In], in one goroutine.
+type Transaction struct {
+	client *Client
+	life   context.Context
+	reads  map[place]*api.Entry // nil: the key was missing
+	writes map[place]*api.TxnRequest_Write
+	fences map[heldLock]bool
+	err    error // of the first write that was refused, or that the run has ended
+}
+
+type place struct{ keyspace, key string }
+
+type heldLock struct {
+	place
+	token uint64
+}
+
+// Transact runs work, and applies all its writes or none, at a moment when all that it has read
+// still holds. After a conflict it runs work again, so work should have no other effects. If the
+// conflicts last until the deadline, it gives [ErrUnavailable] with [NotApplied].
+//
+// Reads may contradict each other until they are checked. So an error or panic of work is passed
+// on only if they still hold; otherwise work runs again.
+func (c *Client) Transact(ctx context.Context, work func(*Transaction) error) error {
+	ctx, cancel := withDeadline(ctx, c.timeout)
+	defer cancel()
+	deadline, _ := ctx.Deadline()
+	var pauses pauses
+	for runs := 1; ; runs++ {
+		began := time.Now()
+		tx := &Transaction{client: c, life: ctx, reads: map[place]*api.Entry{}, writes: map[place]*api.TxnRequest_Write{}, fences: map[heldLock]bool{}}
+		if stale, err := tx.run(work); !stale {
+			return err
+		}
+		// A commit that the deadline cuts off would turn a clear failure into a doubt.
+		pause, needed := pauses.next(0), 2*time.Since(began)+50*time.Millisecond
+		if time.Until(deadline) < pause+needed {
+			message := fmt.Sprintf("others changed what the transaction had read, in each of its %d runs; read fewer keys, or allow more time", runs)
+			return &Error{Kind: ErrUnavailable, Reason: NotApplied, Message: message}
+		}
+		sleep(ctx, pause)
+	}
+}
+
+func (tx *Transaction) run(work func(*Transaction) error) (stale bool, err error) {
+	panics := true
+	defer func() {
+		tx.err = errEnded
+		if panics && isRefused(tx.validate(), ConditionFailed) {
+			stale = recover() != nil
+		}
+	}()
+	failure := work(tx)
+	panics = false
+	switch failure = cmp.Or(failure, tx.err); {
+	case failure == nil:
+		err = tx.commit()
+	case errors.Is(failure, ErrUnavailable) || errors.Is(failure, ErrIndeterminate): // these do not follow from the data
+		return false, failure
+	default:
+		if err = tx.validate(); err == nil {
+			return false, failure
+		}
+	}
+	return isRefused(err, ConditionFailed), err
+}
+
+var errEnded = refusal(Usage, "this run of the transaction has ended; use it only inside the function that got it")
+
+func (tx *Transaction) commit() error {
+	if len(tx.writes) == 0 {
+		return tx.validate()
+	}
+	request := &api.TxnRequest{Checks: tx.checks(), Writes: slices.Collect(maps.Values(tx.writes))}
+	for lock := range tx.fences {
+		held := &api.TxnRequest_Check_IfHeld{IfHeld: lock.token}
+		request.Checks = append(request.Checks, &api.TxnRequest_Check{Keyspace: lock.keyspace, Key: []byte(lock.key), Kind: held})
+	}
+	_, err := write(tx.life, tx.client, api.KvClient.Txn, request, &request.Identity)
+	return err
+}
+
+func (tx *Transaction) validate() (err error) {
+	if len(tx.reads) > 0 {
+		_, err = call(tx.life, tx.client, policy{}, api.KvClient.Txn, &api.TxnRequest{Checks: tx.checks()})
+	}
+	return err
+}
+
+func (tx *Transaction) checks() (checks []*api.TxnRequest_Check) {
+	for at, entry := range tx.reads {
+		check := &api.TxnRequest_Check{Keyspace: at.keyspace, Key: []byte(at.key), Kind: &api.TxnRequest_Check_IfAbsent{IfAbsent: true}}
+		if entry != nil {
+			check.Kind = &api.TxnRequest_Check_IfVersion{IfVersion: entry.Version}
+		}
+		checks = append(checks, check)
+	}
+	return checks
+}
