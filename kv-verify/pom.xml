@@ -19,6 +19,10 @@
       <groupId>io.ringhold</groupId>
       <artifactId>kv-tooling</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.ringhold</groupId>
+      <artifactId>kv-backup</artifactId>
+    </dependency>
     <!-- Tests run commands and backups in their own JVM. -->
     <dependency>
       <groupId>io.ringhold</groupId>

@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -299,6 +300,16 @@ public final class Replay implements AutoCloseable {
     return KeyRange.prefix(
         Bytes.wrap(ByteBuffer.allocate(Integer.BYTES).putInt(keyspace.getId()).array())
             .concat(Bytes.utf8(prefix)));
+  }
+
+  /// Passes on the keys and values that a restore would write to a STRONG keyspace, in no order.
+  /// There are none if it did not exist at the moment.
+  public void read(String keyspace, String prefix, BiConsumer<byte[], byte[]> entries)
+      throws IOException, InterruptedException {
+    if (keyspaces.get(keyspace) instanceof Keyspace saved) {
+      waves.forEach(
+          wave -> forEach(wave, saved, prefix, put -> entries.accept(put.key(), put.value())));
+    }
   }
 
   interface Puts {

@@ -20,11 +20,16 @@ class ArchitectureTest {
       noClasses()
           .should()
           .dependOnClassesThat()
-          .resideInAnyPackage(
-              "io.ringhold.server..",
-              "io.ringhold.storage..",
-              "io.ringhold.backup..",
-              "io.ringhold.cli..");
+          .resideInAnyPackage("io.ringhold.server..", "io.ringhold.storage..", "io.ringhold.cli..");
+
+  @ArchTest
+  static final ArchRule onlyTheCheckOfRestoresUsesBackups =
+      noClasses()
+          .that()
+          .doNotHaveFullyQualifiedName("io.ringhold.verify.txn.Archive")
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage("io.ringhold.backup..");
 
   @ArchTest
   static final ArchRule checkersSeeNothingButHistories =

@@ -3,6 +3,7 @@ package io.ringhold.verify.nemesis;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.EnumSet;
 import java.util.List;
@@ -61,8 +62,18 @@ final class FaultOrder {
     Set<Kind> met = EnumSet.noneOf(Kind.class);
     List<Fault> ofEachKind = missing.stream().filter(fault -> met.add(fault.kind())).toList();
     missing.removeAll(ofEachKind);
-    missing.addAll(0, ofEachKind);
+    missing.addAll(0, met.contains(Kind.SPLIT) ? splitFirst(ofEachKind) : ofEachKind);
     return missing;
+  }
+
+  /// The other changes of the cluster take minutes each, a wipe most of all. Behind them a split
+  /// would come late or never.
+  private static List<Fault> splitFirst(List<Fault> faults) {
+    return faults.stream()
+        .sorted(
+            Comparator.<Fault, Boolean>comparing(fault -> fault.kind() != Kind.SPLIT)
+                .thenComparing(fault -> fault.kind() == Kind.WIPE))
+        .toList();
   }
 
   private Fault any() {

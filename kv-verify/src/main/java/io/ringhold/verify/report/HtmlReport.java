@@ -44,10 +44,15 @@ public final class HtmlReport {
   }
 
   public static String of(Summary summary) {
-    return new HtmlReport(summary).write();
+    return of(summary, Map.of());
   }
 
-  private String write() {
+  /// @param transactions the figures of those workloads; empty if there were none
+  public static String of(Summary summary, Map<String, Long> transactions) {
+    return new HtmlReport(summary).write(transactions);
+  }
+
+  private String write(Map<String, Long> transactions) {
     Evidence evidence = summary.evidence();
     page.append("<!doctype html><html lang=\"en\"><meta charset=\"utf-8\">")
         .append("<meta name=\"viewport\" content=\"width=device-width\"><title>Ringhold verify: ")
@@ -78,6 +83,9 @@ public final class HtmlReport {
     page.append("<h2>Operations and faults over time</h2>").append(Chart.of(summary));
     page.append("<div class=\"columns\">");
     operations();
+    if (!transactions.isEmpty()) {
+      table("Transactions", "what", "times", transactions);
+    }
     table("Faults", "fault", "times", summary.faults());
     times("Longest pause of writes", summary.writePauses());
     times("Longest standstill with a majority in reach", summary.standstills());

@@ -83,6 +83,22 @@ public record Summary(
         violated ? Verdict.VIOLATED : reasons.isEmpty() ? Verdict.OK : Verdict.VOID);
   }
 
+  /// This, with more that the verdict says nothing about.
+  public Summary notLookingAt(List<String> more) {
+    return new Summary(
+        evidence,
+        length,
+        operations,
+        faults,
+        writePauses,
+        standstills,
+        standstillsByFault,
+        judgement,
+        reasons,
+        Stream.concat(notLookedAt.stream(), more.stream()).toList(),
+        verdict);
+  }
+
   private static Map<Integer, Duration> writePauses(Evidence evidence) {
     List<Operation> writes =
         evidence.history().stream()

@@ -14,6 +14,11 @@ public final class SummaryForm {
 
   private SummaryForm() {}
 
+  /// @param transactions the figures of those workloads
+  public static Json.Struct json(Summary summary, Map<String, Long> transactions) {
+    return json(summary).with("transactions", numbers(transactions));
+  }
+
   public static Json.Struct json(Summary summary) {
     Evidence evidence = summary.evidence();
     var operations = Json.object();

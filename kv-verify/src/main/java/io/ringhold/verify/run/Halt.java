@@ -22,6 +22,10 @@ final class Halt {
     return Duration.ofNanos(nowNanos - askedAtNanos.join());
   }
 
+  boolean isAsked() {
+    return askedAtNanos.isDone();
+  }
+
   /// At once if it was asked for already.
   void whenAsked(Runnable action) {
     var _ = askedAtNanos.thenRun(action);

@@ -22,8 +22,11 @@ import io.ringhold.verify.nemesis.Nemesis;
 import io.ringhold.verify.nemesis.Placements.Sight;
 import io.ringhold.verify.report.Evidence;
 import io.ringhold.verify.report.Summary;
+import io.ringhold.verify.txn.Findings;
+import io.ringhold.verify.txn.Transactions;
 import io.ringhold.verify.workload.Load;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -43,11 +46,19 @@ final class Run {
   /// Of a run's length, the part at its end in which all is healed and the load goes on.
   private static final int PARTS_HEALED = 12;
 
+  /// A run of this length must have committed across shards, and read a snapshot.
+  private static final Duration TIME_FOR_TRANSACTIONS = Duration.ofMinutes(1);
+
+  /// In a run's directory.
+  static final String BACKUP = "backup";
+
   /// @param foreign a cluster that is there already and to which somebody else does things; null =
   ///   a new one of `nodes` nodes is started and harmed
   /// @param length of load and faults together
   /// @param until ends the load of a foreign cluster when it exists; it has to within `length`
   /// @param level what the clients' reads ask for, though they are judged as linearizable
+  /// @param transactions whether their workloads run too
+  /// @param restores how many moments are rebuilt from a backup and the log; needs transactions
   /// @param out directory for history, fault log and the servers' data
   record Plan(
       String commit,
@@ -61,6 +72,8 @@ final class Run {
       int clients,
       int operationsPerSecond,
       ReadLevel level,
+      boolean transactions,
+      int restores,
       Path out) {
     /// Whether others may write to the cluster and do things to it.
     boolean isForeign() {
@@ -83,6 +96,7 @@ final class Run {
   private List<Nemesis.Intended> intended = List.of();
   private List<Violation> stuck = List.of();
   private List<Sight> sights = List.of();
+  private Findings findings = Findings.NONE;
 
   Run(Plan plan, Watcher watcher, Halt halt) {
     this.halt = halt;
@@ -91,7 +105,13 @@ final class Run {
   }
 
   Summary carryOut() throws IOException, InterruptedException {
+    Files.deleteIfExists(plan.out.resolve(Findings.FILE));
     return plan.foreign == null ? Stage.with(plan, this::on) : visit(plan.foreign);
+  }
+
+  /// Of the transactions, after [#carryOut]. The summary has their violations too.
+  Findings findings() {
+    return findings;
   }
 
   private Summary on(Stage stage) throws IOException, InterruptedException {
@@ -100,9 +120,38 @@ final class Run {
         var faults = FaultLog.create(plan.out.resolve("faults.jsonl"))) {
       watcher.phase("starting %d servers".formatted(plan.nodes));
       cluster.start();
-      loadAndHarm(stage, faults, writer);
-      ReplicaComparison replicas = compare(() -> ReplicaComparison.of(cluster));
-      return judge(plan.nodes, plan.shards, faults, replicas, deaths(cluster));
+      try (var transactions = transactions(cluster.options(), "transactions")) {
+        if (transactions != null && plan.restores > 0) {
+          transactions.archiveIn(plan.out.resolve(BACKUP));
+        }
+        loadAndHarm(stage, faults, writer, transactions);
+        ReplicaComparison replicas = compare(() -> ReplicaComparison.of(cluster));
+        List<Violation> deaths = deaths(cluster);
+        if (transactions != null) {
+          transactions.restore(plan.restores, () -> !halt.isAsked());
+          judge(transactions);
+        }
+        return judge(plan.nodes, plan.shards, faults, replicas, deaths);
+      }
+    }
+  }
+
+  /// Started; null if the plan has none.
+  private @Nullable Transactions transactions(KvClientOptions cluster, String keyspace)
+      throws IOException {
+    if (!plan.transactions) {
+      return null;
+    }
+    var transactions = new Transactions(cluster, options(keyspace), plan.out, watcher::phase);
+    transactions.start();
+    return transactions;
+  }
+
+  private void judge(Transactions transactions) throws IOException {
+    findings = transactions.judge();
+    mishaps.addAll(transactions.mishaps());
+    if (!plan.isForeign() && plan.length.compareTo(TIME_FOR_TRANSACTIONS) >= 0) {
+      findings.lacking().forEach(what -> mishaps.add("no " + what + " succeeded"));
     }
   }
 
@@ -139,10 +188,15 @@ final class Run {
       EpochRetry.change(
           admin, epoch -> admin.createKeyspace(keyspace, Keyspace.Limits.UNCHANGED, epoch));
       watcher.phase("loading keyspace %s of %s".formatted(keyspace, cluster.endpoints()));
-      try (var load = new Load(cluster, options(keyspace), recording(writer))) {
+      try (var load = new Load(cluster, options(keyspace), recording(writer));
+          var transactions = transactions(cluster, keyspace + "-txn")) {
         load.start();
         halt.awaitEnd(plan.length, plan.until).ifPresent(mishaps::add);
-        end(load);
+        end(load, transactions);
+        if (transactions != null) {
+          judge(transactions);
+          transactions.dropKeyspace();
+        }
       }
       ReplicaComparison replicas = compare(() -> ReplicaComparison.of(client));
       EpochRetry.change(admin, epoch -> admin.dropKeyspace(keyspace, epoch));
@@ -163,15 +217,19 @@ final class Run {
     };
   }
 
-  private void end(Load load) throws InterruptedException {
+  private void end(Load load, @Nullable Transactions transactions) throws InterruptedException {
     load.stop();
     watcher.phase("reading everything");
+    if (transactions != null) {
+      transactions.stop();
+    }
     if (!load.readEverything()) {
       mishaps.add("the final scan of all keys did not succeed");
     }
   }
 
-  private void loadAndHarm(Stage stage, FaultLog faults, HistoryWriter writer)
+  private void loadAndHarm(
+      Stage stage, FaultLog faults, HistoryWriter writer, @Nullable Transactions transactions)
       throws IOException, InterruptedException {
     Consumer<Operation> recording = recording(writer);
     try (var load = new Load(stage.cluster().options(), options(""), recording);
@@ -189,7 +247,7 @@ final class Run {
       if (!halt.sleep(healed)) {
         mishaps.add(Halt.reason(plan.length));
       }
-      end(load);
+      end(load, transactions);
       mishaps.addAll(nemesis.failures());
       stuck = nemesis.violations();
       intended = nemesis.intended();
@@ -207,7 +265,14 @@ final class Run {
     List<Operation> operations = List.copyOf(history);
     boolean split = SplitHistory.is(operations, shards);
     watcher.phase("judging %,d operations".formatted(operations.size()));
-    return Summary.of(
+    List<String> notLookedAt = new ArrayList<>(findings.lacking());
+    if (plan.transactions && !plan.isForeign() && !split) {
+      notLookedAt.add("missing versions of a shard, since transactions take some");
+    }
+    if (plan.restores == 0) {
+      notLookedAt.add("restores");
+    }
+    var evidence =
         new Evidence(
             plan.commit,
             plan.seed,
@@ -224,13 +289,16 @@ final class Run {
             sights,
             mishaps,
             replicas,
-            judgement(operations, split).and(deaths).and(stuck)));
+            judgement(operations, split).and(findings.violations()).and(deaths).and(stuck));
+    return Summary.of(evidence).notLookingAt(notLookedAt);
   }
 
   private Judgement judgement(List<Operation> operations, boolean split) {
     if (split) {
       return Judgement.acrossSplits(operations);
     }
-    return plan.isForeign() ? Judgement.amongOthers(operations) : Judgement.of(operations);
+    return plan.isForeign() || plan.transactions
+        ? Judgement.amongOthers(operations)
+        : Judgement.of(operations);
   }
 }

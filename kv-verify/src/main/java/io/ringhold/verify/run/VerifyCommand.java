@@ -21,12 +21,14 @@ import io.ringhold.verify.report.HtmlReport;
 import io.ringhold.verify.report.Summary;
 import io.ringhold.verify.report.SummaryForm;
 import io.ringhold.verify.report.Verdict;
+import io.ringhold.verify.txn.Findings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
@@ -44,7 +46,7 @@ import picocli.CommandLine.Option;
     header = "Loads a new cluster, lets things go wrong, and judges every answer.",
     description = {
       "Servers of this checkout run on this machine; as root each has a network of its own, which can",
-      "be cut. DIR gets history.jsonl, faults.jsonl, summary.json and report.html.",
+      "be cut. DIR gets history.jsonl, transactions.jsonl, faults.jsonl, summary.json and report.html.",
       "Ctrl-C or SIGTERM ends the faults and judges what there is; a second one ends it at once.",
       "",
       "Exit codes: 0 no contradiction, 1 violated, 2 usage, 3 the run shows nothing (VOID)."
@@ -120,6 +122,24 @@ final class VerifyCommand implements Callable<Integer> {
   private int rate;
 
   @Option(
+      names = "--no-transactions",
+      description = {
+        "Leave out the workloads of transactions. Only then must a write explain each version of a",
+        "shard."
+      })
+  private boolean noTransactions;
+
+  @Option(
+      names = "--restores",
+      paramLabel = "N",
+      defaultValue = "0",
+      description = {
+        "Make a backup and ship the log during the run. Then rebuild N random moments, and check",
+        "the total of the bank in each. Default: 0."
+      })
+  private int restores;
+
+  @Option(
       names = "--out",
       paramLabel = "DIR",
       description = "Default: target/verify/SEED of the checkout.")
@@ -157,6 +177,14 @@ final class VerifyCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (restores < 0 || restores > 1_000) {
+      throw Failure.usage("--restores is 0 to 1000, not " + restores);
+    }
+    if (restores > 0
+        && (noTransactions || mode.equals("available") || check != null || !endpoints.isEmpty())) {
+      throw Failure.usage(
+          "--restores takes no --no-transactions, --mode available, --check or --endpoints");
+    }
     if (mode.equals("available")) {
       return runAvailable();
     }
@@ -181,10 +209,11 @@ final class VerifyCommand implements Callable<Integer> {
               .formatted(
                   read.operations().size() + 1, file, read.operations().size() - history.size()));
     }
+    boolean alone = endpoints.isEmpty() && !Files.exists(file.resolveSibling(Findings.FILE));
     Judgement judgement =
         SplitHistory.is(history, shards)
             ? Judgement.acrossSplits(history)
-            : endpoints.isEmpty() ? Judgement.of(history) : Judgement.amongOthers(history);
+            : alone ? Judgement.of(history) : Judgement.amongOthers(history);
     if (output.json()) {
       console.line(
           Json.object()
@@ -211,21 +240,30 @@ final class VerifyCommand implements Callable<Integer> {
   private int run() throws IOException, InterruptedException {
     Run.Plan plan = plan();
     Files.createDirectories(plan.out());
+    if (plan.restores() > 0) {
+      Directories.delete(plan.out().resolve(Run.BACKUP));
+    }
     Summary summary;
+    Map<String, Long> transactions;
     try (var progress = RunProgress.start(console, plan.length())) {
       announce(plan, progress);
-      summary = new Run(plan, progress, halt(progress)).carryOut();
+      var run = new Run(plan, progress, halt(progress));
+      summary = run.carryOut();
+      transactions = run.findings().figures();
     }
-    Json.Struct json = SummaryForm.json(summary);
+    Json.Struct json = SummaryForm.json(summary, transactions);
     Files.writeString(plan.out().resolve("summary.json"), json + "\n");
-    Files.writeString(plan.out().resolve("report.html"), HtmlReport.of(summary));
+    Files.writeString(plan.out().resolve("report.html"), HtmlReport.of(summary, transactions));
     if (summary.verdict() == Verdict.OK) {
       Directories.keepOnlyLogs(plan.out().resolve("servers"));
+      if (plan.restores() > 0) {
+        Directories.delete(plan.out().resolve(Run.BACKUP));
+      }
     }
     if (output.json()) {
       console.line(json);
     } else {
-      show(summary, plan.out());
+      show(summary, transactions, plan.out());
     }
     return exitCode(summary.verdict());
   }
@@ -307,6 +345,8 @@ final class VerifyCommand implements Callable<Integer> {
         clients,
         rate,
         staleReads ? ReadLevel.STALE : ReadLevel.LINEARIZABLE,
+        !noTransactions,
+        restores,
         directory.toAbsolutePath().normalize());
   }
 
@@ -325,7 +365,7 @@ final class VerifyCommand implements Callable<Integer> {
     }
   }
 
-  private void show(Summary summary, Path directory) {
+  private void show(Summary summary, Map<String, Long> transactions, Path directory) {
     show(summary.violations());
     summary.evidence().differences().forEach(line -> console.line("replicas differ: " + line));
     summary.reasons().forEach(reason -> console.line("void: " + reason));
@@ -344,6 +384,9 @@ final class VerifyCommand implements Callable<Integer> {
               .collect(
                   Collectors.joining(
                       ", ", "longest pause with a majority in reach, by fault: ", "")));
+    }
+    if (!transactions.isEmpty()) {
+      console.line("transactions: " + transactions);
     }
     console.line("faults: " + summary.faults());
     summary.evidence().faultsLeftOut().forEach(kinds -> console.line("left out: " + kinds));

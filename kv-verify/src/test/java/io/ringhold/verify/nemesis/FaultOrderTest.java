@@ -55,6 +55,17 @@ class FaultOrderTest {
   }
 
   @Test
+  void aSplitComesBeforeTheSlowChangesOfTheCluster() {
+    Fault split = fault(Kind.SPLIT, "split", 1);
+    Fault wipe = fault(Kind.WIPE, "disk", 1);
+    Fault join = fault(Kind.MEMBERSHIP, "join", 1);
+    for (int seed = 0; seed < 20; seed++) {
+      var lane = new FaultOrder(List.of(wipe, join, split), took::contains, new Random(seed));
+      assertThat(List.of(lane.draw(), lane.draw(), lane.draw())).containsExactly(split, join, wipe);
+    }
+  }
+
+  @Test
   void thenTheyComeAsOftenAsTheirWeightsSay() {
     draw(3);
     assertThat(draw(1_000).stream().filter(LEADER::equals).count()).isBetween(700L, 950L);

@@ -69,6 +69,21 @@ class MainTest {
   }
 
   @Test
+  void restoresNeedTheBankOfAClusterOfTheRun() {
+    assertThat(run("--restores", "-1")).isEqualTo(ExitCode.USAGE);
+    assertThat(run("--restores", "1", "--no-transactions")).isEqualTo(ExitCode.USAGE);
+    assertThat(err.toString(StandardCharsets.UTF_8)).contains("0 to 1000", "--restores takes no");
+  }
+
+  @Test
+  void aMissingVersionIsNoViolationBesideTransactions() throws Exception {
+    String third = PUT.replace("[1]", "[3]");
+    assertThat(check(third)).isEqualTo(ExitCode.REFUSED);
+    Files.createFile(directory.resolve("transactions.jsonl"));
+    assertThat(check(third)).isEqualTo(ExitCode.OK);
+  }
+
+  @Test
   void aLastLineThatWasCutOffIsLeftOutWithANote() throws Exception {
     assertThat(check(PUT + SEEN + SEEN.substring(0, 30))).isEqualTo(ExitCode.OK);
     assertThat(out.toString(StandardCharsets.UTF_8)).contains("2 operations", "0 violations");

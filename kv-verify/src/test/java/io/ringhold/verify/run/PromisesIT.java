@@ -71,6 +71,8 @@ class PromisesIT {
         CLIENTS,
         0,
         ReadLevel.LINEARIZABLE,
+        false,
+        0,
         directory.resolve(seconds + " s"));
   }
 

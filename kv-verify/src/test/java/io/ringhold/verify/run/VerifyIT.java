@@ -29,10 +29,13 @@ class VerifyIT {
 
   @Test
   void killsUnderLoadEndOk() throws Exception {
-    assertThat(verify(load("--nemesis", "kill", "--minutes", Soak.or("0.3", "0.5"))))
+    String minutes = Soak.or("0.3", "0.5");
+    assertThat(verify(load("--nemesis", "kill", "--restores", "2", "--minutes", minutes)))
         .isEqualTo(ExitCode.OK);
     assertThat(out.toString(StandardCharsets.UTF_8))
-        .contains("\"verdict\":\"OK\"", "\"kill\":", "\"replica_differences\":[]");
+        .contains("\"verdict\":\"OK\"", "\"kill\":", "\"replica_differences\":[]")
+        .contains("\"restores\":2")
+        .doesNotContain("\"wrote_across_shards\":0");
     assertThat(directory.resolve("report.html")).content().contains("<svg", "kill leader");
     assertThat(directory.resolve("faults.jsonl"))
         .content()

@@ -1,0 +1,63 @@
+package io.ringhold.verify.txn;
+
+import io.ringhold.verify.txn.Step.Kind;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/// Accounts in all shards, between which money moves. Balances may be negative.
+final class Bank {
+  static final String PREFIX = "bank/";
+  static final List<String> ACCOUNTS =
+      IntStream.range(10, 42).mapToObj(number -> PREFIX + number).toList();
+  private static final long BALANCE = 1_000;
+  static final long TOTAL = BALANCE * ACCOUNTS.size();
+  private static final int AMOUNT_MAX = 100;
+
+  private Bank() {}
+
+  /// Returns whether the accounts exist now.
+  static boolean open(Caller caller) {
+    Step opening =
+        caller.step(
+            Kind.TRANSFER,
+            draft -> {
+              for (String account : ACCOUNTS) {
+                draft.checks.put(account, Draft.ABSENT);
+                draft.puts.put(account, List.of(BALANCE));
+              }
+              caller.commit(draft);
+            });
+    return opening.isAcknowledged() || opening.note().equals("CONDITION_FAILED");
+  }
+
+  static Step transfer(Caller caller) {
+    int[] pair = caller.random.ints(0, ACCOUNTS.size()).distinct().limit(2).toArray();
+    long amount = 1L + caller.random.nextInt(AMOUNT_MAX);
+    return caller.step(
+        Kind.TRANSFER,
+        draft -> {
+          add(caller, draft, ACCOUNTS.get(pair[0]), -amount);
+          add(caller, draft, ACCOUNTS.get(pair[1]), amount);
+          draft.writes.putAll(draft.puts);
+          caller.commit(draft);
+        });
+  }
+
+  private static void add(Caller caller, Draft draft, String account, long amount) {
+    long balance = caller.get(draft, account).stream().mapToLong(number -> number).sum();
+    draft.puts.put(account, List.of(balance + amount));
+  }
+
+  static Step audit(Caller caller) {
+    return caller.step(
+        Kind.AUDIT,
+        draft -> {
+          draft.asks.addAll(ACCOUNTS);
+          caller.commit(draft);
+        });
+  }
+
+  static Step snapshot(Caller caller) {
+    return caller.step(Kind.SNAPSHOT, draft -> caller.snapshot(draft, PREFIX));
+  }
+}

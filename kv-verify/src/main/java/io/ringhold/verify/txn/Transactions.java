@@ -1,0 +1,253 @@
+package io.ringhold.verify.txn;
+
+import io.ringhold.client.ClusterMap;
+import io.ringhold.client.ClusterState;
+import io.ringhold.client.Keyspace;
+import io.ringhold.client.KvAdmin;
+import io.ringhold.client.KvClient;
+import io.ringhold.client.KvClientOptions;
+import io.ringhold.client.KvException;
+import io.ringhold.tooling.connection.EpochRetry;
+import io.ringhold.verify.check.Violation;
+import io.ringhold.verify.txn.Step.Kind;
+import io.ringhold.verify.workload.Load;
+import io.ringhold.verify.workload.Nodes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.Random;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The clients of [Bank] and [Lists], beside the others of a run. They begin when the cluster has
+/// transactions.
+public final class Transactions implements AutoCloseable {
+  private static final int FEATURE_LEVEL = 11;
+
+  /// Each workload has one client for so many others of the run, and at least two.
+  private static final int OTHERS_PER_CLIENT = 32;
+
+  private static final Duration DEADLINE = Duration.ofSeconds(5);
+  private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration PAUSE = Duration.ofMillis(200);
+  private static final Duration PAUSE_AT_FULL_RATE = Duration.ofMillis(10);
+
+  /// An audit holds all accounts, and a snapshot pauses all writes.
+  private static final Duration AUDIT_PAUSE = Duration.ofMillis(500);
+
+  private static final Duration SNAPSHOT_PAUSE = Duration.ofSeconds(1);
+
+  private final KvClientOptions cluster;
+  private final Load.Options options;
+  private final Path out;
+  private final Consumer<String> progress;
+  private final KvClient patient;
+  private final KvClient kv;
+  private final ClusterMap map;
+  private final Nodes nodes;
+  private final Queue<Step> history = new ConcurrentLinkedQueue<>();
+  private final Queue<Future<?>> clients = new ConcurrentLinkedQueue<>();
+  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+  private final CountDownLatch opened = new CountDownLatch(1);
+  private final CountDownLatch stopping = new CountDownLatch(1);
+  private final List<String> mishaps = new ArrayList<>();
+  private final List<Violation> unrestorable = new ArrayList<>();
+  private @Nullable Archive archive;
+  private Instant end = Instant.EPOCH;
+
+  /// @param options with a keyspace that does not exist yet
+  /// @param out the run's directory
+  public Transactions(
+      KvClientOptions cluster, Load.Options options, Path out, Consumer<String> progress)
+      throws IOException {
+    // Already now: it tells `--check` that the shards had other writers.
+    Files.writeString(out.resolve(Findings.FILE), "");
+    this.cluster = cluster;
+    this.options = options;
+    this.out = out;
+    this.progress = progress;
+    patient = KvClient.connect(cluster.withDeadline(TIMEOUT));
+    map = patient.clusterMap();
+    kv = KvClient.connect(cluster.withDeadline(DEADLINE).withAttemptTimeout(ATTEMPT_TIMEOUT));
+    nodes = new Nodes(cluster, addresses(map), () -> addresses(kv.clusterMap()));
+  }
+
+  private static List<String> addresses(ClusterMap map) {
+    return map.nodes().stream().map(ClusterMap.Node::address).toList();
+  }
+
+  public void start() {
+    clients.add(
+        threads.submit(() -> {
+          Caller caller = caller(kv, 0);
+          while (!hasKeyspace() || !Bank.open(caller)) {
+            if (isStoppedWithin(PAUSE)) {
+              return false;
+            }
+          }
+          opened.countDown();
+          startClients();
+          return true;
+        }));
+  }
+
+  /// Makes a backup as soon as the bank is open, and ships the log from then on.
+  public void archiveIn(Path directory) throws IOException, InterruptedException {
+    progress.accept("making a backup");
+    if (opened.await(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+      archive = new Archive(cluster.withDeadline(DEADLINE), directory, progress);
+      archive.start();
+    } else {
+      mishaps.add("no backup was made, since the bank could not be opened");
+    }
+  }
+
+  private boolean hasKeyspace() {
+    try {
+      ClusterState state = kv.admin().cluster().known();
+      if (state.featureLevel() < FEATURE_LEVEL) {
+        return false;
+      }
+      if (!hasKeyspace(state)) {
+        var _ =
+            kv.admin().createKeyspace(options.keyspace(), Keyspace.Limits.UNCHANGED, state.epoch());
+      }
+      return true;
+    } catch (KvException _) {
+      return false;
+    }
+  }
+
+  private boolean hasKeyspace(ClusterState state) {
+    return state.keyspaces().stream().anyMatch(one -> one.name().equals(options.keyspace()));
+  }
+
+  private void startClients() {
+    Duration pause = options.operationsPerSecond() == 0 ? PAUSE_AT_FULL_RATE : PAUSE;
+    var lists = new Lists();
+    for (int i = 0; i < Math.max(2, options.clients() / OTHERS_PER_CLIENT); i++) {
+      startClient(Bank::transfer, pause);
+      startClient(lists::step, pause);
+    }
+    startClient(Bank::audit, AUDIT_PAUSE);
+    startClient(Bank::snapshot, SNAPSHOT_PAUSE);
+  }
+
+  private void startClient(Function<Caller, Step> workload, Duration pause) {
+    Caller caller = caller(kv, clients.size() + 1);
+    clients.add(
+        threads.submit(() -> {
+          do {
+            history.add(workload.apply(caller));
+          } while (!isStoppedWithin(pause));
+          return true;
+        }));
+  }
+
+  /// The other clients of the run take the seeds above its own.
+  private Caller caller(KvClient client, int number) {
+    return new Caller(client, nodes, map, options.keyspace(), options.seed() - 1 - number);
+  }
+
+  private boolean isStoppedWithin(Duration time) throws InterruptedException {
+    return stopping.await(time.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  /// Lets every client end what it has under way, and reads the final state.
+  public void stop() throws InterruptedException {
+    stopping.countDown();
+    end = Instant.now();
+    // The first one may still add the others.
+    for (Future<?> client = clients.poll(); client != null; client = clients.poll()) {
+      try {
+        client.get();
+      } catch (ExecutionException e) {
+        throw new IllegalStateException("a client has failed", e.getCause());
+      }
+    }
+    if (opened.getCount() == 0) {
+      readAll(Kind.FINAL_BANK, Bank.PREFIX);
+      readAll(Kind.FINAL_LISTS, Lists.PREFIX);
+    }
+    if (archive != null) {
+      archive.finish();
+    }
+  }
+
+  /// From a snapshot, since a transaction of unknown outcome may still commit meanwhile.
+  private void readAll(Kind kind, String prefix) throws InterruptedException {
+    Caller caller = caller(kv, 0);
+    for (long began = System.nanoTime(); ; Thread.sleep(PAUSE)) {
+      Step step = caller.step(kind, draft -> caller.snapshot(draft, prefix));
+      if (step.isAcknowledged()) {
+        history.add(step);
+        return;
+      }
+      if (System.nanoTime() - began > TIMEOUT.toNanos()) {
+        mishaps.add("the final snapshot of %s did not succeed: %s".formatted(prefix, step.note()));
+        return;
+      }
+    }
+  }
+
+  /// After [#stop]. It needs no cluster.
+  public void restore(int moments, BooleanSupplier goesOn)
+      throws IOException, InterruptedException {
+    if (archive != null) {
+      var restores =
+          archive.restore(options.keyspace(), moments, end, new Random(options.seed()), goesOn);
+      history.addAll(restores.steps());
+      unrestorable.addAll(restores.violations());
+      mishaps.addAll(restores.mishaps());
+    }
+  }
+
+  public void dropKeyspace() {
+    KvAdmin admin = patient.admin();
+    if (hasKeyspace(admin.cluster().known())) {
+      EpochRetry.change(admin, epoch -> admin.dropKeyspace(options.keyspace(), epoch));
+    }
+  }
+
+  /// Why the run may not show what it was meant to show.
+  public List<String> mishaps() {
+    return List.copyOf(mishaps);
+  }
+
+  /// Saves the history, and judges it.
+  public Findings judge() throws IOException {
+    List<Step> steps = List.copyOf(history);
+    Files.write(out.resolve(Findings.FILE), steps.stream().map(s -> s.json().toString()).toList());
+    Findings found = Findings.of(steps, map.shards().size());
+    List<Violation> all = new ArrayList<>(found.violations());
+    all.addAll(unrestorable);
+    return new Findings(all, found.figures(), found.lacking());
+  }
+
+  @Override
+  public void close() {
+    stopping.countDown();
+    threads.shutdownNow();
+    if (archive != null) {
+      archive.close();
+    }
+    nodes.close();
+    kv.close();
+    patient.close();
+  }
+}

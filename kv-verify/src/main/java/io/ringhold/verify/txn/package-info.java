@@ -1,0 +1,6 @@
+/// Transactions across shards: two workloads in a keyspace of their own, their history of
+/// [io.ringhold.verify.txn.Step]s, and pure checkers of it.
+@NullMarked
+package io.ringhold.verify.txn;
+
+import org.jspecify.annotations.NullMarked;
