@@ -147,6 +147,11 @@
       </dependency>
       <dependency>
         <groupId>io.ringhold</groupId>
+        <artifactId>kv-txn</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.ringhold</groupId>
         <artifactId>kv-sql</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -54,6 +54,10 @@
     </dependency>
     <dependency>
       <groupId>io.ringhold</groupId>
+      <artifactId>kv-txn</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.ringhold</groupId>
       <artifactId>kv-sql</artifactId>
     </dependency>
     <dependency>

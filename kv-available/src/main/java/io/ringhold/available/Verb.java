@@ -25,7 +25,9 @@ public enum Verb {
   VERSION_AND_RECEIPT(yes("with each answer"), unordered()),
   READ_LEVEL(yes("linearizable, session, bounded or stale"), unordered()),
   CONDITION(yes("checked and applied in one step"), strongOnly("no replica knows the last write")),
-  ATOMIC_BATCH(yes("within a shard"), strongOnly("each key is replicated on its own")),
+  ATOMIC_BATCH(yes("of any keys"), strongOnly("each key is replicated on its own")),
+  TRANSACTION(yes("strictly serializable"), strongOnly("each key is replicated on its own")),
+  SNAPSHOT(yes("one state of the whole cluster"), strongOnly("writes have no single order")),
   EXACTLY_ONCE(
       yes("within the session's window"),
       no(
@@ -39,7 +41,7 @@ public enum Verb {
   SCAN(
       yes("each key once"),
       yes("each key once, from R replicas, or from one if it is stale; also SELECT")),
-  SQL_WRITE(yes("row by row, each under a condition"), strongOnly("it needs conditions")),
+  SQL_WRITE(yes("atomic up to 1,000 rows and 3 MiB"), strongOnly("it needs conditions")),
   QUOTA_OF_A_KEYSPACE(
       yes("counted in the background"), no("nobody counts its keys", "limit its users")),
   TIME_TO_LIVE(yes("by the shard's time"), strongOnly("replicas have no common time")),

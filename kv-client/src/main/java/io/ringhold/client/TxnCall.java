@@ -57,7 +57,8 @@ record TxnCall(Calls calls, Wire.Guard guard) {
         written(request),
         Stream.concat(
             request.getChecksList().stream().map(one -> new Place(one.getKeyspace(), one.getKey())),
-            request.getReadsList().stream().map(one -> new Place(one.getKeyspace(), one.getKey()))));
+            request.getReadsList().stream()
+                .map(one -> new Place(one.getKeyspace(), one.getKey()))));
   }
 
   private static Stream<Place> written(TxnRequest request) {

@@ -36,8 +36,7 @@ class SqlRunTest {
                 .setCursor(request.getCursor().isEmpty() ? "more" : "")
                 .build());
 
-    assertThat(run.inSnapshot("-- all\n Select 1", List.of(), _ -> {}).read())
-        .isEqualTo(2);
+    assertThat(run.inSnapshot("-- all\n Select 1", List.of(), _ -> {}).read()).isEqualTo(2);
   }
 
   @Test

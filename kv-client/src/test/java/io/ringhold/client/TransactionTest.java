@@ -95,8 +95,7 @@ class TransactionTest {
     store.put("a", "1");
     var hasty = ringhold.withDeadline(Duration.ofMillis(300));
 
-    assertThatThrownBy(() ->
-            hasty.transact(tx -> store.put("a", tx.get(store, "a").orElseThrow())))
+    assertThatThrownBy(() -> hasty.transact(tx -> store.put("a", tx.get(store, "a").orElseThrow())))
         .isInstanceOf(UnavailableException.class);
   }
 

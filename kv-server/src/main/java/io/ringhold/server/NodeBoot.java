@@ -28,6 +28,7 @@ import io.ringhold.server.membership.Roster;
 import io.ringhold.server.metrics.AvailableMeters;
 import io.ringhold.server.metrics.EngineMeters;
 import io.ringhold.server.metrics.NodeMeters;
+import io.ringhold.server.metrics.TransactionMeters;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.raft.RaftNode;
@@ -48,9 +49,11 @@ import io.ringhold.server.routing.Router;
 import io.ringhold.server.routing.ShardCalls;
 import io.ringhold.server.shard.History;
 import io.ringhold.server.sql.Statements;
+import io.ringhold.server.time.Periodic;
 import io.ringhold.server.time.Time;
 import io.ringhold.server.time.Timing;
 import io.ringhold.server.tls.Certificates;
+import io.ringhold.server.transaction.Pins;
 import io.ringhold.storage.Engine;
 import io.ringhold.storage.EngineOptions;
 import io.ringhold.storage.io.DiskFileSystem;
@@ -308,6 +311,18 @@ final class NodeBoot {
     var shards =
         new ShardCalls(self.name(), router, new GrpcForwarding(parts.peers()), parts.disk(), time);
     var leaders = new LeaderCalls(shards, time);
+    RaftNode raft = parts.raft();
+    var pins =
+        started(new Pins(self.name(), raft::replica, time, Runtime.getRuntime().maxMemory() / 4));
+    var strong = new StrongKeys(shards, leaders, pins);
+    started(new Periodic(Thread.ofVirtual().name("overdue")))
+        .every(
+            timing.clusterPeriod(),
+            () -> {
+              strong.coordinators().sweep(raft.replicas());
+              pins.sweep();
+            });
+    started(new TransactionMeters(Metrics.globalRegistry, raft::replicas, pins::count));
     // Through the holder, so that open watches end when the node stops.
     var keyspaces =
         new Keyspaces(
@@ -321,7 +336,7 @@ final class NodeBoot {
     return new Requests(
         keyspaces,
         new Gate(view::state, holder.audit(), time),
-        new StrongKeys(shards, leaders),
+        strong,
         new AvailableKeys(available, self.storeId(), shards::noRoom),
         new Histories(keyspaces, leaders, bounds, time, nowMs, Metrics.globalRegistry),
         time,

@@ -29,12 +29,9 @@ final class Explanation {
           List.of(
               "%s; %s"
                   .formatted(
-                      insert.replaces() ? "put each key" : "put each key if it is absent",
-                      ATOMIC));
-      case Statement.Update update ->
-          steps(update.where(), "update the matching rows; " + ATOMIC);
-      case Statement.Delete delete ->
-          steps(delete.where(), "delete the matching rows; " + ATOMIC);
+                      insert.replaces() ? "put each key" : "put each key if it is absent", ATOMIC));
+      case Statement.Update update -> steps(update.where(), "update the matching rows; " + ATOMIC);
+      case Statement.Delete delete -> steps(delete.where(), "delete the matching rows; " + ATOMIC);
     };
   }
 

@@ -151,7 +151,8 @@ class AtomicStatementsTest {
   void aForgedCursorChangesNoRowTwiceAndNoneThatDoesNotMatch() throws Exception {
     store.put("a", "{\"n\":10}");
     store.put("b", "{\"n\":0}");
-    String[] tooMany = IntStream.range(0, 1_001).mapToObj("a%04d"::formatted).toArray(String[]::new);
+    String[] tooMany =
+        IntStream.range(0, 1_001).mapToObj("a%04d"::formatted).toArray(String[]::new);
     for (String forged :
         List.of(
             carrying("c", "b", "b"),

@@ -4,9 +4,11 @@ import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
 import io.ringhold.storage.entry.Entry;
 import io.ringhold.storage.manifest.Version;
+import io.ringhold.storage.memtable.Memtable;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A shard as it was at one moment, for any number of threads. It keeps replaced tables on disk and
@@ -68,6 +70,15 @@ public final class Snapshot implements AutoCloseable {
             .toList();
     return new Snapshot(
         new View(view.active(), view.sealed(), Version.of(levels)), sequence, position);
+  }
+
+  /// The memory that some snapshots keep together. They often share memtables.
+  public static long memtableBytes(Stream<Snapshot> snapshots) {
+    return snapshots
+        .flatMap(one -> Stream.concat(Stream.of(one.view.active()), one.view.sealed().stream()))
+        .distinct()
+        .mapToLong(Memtable::bytes)
+        .sum();
   }
 
   /// All writes up to this sequence are in the snapshot, and no later one.

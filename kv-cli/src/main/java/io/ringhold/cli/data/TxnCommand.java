@@ -125,7 +125,8 @@ public final class TxnCommand implements Callable<Integer> {
         .with("transaction", result.transaction())
         .with("reads", new Json.Array(reads))
         .with("versions", Answers.versions(result.versions()))
-        .with("existed", new Json.Array(result.existed().stream().<Json>map(Json.Flag::new).toList()))
+        .with(
+            "existed", new Json.Array(result.existed().stream().<Json>map(Json.Flag::new).toList()))
         .with("receipts", Answers.receipts(result.receipts()));
   }
 }

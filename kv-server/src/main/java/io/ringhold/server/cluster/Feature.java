@@ -28,7 +28,11 @@ public enum Feature {
   /// Older builds cannot read the log entries with which a restore installs tables, or check the
   /// digest of an incremental backup. And they would not delete the keys of a dropped keyspace that
   /// the document has forgotten.
-  LARGE_DATA(10);
+  LARGE_DATA(10),
+
+  /// Older builds cannot read the log entries of transactions, would read past their intents, and
+  /// hold no snapshot.
+  TRANSACTIONS(11);
 
   private final int level;
 

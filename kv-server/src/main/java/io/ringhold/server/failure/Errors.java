@@ -4,6 +4,7 @@ import io.ringhold.server.failure.Failure.Kind;
 import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Leases;
 import io.ringhold.server.shard.Outcome;
+import io.ringhold.server.shard.Receipt;
 import io.ringhold.server.shard.Refusal;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -30,6 +31,7 @@ public final class Errors {
   public static final String NOT_APPLIED = "NOT_APPLIED";
   public static final String QUOTA_EXCEEDED = "QUOTA_EXCEEDED";
   public static final String HISTORY_GONE = "HISTORY_GONE";
+  public static final String SNAPSHOT_ENDED = "SNAPSHOT_ENDED";
 
   /// Ends the message of everything that is indeterminate.
   public static final String FIND_OUT =
@@ -73,6 +75,14 @@ public final class Errors {
             .formatted(shard, version),
         Map.of("shard", Integer.toString(shard)),
         null);
+  }
+
+  public static Failure snapshotEnded(String node) {
+    return error(
+        Kind.OUT_OF_RANGE,
+        SNAPSHOT_ENDED,
+        "the snapshot has ended on node %s: it was read to its end, or not read for 5 minutes, or the node has restarted, moved the shard or needed the memory. The data itself is intact. Discard what you have read, and start again"
+            .formatted(node));
   }
 
   public static Failure keyspaceFull(String message) {
@@ -150,6 +160,15 @@ public final class Errors {
             .formatted(failed.operation(), now));
   }
 
+  /// @param write position in the transaction
+  public static Failure endsLease(Receipt receipt, int write) {
+    return judged(
+        new Outcome.ConditionFailed(receipt, write, Outcome.ConditionFailed.LEASED),
+        LEASED,
+        "write %d would end a lease that has attached keys, which a transaction cannot do; nothing was changed. Release the lease with a delete of its own"
+            .formatted(write));
+  }
+
   private static Failure judged(Outcome.ConditionFailed failed, String reason, String message) {
     Map<String, String> metadata =
         Map.of(
@@ -164,6 +183,25 @@ public final class Errors {
   public static Failure sessionExpired(Outcome.SessionExpired expired) {
     var metadata = Map.of("shard", Integer.toString(expired.receipt().shard()));
     return error(Kind.FAILED_PRECONDITION, SESSION_EXPIRED, expired.message(), metadata, null);
+  }
+
+  public static Failure transactionForgotten(int shard, long keepMs) {
+    return sessionExpired(
+        new Outcome.SessionExpired(
+            new Receipt(shard, 0, 0),
+            "this transaction was not applied now, and whether an earlier attempt was is no longer known: by the client's clock it was issued more than %d minutes ago. Read the keys to find out. If it is new, set that clock"
+                .formatted(keepMs / 60_000)));
+  }
+
+  public static Failure readsTooMuch(long limit) {
+    String what = "what the transaction reads";
+    return error(
+        Kind.INVALID_ARGUMENT,
+        "LIMIT_EXCEEDED",
+        "%s has more than %d bytes, the limit; nothing was changed. Read fewer keys"
+            .formatted(what, limit),
+        Map.of("limit", Long.toString(limit), "what", what),
+        null);
   }
 
   public static Failure clockAhead(Outcome.ClockAhead ahead) {
@@ -199,7 +237,7 @@ public final class Errors {
         };
     Duration retryAfter =
         switch (why) {
-          case NOT_LEADER, SHARD_MOVED, SHARD_SPLIT, DEADLINE -> SOON;
+          case NOT_LEADER, SHARD_MOVED, SHARD_SPLIT, LOCKED, DEADLINE -> SOON;
           case NO_LEADER, NOT_READY, SHARD_UNAVAILABLE, CLOCKS_DIFFER, OVERLOADED -> LATER;
           case DISK_FULL -> null;
         };
@@ -298,8 +336,18 @@ public final class Errors {
       case Outcome.ClockAhead ahead -> throw clockAhead(ahead);
       case Outcome.Refused(var refusal) -> throw refused(refusal);
       case Outcome.Indeterminate(var message) -> throw indeterminate(message);
-      case Outcome.Marked _, Outcome.Fenced _ ->
+      case Outcome.Replied _, Outcome.Marked _, Outcome.Fenced _ ->
           throw new IllegalStateException("not a write: " + outcome);
+    };
+  }
+
+  /// @throws Failure when the step has not reached the log, or may not have
+  public static Outcome.Replied replied(Outcome outcome) {
+    return switch (outcome) {
+      case Outcome.Replied replied -> replied;
+      case Outcome.Refused(var refusal) -> throw refused(refusal);
+      case Outcome.Indeterminate(var message) -> throw indeterminate(message);
+      default -> throw new IllegalStateException("no reply: " + outcome);
     };
   }
 

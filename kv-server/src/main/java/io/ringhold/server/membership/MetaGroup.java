@@ -205,7 +205,7 @@ public final class MetaGroup {
       }
       case Answer.Value _ -> new Read.Nothing();
       case Answer.Refused(var refusal) -> new Read.Refused(refusal.message());
-      case Answer.Page page -> throw new IllegalStateException("not a value: " + page);
+      case Answer.Page _, Answer.Locked _ -> throw new IllegalStateException("not a value");
     };
   }
 }

@@ -31,7 +31,9 @@ record Batches(ShardCalls shards, BiFunction<Command.Write, Caller, Result<Write
 
   private record Lost(List<Integer> positions, Failure why) {}
 
-  /// @throws Failure when the write has to be atomic, and its keys can belong to different shards
+  /// For a write that is no [WideWrite].
+  ///
+  /// @throws Failure when it names no scope, and its keys belong to different shards
   static boolean mayBeDivided(
       ShardCalls shards, Command.Write write, Write.Scope scope, Caller caller) {
     // If another node's part was split since, that node has to divide it: an answer to it has room
@@ -40,9 +42,7 @@ record Batches(ShardCalls shards, BiFunction<Command.Write, Caller, Result<Write
       return false;
     }
     // Keys with different hashes may be in one shard today, and in two as soon as that is split.
-    if (scope == Write.Scope.PER_SHARD
-        || write.operations().stream().map(one -> StorageKeys.hash(one.key())).distinct().count()
-            == 1) {
+    if (scope == Write.Scope.PER_SHARD || shareTag(write)) {
       return true;
     }
     if (scope == Write.Scope.DIVIDED && shards.isOfOneShard(write)) {
@@ -50,7 +50,12 @@ record Batches(ShardCalls shards, BiFunction<Command.Write, Caller, Result<Write
     }
     throw Errors.invalid(
         "CROSS_SHARD_BATCH",
-        "the keys of the batch can belong to different shards, and a batch is atomic only within one. Give the keys one {tag}, or ask for scope PER_SHARD");
+        "the keys of the batch belong to different shards, and it names no scope. Ask for ATOMIC or PER_SHARD");
+  }
+
+  static boolean shareTag(Command.Write write) {
+    return write.operations().stream().map(one -> StorageKeys.hash(one.key())).distinct().count()
+        == 1;
   }
 
   Write.Done write(Command.Write write, Caller caller) throws InterruptedException {

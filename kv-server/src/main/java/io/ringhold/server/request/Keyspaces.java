@@ -59,6 +59,12 @@ public record Keyspaces(String node, Supplier<ClusterState> state, Refresh refre
         Feature.EDITS, "increments, changing or keeping a time to live, and deletes of many keys");
   }
 
+  void requireTransactions() {
+    require(
+        Feature.TRANSACTIONS,
+        "transactions, snapshots, and atomic batches and fences without a {tag}");
+  }
+
   private void require(Feature feature, String verbs) {
     if (!state.get().allows(feature)) {
       throw Errors.notReady(

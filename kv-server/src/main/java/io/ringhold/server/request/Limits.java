@@ -85,7 +85,7 @@ public final class Limits {
     }
   }
 
-  private static void requireTtl(long ttlMs) {
+  static void requireTtl(long ttlMs) {
     require("the time to live", ttlMs, TTL_MS_MAX, "ms");
   }
 
@@ -100,11 +100,13 @@ public final class Limits {
       return asked.condition();
     }
     Bytes lease = storageKey(keyspace, fence.lease());
-    if (StorageKeys.hash(lease) != StorageKeys.hash(storageKey(keyspace, asked.key()))) {
+    boolean attaches = fence.attach() && !(asked instanceof Operation.Delete);
+    if ((attaches || asked instanceof Operation.Edit)
+        && StorageKeys.hash(lease) != StorageKeys.hash(storageKey(keyspace, asked.key()))) {
       throw Errors.invalid(
           "INVALID_LEASE",
-          "the lease '%s' cannot protect the key '%s', which can be in another shard. Use one {tag}: the lease jobs protects {jobs}/1"
-              .formatted(fence.lease(), asked.key()));
+          "the lease '%s' cannot %s the key '%s', which can be in another shard. Use one {tag}: the lease jobs has that of {jobs}/1"
+              .formatted(fence.lease(), attaches ? "attach" : "protect an edit of", asked.key()));
     }
     return new Condition.IfHeld(lease, fence.token(), fence.attach(), fence.also());
   }

@@ -67,20 +67,26 @@ record ManyKeys(Requests requests, Caller caller, String name) {
     requests.keyspaces().requireEdits();
     var write = new Write(name, deletes(keys, condition), identity, Write.Scope.PER_SHARD);
     Command.Write command = Limits.command(keyspace, write);
+    if (WideWrite.isWide(command, write.scope())) {
+      return requests.writeWide(caller, keyspace, command);
+    }
     requests.enter(caller, keyspace, List.of(command));
     return requests.writeByShard(caller, keyspace, command);
   }
 
-  RangeStep count(Bytes start, Bytes end, @Nullable ReadLevel level) {
+  RangeStep count(Bytes start, Bytes end, @Nullable ReadLevel level, @Nullable String snapshot) {
     long beganAtNanos = requests.time().nanos();
-    Scan scan = keysOf(start, end, COUNTED_KEYS_MAX, level);
+    Scan scan = keysOf(start, end, COUNTED_KEYS_MAX, level, snapshot);
     Scan.Page first = scan.next().orThrow();
-    var step = new RangeStep(first.entries().size(), first.resume());
+    var step = new RangeStep(first.entries().size(), first.resume(), first.snapshot());
     // A later failure only ends the step. Else a user with a small quota would never get further.
     while (scan.hasNext()
         && requests.time().nanos() - beganAtNanos < COUNTING_MAX.toNanos()
         && scan.next() instanceof Result.Done<Scan.Page>(var page)) {
-      step = new RangeStep(step.keys() + page.entries().size(), page.resume());
+      step = new RangeStep(step.keys() + page.entries().size(), page.resume(), page.snapshot());
+    }
+    if (step.resume() == null) {
+      requests.endSnapshot(step.snapshot());
     }
     return step;
   }
@@ -97,7 +103,7 @@ record ManyKeys(Requests requests, Caller caller, String name) {
     requests.gate().permit(caller.who(), List.of(Use.delete(Limits.range(keyspace, start, end))));
     // The scan admits the whole step.
     int limit = requests.operationsAtOnce(caller, Limits.BATCH_OPERATIONS_MAX);
-    Scan.Page page = keysOf(start, end, limit, null).next().orThrow();
+    Scan.Page page = keysOf(start, end, limit, null, null).next().orThrow();
     if (page.entries().isEmpty()) {
       return new RangeStep(0, null);
     }
@@ -112,9 +118,10 @@ record ManyKeys(Requests requests, Caller caller, String name) {
     return requests.keyspaces().named(caller, name, Verb.CALL_FOR_MANY_KEYS);
   }
 
-  private Scan keysOf(Bytes start, Bytes end, int limit, @Nullable ReadLevel level) {
+  private Scan keysOf(
+      Bytes start, Bytes end, int limit, @Nullable ReadLevel level, @Nullable String snapshot) {
     return requests
-        .scan(caller, new Scan.Options(name, start, end, false, limit, level, true))
+        .scan(caller, new Scan.Options(name, start, end, false, limit, level, true, snapshot))
         .orThrow();
   }
 

@@ -7,4 +7,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param keys that it has counted or deleted
 /// @param resume the start of what is left; null when the range is complete
-public record RangeStep(long keys, @Nullable Bytes resume) {}
+/// @param snapshot as in [Scan.Page]
+public record RangeStep(long keys, @Nullable Bytes resume, String snapshot) {
+  public RangeStep(long keys, @Nullable Bytes resume) {
+    this(keys, resume, "");
+  }
+}

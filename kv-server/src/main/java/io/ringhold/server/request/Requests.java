@@ -18,6 +18,7 @@ import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.RequestIdentity;
 import io.ringhold.server.shard.Rewrite;
 import io.ringhold.server.time.Time;
+import io.ringhold.server.transaction.Cut;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -82,7 +83,8 @@ public record Requests(
     }
     try {
       Command.Write command = Limits.command(Keyspaces.offering(keyspace, write.verb()), write);
-      if (gate.denial(caller.who(), Use.of(command)) != null) {
+      if (gate.denial(caller.who(), Use.of(command)) != null
+          || WideWrite.isWide(command, write.scope())) {
         return writeAside(caller, write);
       }
       requirePossible(keyspace, command);
@@ -98,12 +100,27 @@ public record Requests(
     return caller.aside(() -> {
       Keyspace keyspace = keyspaces.named(caller, write.keyspace(), write.verb());
       Command.Write command = Limits.command(keyspace, write);
+      if (WideWrite.isWide(command, write.scope())) {
+        return writeWide(caller, keyspace, command);
+      }
       boolean mayBeDivided = Batches.mayBeDivided(strong.shards(), command, write.scope(), caller);
       enter(caller, keyspace, List.of(command));
       return mayBeDivided
           ? writeByShard(caller, keyspace, command)
           : write(caller, keyspace, command).orThrow();
     });
+  }
+
+  Write.Done writeWide(Caller caller, Keyspace keyspace, Command.Write command) {
+    var wide = new WideWrite(command);
+    enter(caller, keyspace, List.of(command));
+    keyspaces.requireTransactions();
+    charge(caller, command);
+    return gate.logged(caller.who(), Use.of(command), () -> wide.commit(this, caller)).orThrow();
+  }
+
+  public Result<Transaction.Done> transact(Caller caller, Transaction transaction) {
+    return Result.of(() -> new TransactionCall(this, caller).run(transaction));
   }
 
   /// Takes a thread only to wait for an election or for another node.
@@ -163,11 +180,17 @@ public record Requests(
       if (operation instanceof Operation.Edit) {
         keyspaces.requireEdits();
       }
-      if (keyspace.full() && mayGrow(operation)) {
-        throw Errors.keyspaceFull(
-            "keyspace %s has reached its quota of %s, so this put is refused; reads and deletes still work. Delete keys, or raise the quota with: kv keyspace quota %s"
-                .formatted(keyspace.name(), keyspace.quota().asQuota(), keyspace.name()));
+      if (mayGrow(operation)) {
+        requireRoom(keyspace);
       }
+    }
+  }
+
+  static void requireRoom(Keyspace keyspace) {
+    if (keyspace.full()) {
+      throw Errors.keyspaceFull(
+          "keyspace %s has reached its quota of %s, so this put is refused; reads and deletes still work. Delete keys, or raise the quota with: kv keyspace quota %s"
+              .formatted(keyspace.name(), keyspace.quota().asQuota(), keyspace.name()));
     }
   }
 
@@ -252,6 +275,15 @@ public record Requests(
     return Result.of(() -> new Scan(this, caller.anywhere(), options));
   }
 
+  /// Frees what a snapshot keeps, when its reader has all that it wants.
+  ///
+  /// @param snapshot from a [Scan.Page]; nothing happens for an empty one
+  public void endSnapshot(String snapshot) {
+    if (!snapshot.isEmpty()) {
+      strong.snapshots().end(Cut.of(snapshot));
+    }
+  }
+
   /// Answers the first keys, and at least one. The caller asks again for the others.
   public Result<List<Entry.Found>> getMany(
       Caller caller, String name, List<Bytes> keys, @Nullable ReadLevel level) {
@@ -268,9 +300,15 @@ public record Requests(
     return Result.of(() -> new ManyKeys(this, caller, name).delete(keys, condition, identity));
   }
 
+  /// @param snapshot as in [Scan.Options]. It ends with the last step
   public Result<RangeStep> count(
-      Caller caller, String name, Bytes start, Bytes end, @Nullable ReadLevel level) {
-    return Result.of(() -> new ManyKeys(this, caller, name).count(start, end, level));
+      Caller caller,
+      String name,
+      Bytes start,
+      Bytes end,
+      @Nullable ReadLevel level,
+      @Nullable String snapshot) {
+    return Result.of(() -> new ManyKeys(this, caller, name).count(start, end, level, snapshot));
   }
 
   /// @param all confirms that a range without ends is meant
@@ -293,6 +331,12 @@ public record Requests(
   public int operationsAtOnce(Caller caller, int atMost) {
     long quota = gate.quotaOf(caller.who()).operationsPerSecond();
     return quota == 0 ? atMost : (int) Math.min(atMost, quota);
+  }
+
+  /// Like [#operationsAtOnce], for bytes.
+  public long bytesAtOnce(Caller caller, long atMost) {
+    long quota = gate.quotaOf(caller.who()).bytesPerSecond();
+    return quota == 0 ? atMost : Math.min(atMost, quota);
   }
 
   /// The time left until an expiry, at least 1; 0 for never.

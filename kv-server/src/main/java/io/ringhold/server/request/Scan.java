@@ -7,6 +7,7 @@ import io.ringhold.bytes.KeyRange;
 import io.ringhold.ring.Sharding;
 import io.ringhold.server.cluster.Available;
 import io.ringhold.server.cluster.Keyspace;
+import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
 import io.ringhold.server.routing.ScatterScan;
 import io.ringhold.server.shard.Answer;
@@ -14,6 +15,7 @@ import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Receipt;
 import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.transaction.Cut;
 import io.ringhold.storage.Direction;
 import java.time.Duration;
 import java.util.List;
@@ -26,6 +28,7 @@ public final class Scan {
   /// @param end empty for the end of the keyspace
   /// @param limit of rows; 0 for none
   /// @param level null when the caller names none
+  /// @param snapshot null for none, empty for a new one, or that of an earlier page
   public record Options(
       String keyspace,
       Bytes start,
@@ -33,7 +36,8 @@ public final class Scan {
       boolean reverse,
       long limit,
       @Nullable ReadLevel level,
-      boolean keysOnly) {
+      boolean keysOnly,
+      @Nullable String snapshot) {
     public Options(
         String keyspace,
         Bytes start,
@@ -41,12 +45,14 @@ public final class Scan {
         boolean reverse,
         long limit,
         @Nullable ReadLevel level) {
-      this(keyspace, start, end, reverse, limit, level, false);
+      this(keyspace, start, end, reverse, limit, level, false, null);
     }
   }
 
   /// @param resume the start, or in reverse the end, of what is left; null after the last page
-  public record Page(List<Entry> entries, List<Receipt> receipts, @Nullable Bytes resume) {}
+  /// @param snapshot empty for none. See [Requests#endSnapshot]
+  public record Page(
+      List<Entry> entries, List<Receipt> receipts, @Nullable Bytes resume, String snapshot) {}
 
   private final Requests requests;
   private final Caller caller;
@@ -54,23 +60,46 @@ public final class Scan {
   private final Keyspace keyspace;
   private final Use use;
   private final Memory memory;
+  private final @Nullable Cut cut;
   private final ScatterScan scan;
   private long rowsLeft;
   private long lastPageBytes;
+
+  /// Whether the caller has the text of the snapshot.
+  private boolean isCutKnown;
 
   Scan(Requests requests, Caller caller, Options options) throws InterruptedException {
     this.requests = requests;
     this.caller = caller;
     this.options = options;
     boolean isOrdered = options.level() != null && !(options.level() instanceof ReadLevel.Stale);
-    Verb verb = isOrdered ? Verb.READ_LEVEL : Verb.SCAN;
+    Verb verb =
+        options.snapshot() != null ? Verb.SNAPSHOT : isOrdered ? Verb.READ_LEVEL : Verb.SCAN;
     keyspace = requests.keyspaces().named(caller, options.keyspace(), verb);
     KeyRange range = Limits.range(keyspace, options.start(), options.end());
     use = Use.read("scan", range);
     memory = caller.line().memory();
     Direction direction = options.reverse() ? Direction.REVERSE : Direction.FORWARD;
-    scan = new ScatterScan(sharding(), range, direction, this::read);
+    cut = options.snapshot() instanceof String snapshot ? cut(snapshot) : null;
+    isCutKnown = !"".equals(options.snapshot());
+    scan = new ScatterScan(cut == null ? sharding() : cut.sharding(), range, direction, this::read);
     rowsLeft = options.limit() <= 0 ? Long.MAX_VALUE : options.limit();
+  }
+
+  /// A new one holds up all writes for a moment, so it is taken only for whoever may read.
+  private Cut cut(String snapshot) throws InterruptedException {
+    if (options.level() != null && !(options.level() instanceof ReadLevel.Linearizable)) {
+      throw Errors.invalid(
+          "INVALID_RANGE",
+          "a snapshot is linearizable; ask for it or for a weaker level, not both");
+    }
+    if (!snapshot.isEmpty()) {
+      return Cut.of(snapshot);
+    }
+    requests.gate().permit(caller.who(), List.of(use));
+    requests.keyspaces().requireTransactions();
+    requests.gate().admit(caller.who());
+    return requests.strong().snapshots().take(caller.trip());
   }
 
   private Sharding sharding() {
@@ -88,7 +117,18 @@ public final class Scan {
   /// failure the page can be asked for again.
   public Result<Page> next() {
     Gate gate = requests.gate();
-    return Result.of(() -> page(gate.pass(caller.who(), use, 0, this::withinMemory, Scan::bytes)));
+    Result<Page> page =
+        Result.of(() -> page(gate.pass(caller.who(), use, 0, this::withinMemory, Scan::bytes)));
+    if (page instanceof Result.Done<Page>) {
+      isCutKnown = true;
+    } else if (cut != null && !isCutKnown && !isOverQuota(page)) {
+      requests.strong().snapshots().end(cut); // nobody else could
+    }
+    return page;
+  }
+
+  private static boolean isOverQuota(Result<Page> page) {
+    return page instanceof Result.Failed<Page>(var why) && why.is(Errors.QUOTA_EXCEEDED);
   }
 
   private static long bytes(ScatterScan.Page page) {
@@ -137,7 +177,14 @@ public final class Scan {
     return new Page(
         entries,
         keyspace.mode() == Mode.STRONG ? page.receipts() : List.of(),
-        last == null || options.reverse() ? last : last.next());
+        last == null || options.reverse() ? last : last.next(),
+        cut == null ? "" : cut.text());
+  }
+
+  private Answer.Page readStrong(int shard, Query.Scan query) throws InterruptedException {
+    return cut == null
+        ? requests.strong().scan(caller, shard, query, options.level())
+        : requests.strong().snapshots().page(cut, shard, query, caller.trip());
   }
 
   /// On any of the scan's threads.
@@ -146,7 +193,7 @@ public final class Scan {
     ReadLevel level = options.level();
     Answer.Page part =
         keyspace.mode() == Mode.STRONG
-            ? caller.line().within(() -> requests.strong().scan(caller, shard, query, level))
+            ? caller.line().within(() -> readStrong(shard, query))
             : requests.available().in(keyspace, caller).scan(shard, query, level != null);
     if (options.keysOnly()) {
       // Older nodes and AVAILABLE replicas send values all the same.

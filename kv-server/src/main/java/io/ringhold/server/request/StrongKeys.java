@@ -4,16 +4,28 @@ import io.ringhold.bytes.Bytes;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.routing.LeaderCalls;
+import io.ringhold.server.routing.PinCalls;
 import io.ringhold.server.routing.ShardCalls;
 import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.ReadLevel;
+import io.ringhold.server.transaction.Coordinators;
+import io.ringhold.server.transaction.Snapshots;
 import org.jspecify.annotations.Nullable;
 
 /// The back end of STRONG keyspaces: shards with a Raft log.
-public record StrongKeys(ShardCalls shards, LeaderCalls leaders) {
+public record StrongKeys(
+    ShardCalls shards, LeaderCalls leaders, Coordinators coordinators, Snapshots snapshots) {
+  public StrongKeys(ShardCalls shards, LeaderCalls leaders, PinCalls.Here pins) {
+    this(
+        shards,
+        leaders,
+        new Coordinators(shards, leaders),
+        new Snapshots(new PinCalls(shards, pins)));
+  }
+
   /// @param level null is linearizable; the same below
   Entry.Found get(Caller caller, Keyspace keyspace, Bytes key, @Nullable ReadLevel level)
       throws InterruptedException {

@@ -28,6 +28,11 @@ record Use(
     return new Use("get", key, null, true, false, null);
   }
 
+  /// Whether its condition holds tells what is there.
+  static Use check(Bytes key) {
+    return new Use("check", key, null, true, false, null);
+  }
+
   static Use read(String verb, KeyRange range) {
     return new Use(verb, range.from(), range, true, false, null);
   }

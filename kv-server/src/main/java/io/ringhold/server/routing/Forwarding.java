@@ -9,6 +9,7 @@ import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.time.Deadline;
+import java.util.List;
 
 /// Passes requests on to another node, where they end. What it says beyond an outcome or an answer
 /// is thrown as a [io.ringhold.server.failure.Failure].
@@ -30,6 +31,15 @@ public interface Forwarding {
       throws NoAnswer;
 
   History.Page history(String node, History.Query query, Deadline deadline) throws NoAnswer;
+
+  Outcome.Replied transact(String node, int shard, Command.Transact step, Deadline deadline)
+      throws NoAnswer;
+
+  List<Long> pin(String node, String pin, int shard, PinStep step, Deadline deadline)
+      throws NoAnswer;
+
+  Answer.Page pinnedPage(String node, String pin, int shard, Query.Scan page, Deadline deadline)
+      throws NoAnswer;
 
   /// The other node itself said nothing.
   final class NoAnswer extends Exception {

@@ -1,6 +1,8 @@
 package io.ringhold.server.routing;
 
 import io.grpc.StatusRuntimeException;
+import io.ringhold.api.peer.v1.PinShardRequest;
+import io.ringhold.api.peer.v1.TransactRequest;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.cluster.Keyspace;
@@ -15,8 +17,11 @@ import io.ringhold.server.time.Deadline;
 import io.ringhold.server.wire.ErrorReader;
 import io.ringhold.server.wire.ForwardedRequests;
 import io.ringhold.server.wire.HistoryPages;
+import io.ringhold.server.wire.RequestReader;
 import io.ringhold.server.wire.Responses;
 import io.ringhold.server.wire.ShardPages;
+import io.ringhold.txn.Formats;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -80,6 +85,42 @@ public record GrpcForwarding(PeerClients peers) implements Forwarding {
     var request = HistoryPages.request(query);
     return HistoryPages.page(
         whole(() -> peers.admin(peers.node(node).storeId(), deadline).readHistory(request)));
+  }
+
+  @Override
+  public Outcome.Replied transact(String node, int shard, Command.Transact step, Deadline deadline)
+      throws NoAnswer {
+    var request =
+        TransactRequest.newBuilder()
+            .setShard(shard)
+            .setCommand(Responses.wrap(Formats.encode(step.step())))
+            .build();
+    var response = whole(() -> peers.peer(node, deadline).transact(request));
+    return new Outcome.Replied(
+        Responses.receipt(response.getReceipt()),
+        Formats.reply(RequestReader.bytes(response.getReply())));
+  }
+
+  @Override
+  public List<Long> pin(String node, String pin, int shard, PinStep step, Deadline deadline)
+      throws NoAnswer {
+    var request = PinShardRequest.newBuilder().setShard(shard).setPin(pin);
+    switch (step) {
+      case PinStep.Ready _ -> request.setReady(true);
+      case PinStep.Take(var arc, var holds) ->
+          request.getTakeBuilder().setArcStart(arc.start()).setArcEnd(arc.end()).setHolds(holds);
+      case PinStep.Confirm(var committed) -> request.getConfirmBuilder().addAllCommitted(committed);
+      case PinStep.Drop _ -> request.setDrop(true);
+    }
+    return whole(() -> peers.peer(node, deadline).pinShard(request.build())).getCommittedList();
+  }
+
+  @Override
+  public Answer.Page pinnedPage(
+      String node, String pin, int shard, Query.Scan page, Deadline deadline) throws NoAnswer {
+    var request =
+        ShardPages.request(shard, page, new ReadLevel.Stale()).toBuilder().setPin(pin).build();
+    return ShardPages.page(whole(() -> peers.peer(node, deadline).scanShard(request)));
   }
 
   private static Answer read(Supplier<Answer> call) throws NoAnswer {

@@ -9,10 +9,11 @@ import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Time;
+import io.ringhold.txn.Txn;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/// Leases and histories, which only the leader of a shard serves.
+/// Leases, histories and the steps of transactions, which only the leader of a shard serves.
 public final class LeaderCalls {
   private static final long WAIT_MS_MAX = 5_000;
 
@@ -50,6 +51,23 @@ public final class LeaderCalls {
         trip.endsHere(),
         replica -> Errors.written(replica.write(renew, trip.deadline())),
         (others, node) -> others.renew(node, keyspace, renew, trip.deadline()));
+  }
+
+  /// A full disk refuses only new work: what ends an attempt frees keys.
+  public Outcome.Replied transact(int shard, Command.Transact step, Trip trip)
+      throws InterruptedException {
+    return shards.onLeader(
+        shard,
+        trip.endsHere(),
+        replica -> {
+          if (step.work() instanceof Txn work
+              && !work.writes().isEmpty()
+              && shards.noRoom() instanceof Refusal noRoom) {
+            throw Errors.refused(noRoom);
+          }
+          return Errors.replied(replica.write(step, trip.deadline()));
+        },
+        (others, node) -> others.transact(node, shard, step, trip.deadline()));
   }
 
   /// @param here reads it, if this node leads

@@ -173,7 +173,7 @@ public record ShardCalls(String self, Routes routes, Forwarding others, DiskGuar
   /// Whether it will soon be otherwise.
   private static boolean isPassing(Refusal refusal) {
     return switch (refusal.reason()) {
-      case NOT_LEADER, NO_LEADER, SHARD_SPLIT, CLOCKS_DIFFER -> true;
+      case NOT_LEADER, NO_LEADER, SHARD_SPLIT, CLOCKS_DIFFER, LOCKED -> true;
       case OVERLOADED, DISK_FULL, NOT_READY, SHARD_MOVED, SHARD_UNAVAILABLE, DEADLINE -> false;
     };
   }
@@ -272,7 +272,7 @@ public record ShardCalls(String self, Routes routes, Forwarding others, DiskGuar
     switch (refusal.reason()) {
       case NOT_LEADER, NO_LEADER, NOT_READY, SHARD_MOVED, SHARD_UNAVAILABLE ->
           routes.couldNotAnswer(shard, asked);
-      case OVERLOADED, DISK_FULL, SHARD_SPLIT, CLOCKS_DIFFER, DEADLINE -> {}
+      case OVERLOADED, DISK_FULL, SHARD_SPLIT, CLOCKS_DIFFER, LOCKED, DEADLINE -> {}
     }
   }
 

@@ -2,7 +2,9 @@ package io.ringhold.server.shard;
 
 import io.ringhold.bytes.Bytes;
 import io.ringhold.storage.Versioned;
+import io.ringhold.txn.Attempt;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The answer to a [Query].
@@ -16,6 +18,9 @@ public sealed interface Answer {
   }
 
   record Refused(Refusal refusal) implements Answer {}
+
+  /// These may have committed, so the read has to wait for them. It never leaves the replica.
+  record Locked(Set<Attempt> awaited) implements Answer {}
 
   /// @param expiresAtMs [Versioned#NEVER] when it does not
   /// @param leased the key is a lease, or is attached to one
@@ -51,7 +56,7 @@ public sealed interface Answer {
       case Value(var _, var value) -> value == null ? Versioned.NEVER : value.expiresAtMs();
       case Page(var _, var rows, var _) ->
           rows.stream().mapToLong(Row::expiresAtMs).min().orElse(Versioned.NEVER);
-      case Refused _ -> Versioned.NEVER;
+      case Refused _, Locked _ -> Versioned.NEVER;
     };
   }
 }

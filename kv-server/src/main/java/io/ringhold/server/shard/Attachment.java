@@ -3,6 +3,7 @@ package io.ringhold.server.shard;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.ring.Arc;
 import io.ringhold.storage.entry.Entry;
+import io.ringhold.txn.Marks;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.function.Predicate;
@@ -12,18 +13,21 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param arc the shard's part of the ring; all of it until the shard is split for the first time
 /// @param division what the next log entry splits off: the new shard begins from the same bytes
+/// @param marks null until the shard has seen a transaction
 record Attachment(
     long fence,
     Arc arc,
     @Nullable Division division,
     History history,
     Leases leases,
+    @Nullable Marks marks,
     Sessions sessions) {
   /// Follows the fence. Without it sessions do, whose own format is another number.
   private static final byte WITH_ARC = 16;
 
   private static final byte WITH_HISTORY = 17;
   private static final byte WITH_LEASES = 18;
+  private static final byte WITH_MARKS = 19;
 
   private static final int NO_CHILD = -1;
 
@@ -34,8 +38,8 @@ record Attachment(
     byte[] encoded = sessions.encode().array();
     ByteBuffer out =
         ByteBuffer.allocate(
-                3
-                    + 4 * Long.BYTES
+                4
+                    + 8 * Long.BYTES
                     + Integer.BYTES
                     + history.encodedBytes()
                     + leases.encodedBytesMax()
@@ -52,6 +56,10 @@ record Attachment(
     if (!leases.isEmpty()) {
       leases.encode(out.put(WITH_LEASES));
     }
+    if (marks != null) {
+      out.put(WITH_MARKS).putLong(marks.nowMs()).putLong(marks.timeMs());
+      out.putLong(marks.elapsedMs()).putLong(marks.openFromMs());
+    }
     out.put(encoded);
     return Bytes.wrap(Arrays.copyOf(out.array(), out.position()));
   }
@@ -59,7 +67,7 @@ record Attachment(
   /// @param shard whose state it is now: a new shard finds its own arc in what it was split from
   static Attachment decode(int shard, @Nullable Bytes encoded) {
     if (encoded == null || encoded.length() == 0) {
-      return new Attachment(0, Arc.ALL, null, new History(), new Leases(), new Sessions());
+      return new Attachment(0, Arc.ALL, null, new History(), new Leases(), null, new Sessions());
     }
     ByteBuffer in = ByteBuffer.wrap(encoded.array());
     long fence = in.getLong();
@@ -73,6 +81,9 @@ record Attachment(
         null,
         history,
         leases,
+        follows(WITH_MARKS, in)
+            ? new Marks(in.getLong(), in.getLong(), in.getLong(), in.getLong())
+            : null,
         Sessions.decode(encoded.slice(in.position(), encoded.length())));
   }
 
@@ -94,7 +105,7 @@ record Attachment(
       Bytes key = Bytes.wrap(entry.copyOfKey());
       return key.startsWith(StorageKeys.HISTORY)
           ? key.compareTo(historyFrom) >= 0
-          : StorageKeys.isIn(arc, key);
+          : key.equals(StorageKeys.TRANSACTIONS) || StorageKeys.isIn(arc, StoredRows.home(key));
     };
   }
 

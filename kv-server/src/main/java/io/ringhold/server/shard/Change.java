@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.ringhold.bytes.Bytes;
 import java.nio.ByteBuffer;
+import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// @param leased the key is a lease, or is attached to one
 /// @param knowsOld whether the shard has looked up the old value
 /// @param old null if the key did not exist, or the shard has not looked
+/// @param transaction its id; empty for any other write
 public record Change(
     Bytes key,
     @Nullable Bytes value,
@@ -21,19 +23,23 @@ public record Change(
     long expiresAtMs,
     boolean leased,
     boolean knowsOld,
-    @Nullable Bytes old) {
+    @Nullable Bytes old,
+    String transaction) {
   private static final int HAS_VALUE = 1;
   private static final int LEASED = 2;
   private static final int KNOWS_OLD = 4;
   private static final int HAS_OLD = 8;
+  private static final int IN_TRANSACTION = 16;
 
   public Change withKey(Bytes other) {
-    return new Change(other, value, version, writtenAtMs, expiresAtMs, leased, knowsOld, old);
+    return new Change(
+        other, value, version, writtenAtMs, expiresAtMs, leased, knowsOld, old, transaction);
   }
 
   /// For a reader that has not asked for old values, and so misses none.
   Change withoutOld() {
-    return new Change(key, value, version, writtenAtMs, expiresAtMs, leased, true, null);
+    return new Change(
+        key, value, version, writtenAtMs, expiresAtMs, leased, true, null, transaction);
   }
 
   /// Of its key and its values.
@@ -48,20 +54,23 @@ public record Change(
         (value != null ? HAS_VALUE : 0)
             | (leased ? LEASED : 0)
             | (knowsOld ? KNOWS_OLD : 0)
-            | (old != null ? HAS_OLD : 0);
+            | (old != null ? HAS_OLD : 0)
+            | (transaction.isEmpty() ? 0 : IN_TRANSACTION);
     int bytes = 1 + 3 * Long.BYTES + parts.size() * Integer.BYTES + (int) bytes();
     ByteBuffer out =
-        ByteBuffer.allocate(bytes)
+        ByteBuffer.allocate(bytes + (transaction.isEmpty() ? 0 : Long.BYTES))
             .put((byte) flags)
             .putLong(version)
             .putLong(writtenAtMs)
             .putLong(expiresAtMs);
     parts.forEach(part -> LogEntryCodec.putBytes(part, out));
+    if (!transaction.isEmpty()) {
+      out.putLong(HexFormat.fromHexDigitsToLong(transaction));
+    }
     return Bytes.wrap(out.array());
   }
 
-  static Change decode(Bytes encoded) {
-    ByteBuffer in = ByteBuffer.wrap(encoded.array());
+  static Change decode(ByteBuffer in) {
     int flags = in.get();
     long version = in.getLong();
     long writtenAtMs = in.getLong();
@@ -77,6 +86,7 @@ public record Change(
         expiresAtMs,
         (flags & LEASED) != 0,
         (flags & KNOWS_OLD) != 0,
-        (flags & HAS_OLD) == 0 ? null : old);
+        (flags & HAS_OLD) == 0 ? null : old,
+        (flags & IN_TRANSACTION) == 0 ? "" : HexFormat.of().toHexDigits(in.getLong()));
   }
 }

@@ -2,6 +2,9 @@ package io.ringhold.server.shard;
 
 import io.ringhold.bytes.Bytes;
 import io.ringhold.ring.Arc;
+import io.ringhold.txn.Attempt;
+import io.ringhold.txn.Txn;
+import io.ringhold.txn.TxnId;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +18,27 @@ public sealed interface Command {
 
     public Write {
       operations = List.copyOf(operations);
+    }
+  }
+
+  /// A write that has met a transaction's lock. It waits by the age of its place, and keeps younger
+  /// ones away meanwhile.
+  record Queued(TxnId id, Write write) implements Command {
+    public Attempt place() {
+      return new Attempt(id, write.operations().getFirst().key(), 0, 0);
+    }
+  }
+
+  /// One step of a transaction (ADR 36).
+  record Transact(io.ringhold.txn.Command step) implements Command {
+    /// What it checks, reads and writes. Null for the steps that only end an attempt, and must get
+    /// through when new work is refused.
+    public @Nullable Txn work() {
+      return switch (step) {
+        case io.ringhold.txn.Command.Commit commit -> commit.txn();
+        case io.ringhold.txn.Command.Prepare prepare -> prepare.part();
+        default -> null;
+      };
     }
   }
 

@@ -1,5 +1,6 @@
 package io.ringhold.server.shard;
 
+import com.google.common.primitives.Longs;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
 import io.ringhold.ring.Arc;
@@ -61,6 +62,14 @@ public final class History {
   public record Page(
       long afterVersion, List<Change> changes, long version, long completeAtMs, boolean more) {}
 
+  /// When a batch is written.
+  ///
+  /// @param nowMs the shard's own time
+  /// @param writtenAtMs differs from it only in a shard that has seen transactions (ADR 36)
+  /// @param completeAtMs neither this nor a later change is written before it
+  /// @param transaction see [Change]
+  record Stamp(long nowMs, long writtenAtMs, long completeAtMs, String transaction) {}
+
   /// Changes that are dropped together.
   private record Span(long firstAtMs, long lastAtMs, long lastVersion, long bytes) {}
 
@@ -88,7 +97,8 @@ public final class History {
   /// Writes a batch, together with its history if that is recorded.
   ///
   /// @return the version of its first operation
-  long write(Shard store, WriteBatch batch, Predicate<Bytes> isLeased, long nowMs) {
+  long write(Shard store, WriteBatch batch, Predicate<Bytes> isLeased, Stamp stamp) {
+    long nowMs = stamp.nowMs();
     if (nowMs >= asked.untilMs() || batch.size() == 0) {
       return store.write(batch);
     }
@@ -103,21 +113,43 @@ public final class History {
         old = Optional.ofNullable(Versioned.living(store.get(key), nowMs)).map(Versioned::value);
       }
       oldBytesInEntry += old.map(Bytes::length).orElse(0);
-      rows.put(
-          key(version),
+      var change =
           new Change(
-                  key,
-                  value,
-                  version,
-                  nowMs,
-                  expiresAtMs,
-                  isLeased.test(key),
-                  knowsOld,
-                  old.orElse(null))
-              .encode());
+              key,
+              value,
+              version,
+              stamp.writtenAtMs(),
+              expiresAtMs,
+              isLeased.test(key),
+              knowsOld,
+              old.orElse(null),
+              stamp.transaction());
+      rows.put(key(version), row(change, stamp));
     });
     count(new Span(nowMs, nowMs, store.lastSequence() + batch.size(), rows.bytes()));
     return store.write(batch, rows);
+  }
+
+  /// Writes entries that are no changes of keys. Together they take one version, whose row has an
+  /// empty key, and which no reader sees.
+  void note(Shard store, WriteBatch notes, Stamp stamp) {
+    long nowMs = stamp.nowMs();
+    if (nowMs < asked.untilMs()) {
+      long version = store.lastSequence() + 1;
+      var nothing =
+          new Change(Bytes.EMPTY, null, version, nowMs, Versioned.NEVER, false, true, null, "");
+      Bytes row = row(nothing, stamp);
+      notes.put(key(version), row);
+      count(new Span(nowMs, nowMs, version, row.length()));
+    }
+    var _ = store.write(new WriteBatch().delete(StorageKeys.TRANSACTIONS), notes);
+  }
+
+  /// A transaction that is resolved later can have an earlier time. Then the row ends with a bound.
+  private static Bytes row(Change change, Stamp stamp) {
+    return stamp.completeAtMs() == change.writtenAtMs()
+        ? change.encode()
+        : change.encode().concat(Bytes.wrap(Longs.toByteArray(stamp.completeAtMs())));
   }
 
   private void count(Span added) {
@@ -151,7 +183,10 @@ public final class History {
   }
 
   /// The next changes of the keys in an arc. Empty if one of them was dropped, or never recorded.
-  public Optional<Page> read(Snapshot snapshot, Source source, long afterVersion) {
+  ///
+  /// @param completeAtMs of the shard, from before the snapshot was taken
+  public Optional<Page> read(
+      Snapshot snapshot, Source source, long afterVersion, long completeAtMs) {
     List<Change> changes = new ArrayList<>();
     long version = afterVersion;
     try (Cursor rows =
@@ -163,19 +198,20 @@ public final class History {
           return Optional.empty();
         }
         Bytes row = rows.value();
-        Change change = Change.decode(row);
+        ByteBuffer in = ByteBuffer.wrap(row.array());
+        Change change = Change.decode(in);
         if (read >= PAGE_BYTES_MAX || version - afterVersion >= PAGE_CHANGES_MAX) {
-          return Optional.of(new Page(afterVersion, changes, version, change.writtenAtMs(), true));
+          long boundMs = in.hasRemaining() ? in.getLong() : change.writtenAtMs();
+          return Optional.of(new Page(afterVersion, changes, version, boundMs, true));
         }
         read += row.length();
-        if (StorageKeys.isIn(source.arc(), change.key())) {
+        if (change.key().length() > 0 && StorageKeys.isIn(source.arc(), change.key())) {
           change = source.oldValues() ? change : change.withoutOld();
           changes.add(change);
         }
       }
     }
-    return Optional.of(
-        new Page(afterVersion, changes, version, snapshot.position().timestampMs(), false));
+    return Optional.of(new Page(afterVersion, changes, version, completeAtMs, false));
   }
 
   private static Bytes key(long version) {

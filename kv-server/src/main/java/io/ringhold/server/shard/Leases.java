@@ -15,6 +15,7 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -148,6 +149,12 @@ public final class Leases {
     }
   }
 
+  /// A transaction writes the key. If that is a lease, it has no attached keys.
+  void free(Bytes key) {
+    detach(key);
+    var _ = end(key);
+  }
+
   void renew(Bytes key, long nowMs) {
     Lease lease = requireNonNull(byKey.get(key));
     remove(lease);
@@ -159,14 +166,35 @@ public final class Leases {
   }
 
   /// Ends the leases whose time is over, and returns the deletes of their keys.
-  WriteBatch expire(long nowMs) {
+  ///
+  /// @param hasIntent a transaction counts on such a key, so its lease ends after that
+  WriteBatch expire(long nowMs, Predicate<Bytes> hasIntent) {
     WriteBatch deletes = new WriteBatch();
-    while (nextEndMs <= nowMs) {
-      Bytes key = byEnd.first().key();
-      deletes.delete(key);
-      end(key).forEach(deletes::delete);
+    for (Lease lease : byEnd.stream().takeWhile(one -> isDue(one, nowMs)).toList()) {
+      if (!hasIntent.test(lease.key()) && lease.attached().stream().noneMatch(hasIntent)) {
+        deletes.delete(lease.key());
+        end(lease.key()).forEach(deletes::delete);
+      }
     }
     return deletes;
+  }
+
+  /// Whether the key is a lease whose time is over, or is attached to one.
+  boolean isDue(Bytes key, long nowMs) {
+    return byKey.get(owners.getOrDefault(key, key)) instanceof Lease lease && isDue(lease, nowMs);
+  }
+
+  private boolean isDue(Lease lease, long nowMs) {
+    return lease.endsAtMs() + shiftMs <= nowMs;
+  }
+
+  boolean isLease(Bytes key) {
+    return byKey.containsKey(key);
+  }
+
+  /// Empty unless the key is a lease.
+  Set<Bytes> attachedTo(Bytes key) {
+    return byKey.get(key) instanceof Lease lease ? lease.attached() : Set.of();
   }
 
   /// After a split, the other shard has the rest.

@@ -2,6 +2,8 @@ package io.ringhold.server.shard;
 
 import io.ringhold.bytes.Bytes;
 import io.ringhold.ring.Arc;
+import io.ringhold.txn.Formats;
+import io.ringhold.txn.TxnId;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -26,6 +28,8 @@ public final class LogEntryCodec {
   private static final byte KEEP_HISTORY = 7;
   private static final byte RESERVE = 8;
   private static final byte INSTALL = 9;
+  private static final byte TRANSACT = 10;
+  private static final byte QUEUED = 11;
   private static final byte PUT = 0;
   private static final byte DELETE = 1;
   private static final byte INCREMENT = 32;
@@ -51,6 +55,9 @@ public final class LogEntryCodec {
   public static int encodedBytesMax(Command command) {
     return switch (command) {
       case Command.DigestMark() -> 1;
+      case Command.Transact(var step) -> 1 + Integer.BYTES + Formats.encode(step).length();
+      case Command.Queued(var id, var write) ->
+          1 + 2 * Long.BYTES + Integer.BYTES + id.client().length() + encodedBytesMax(write);
       case Command.Renew renew -> leaseBytes(renew.lease());
       case Command.KeepHistory _ -> 1 + 4 * Long.BYTES;
       case Command.Reserve _, Command.Install _ -> 1 + 3 * Long.BYTES;
@@ -106,6 +113,11 @@ public final class LogEntryCodec {
   private static void encode(Command command, ByteBuffer out) {
     switch (command) {
       case Command.DigestMark() -> out.put(DIGEST_MARK);
+      case Command.Transact(var step) -> putBytes(Formats.encode(step), out.put(TRANSACT));
+      case Command.Queued(var id, var write) -> {
+        putBytes(id.client(), out.put(QUEUED).putLong(id.issuedAtMs()));
+        encode(write, out.putLong(id.request()));
+      }
       case Command.Renew(var lease, var token) -> {
         putBytes(lease, out.put(RENEW));
         out.putLong(token);
@@ -226,9 +238,10 @@ public final class LogEntryCodec {
   private static Command decodeCommand(ByteBuffer in) {
     byte kind = in.get();
     return switch (kind) {
-      case WRITE -> new Command.Write(null, getList(in, () -> decodeOperation(in)));
-      case WRITE_WITH_IDENTITY ->
-          new Command.Write(decodeIdentity(in), getList(in, () -> decodeOperation(in)));
+      case TRANSACT -> new Command.Transact(Formats.command(getBytes(in)));
+      case QUEUED ->
+          new Command.Queued(
+              new TxnId(in.getLong(), getBytes(in), in.getLong()), decodeWrite(in.get(), in));
       case DIGEST_MARK -> new Command.DigestMark();
       case RENEW -> new Command.Renew(getBytes(in), in.getLong());
       case KEEP_HISTORY -> getLimits(in);
@@ -242,8 +255,16 @@ public final class LogEntryCodec {
               new UUID(in.getLong(), in.getLong()),
               in.getLong(),
               getList(in, () -> new Command.Voter(getText(in), getText(in))));
-      default -> throw new IllegalArgumentException("unknown command kind " + kind);
+      default -> decodeWrite(kind, in);
     };
+  }
+
+  private static Command.Write decodeWrite(byte kind, ByteBuffer in) {
+    if (kind != WRITE && kind != WRITE_WITH_IDENTITY) {
+      throw new IllegalArgumentException("unknown command kind " + kind);
+    }
+    return new Command.Write(
+        kind == WRITE ? null : decodeIdentity(in), getList(in, () -> decodeOperation(in)));
   }
 
   private static <T> List<T> getList(ByteBuffer in, Supplier<T> next) {

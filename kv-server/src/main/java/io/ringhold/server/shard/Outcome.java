@@ -1,5 +1,6 @@
 package io.ringhold.server.shard;
 
+import io.ringhold.txn.Reply;
 import java.util.List;
 
 /// The answer to a [Command].
@@ -38,6 +39,9 @@ public sealed interface Outcome {
   ///
   /// @param waitMs until then
   record ClockAhead(Receipt receipt, String message, long waitMs) implements Outcome {}
+
+  /// To a [Command.Transact].
+  record Replied(Receipt receipt, Reply reply) implements Outcome {}
 
   record Marked(Receipt receipt) implements Outcome {}
 

@@ -34,6 +34,7 @@ final class OutcomeCodec {
       }
       case Outcome.SessionExpired _,
           Outcome.ClockAhead _,
+          Outcome.Replied _,
           Outcome.Marked _,
           Outcome.Fenced _,
           Outcome.Refused _,

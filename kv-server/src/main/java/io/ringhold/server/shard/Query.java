@@ -7,7 +7,14 @@ import io.ringhold.storage.Direction;
 
 /// What may be read of a shard.
 public sealed interface Query {
-  record Get(Bytes key) implements Query {}
+  KeyRange range();
+
+  record Get(Bytes key) implements Query {
+    @Override
+    public KeyRange range() {
+      return new KeyRange(key, key.next());
+    }
+  }
 
   /// One page of a range: ends after `rows` rows or once `bytes` bytes of keys and values are
   /// reached, whichever is first.

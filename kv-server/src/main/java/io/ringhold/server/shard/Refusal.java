@@ -32,8 +32,24 @@ public record Refusal(Reason reason, String message, @Nullable String leader) {
     /// The answer depends on the time, and the clocks that the leader has heard contradict each
     /// other.
     CLOCKS_DIFFER,
+    /// A transaction that has not ended yet holds a key.
+    LOCKED,
     /// The request's deadline passed before it was sent to the log.
     DEADLINE
+  }
+
+  public static Refusal clocksDiffer(int shard, long byMs) {
+    return of(
+        Reason.CLOCKS_DIFFER,
+        "the request depends on a time to live, and shard %d does not know the time: the clocks of its nodes differ by %d ms, and too few answer to tell which is right. Nothing was done; set the wrong clock, or start the node that is down"
+            .formatted(shard, byMs));
+  }
+
+  public static Refusal locked(int shard) {
+    return of(
+        Reason.LOCKED,
+        "a transaction that has not ended holds a key in shard %d. Nothing was done; try again. If this lasts, one of its shards has no leader: see kv health"
+            .formatted(shard));
   }
 
   public static Refusal of(Reason reason, String message) {

@@ -1,6 +1,7 @@
 package io.ringhold.server.shard;
 
 import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
 import io.ringhold.ring.Arc;
 import io.ringhold.storage.Cursor;
 import io.ringhold.storage.Direction;
@@ -10,12 +11,15 @@ import io.ringhold.storage.Snapshot;
 import io.ringhold.storage.Versioned;
 import io.ringhold.storage.WriteBatch;
 import io.ringhold.storage.entry.Entry;
+import io.ringhold.txn.Attempt;
+import io.ringhold.txn.Participant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -27,14 +31,12 @@ public final class ShardMachine {
   /// Results up to this size are never refused, so that large edits do not hold up counters.
   private static final int SMALL_EDIT_BYTES = 256;
 
-  /// Small, because a scan asks all shards at once.
-  private static final int OMITTED_BYTES_PER_PAGE = 1 << 20;
-
   private final int shard;
   private final Shard store;
   private final Sessions sessions;
   private final History history;
   private final Leases leases;
+  private final Transactions transactions;
   private final AtomicLong deletedBytes = new AtomicLong();
   private long fence;
   private long editedBytesInEntry;
@@ -51,6 +53,8 @@ public final class ShardMachine {
     this.leases = attachment.leases();
     this.fence = attachment.fence();
     this.arc = attachment.arc();
+    this.transactions =
+        new Transactions(shard, store, attachment, this::arc, deletedBytes::addAndGet);
   }
 
   /// Which entries of a shard's store are its own; those of others are left from before a split.
@@ -114,22 +118,30 @@ public final class ShardMachine {
     long beforeMs = store.applied().timestampMs();
     Moment moment = Moment.of(entry, beforeMs);
     long nowMs = moment.nowMs();
+    long elapsedMs = 0;
     if (entry.clocks() instanceof LogEntry.Clocks clocks) {
+      elapsedMs = clocks.term() == term ? clocks.elapsedMs() : 0;
       // A holder counts the time that really passes, wherever the shard's time jumps.
-      leases.shift(nowMs - beforeMs - (clocks.term() == term ? clocks.elapsedMs() : 0));
+      leases.shift(nowMs - beforeMs - elapsedMs);
     }
+    transactions.beginEntry(moment, elapsedMs);
     Receipt receipt = new Receipt(shard, term, index);
     List<Outcome> outcomes = new ArrayList<>(entry.commands().size());
     // A split changes no key: the new shard begins from the state before its entry.
-    if (leases.nextEndMs() <= nowMs
-        && entry.commands().stream().noneMatch(Command.Split.class::isInstance)) {
-      history.write(store, leases.expire(nowMs), leases::contains, nowMs);
+    if (entry.commands().stream().noneMatch(Command.Split.class::isInstance)) {
+      endDueLeases(nowMs);
     }
     for (Command command : entry.commands()) {
       outcomes.add(
           switch (command) {
-            case Command.Write write ->
-                isOwn(write) ? applyOnce(write, receipt, moment) : new Outcome.Refused(split());
+            case Command.Write write -> applyInTurn(write, null, receipt, moment);
+            case Command.Queued queued ->
+                applyInTurn(queued.write(), queued.place(), receipt, moment);
+            case Command.Transact step -> {
+              Outcome outcome = transactions.apply(step, receipt);
+              endDueLeases(nowMs); // before the next command can lock their keys again
+              yield outcome;
+            }
             case Command.Renew renew -> renew(renew, receipt, nowMs);
             case Command.KeepHistory limits -> {
               history.keep(limits);
@@ -151,12 +163,14 @@ public final class ShardMachine {
               if (isDividedBy(split)) {
                 arc = arc.before(split.border());
                 leases.retain(arc);
+                transactions.afterSplit();
               }
               fence = Math.max(fence, split.fence());
               yield new Outcome.Fenced(receipt, fence);
             }
           });
     }
+    transactions.endEntry(index);
     history.endEntry(nowMs);
     editedBytesInEntry = 0;
     if (entry.limitsAnswers()) {
@@ -164,6 +178,13 @@ public final class ShardMachine {
     }
     store.advance(new LogPosition(term, index, nowMs));
     return outcomes;
+  }
+
+  private void endDueLeases(long nowMs) {
+    if (leases.nextEndMs() <= nowMs) {
+      WriteBatch deletes = leases.expire(nowMs, transactions::hasIntent);
+      history.write(store, deletes, leases::contains, transactions.stamp());
+    }
   }
 
   /// For log entries that carry nothing for the shard (elections, membership).
@@ -183,10 +204,12 @@ public final class ShardMachine {
     return isUntouched(install.arc(), install.version(), store.applied().timestampMs());
   }
 
-  /// Whoever follows the history would miss the keys that come in tables.
+  /// Whoever follows the history would miss the keys that come in tables, and the rows of
+  /// transactions would be lost.
   private boolean isUntouched(Arc seenArc, long version, long nowMs) {
     return store.lastSequence() == version
         && arc.equals(seenArc)
+        && transactions.participant() == null
         && nowMs >= history.asked().untilMs();
   }
 
@@ -217,13 +240,6 @@ public final class ShardMachine {
             .formatted(shard));
   }
 
-  public Refusal clocksDiffer(long byMs) {
-    return Refusal.of(
-        Refusal.Reason.CLOCKS_DIFFER,
-        "the request depends on a time to live, and shard %d does not know the time: the clocks of its nodes differ by %d ms, and too few answer to tell which is right. Nothing was done; set the wrong clock, or start the node that is down"
-            .formatted(shard, byMs));
-  }
-
   private Outcome renew(Command.Renew renew, Receipt receipt, long nowMs) {
     if (!StorageKeys.isIn(arc, renew.lease())) {
       return new Outcome.Refused(split());
@@ -233,6 +249,16 @@ public final class ShardMachine {
     }
     leases.renew(renew.lease(), nowMs);
     return new Outcome.Written(receipt, renew.token(), List.of());
+  }
+
+  private Outcome applyInTurn(
+      Command.Write write, @Nullable Attempt place, Receipt receipt, Moment moment) {
+    if (!isOwn(write)) {
+      return new Outcome.Refused(split());
+    }
+    return transactions.admit(write, place)
+        ? applyOnce(write, receipt, moment)
+        : new Outcome.Refused(Refusal.locked(shard));
   }
 
   private Outcome applyOnce(Command.Write write, Receipt receipt, Moment moment) {
@@ -286,7 +312,7 @@ public final class ShardMachine {
               ? Versioned.living(store.get(operation.key()), nowMs)
               : null;
       if (moment.doubtMs() > 0 && dependsOnTheTime(operation, current, moment)) {
-        return new Outcome.Refused(clocksDiffer(moment.doubtMs()));
+        return new Outcome.Refused(Refusal.clocksDiffer(shard, moment.doubtMs()));
       }
       long version = current == null ? 0 : current.version();
       if (!operation.condition().holds(version)) {
@@ -322,7 +348,7 @@ public final class ShardMachine {
       return new Outcome.ConditionFailed(receipt, 0, Outcome.ConditionFailed.TOO_MANY_LEASES);
     }
     leases.apply(operations, batch, store.lastSequence() + 1, nowMs);
-    long firstVersion = history.write(store, batch, leases::contains, nowMs);
+    long firstVersion = history.write(store, batch, leases::contains, transactions.stamp());
     return new Outcome.Written(receipt, firstVersion, existed, number);
   }
 
@@ -375,48 +401,75 @@ public final class ShardMachine {
             ? new Answer.Value(receipt(at), value)
             : new Answer.Refused(split());
       }
-      case Query.Scan scan -> scan(scan);
+      case Query.Scan _ -> answer(query, view(query));
     };
   }
 
-  private Answer scan(Query.Scan scan) {
-    List<Answer.Row> rows = new ArrayList<>();
-    long bytes = 0;
-    long omittedBytes = 0;
-    Snapshot snapshot;
-    Set<Bytes> leased;
-    // Between two entries: else a lease that has just ended would look like a key that stays.
-    synchronized (this) {
-      leased = leases.keysIn(scan.range());
-      snapshot = store.snapshot();
-    }
-    try (snapshot;
-        Cursor cursor =
-            snapshot.scan(scan.range(), scan.direction(), snapshot.position().timestampMs())) {
-      Receipt receipt = receipt(snapshot.position());
-      boolean more = cursor.next();
-      while (more
-          && rows.size() < scan.rows()
-          && bytes < scan.bytes()
-          && omittedBytes < OMITTED_BYTES_PER_PAGE) {
-        if (StorageKeys.isIn(scan.arc(), cursor.key())) {
-          var row =
-              new Answer.Row(
-                  cursor.key(),
-                  cursor.value(),
-                  cursor.version(),
-                  cursor.expiresAtMs(),
-                  leased.contains(cursor.key()));
-          rows.add(scan.keysOnly() ? row.withoutValues() : row);
-          bytes += rows.getLast().bytes();
-          omittedBytes += rows.getLast().omittedBytes();
-        }
-        more = cursor.next();
+  /// The same for a linearizable read, which must not pass a transaction that may have committed.
+  ///
+  /// @param awaited from the [Answer.Locked] of this read's last try
+  public Answer answerUnlessLocked(Query query, @Nullable Set<Attempt> awaited) {
+    long freeSince = transactions.freeSince();
+    if (freeSince != Transactions.LOCKED) {
+      Answer answer = answer(query);
+      if (transactions.freeSince() == freeSince) {
+        return answer;
       }
-      return arc.covers(scan.arc())
-          ? new Answer.Page(receipt, rows, more)
-          : new Answer.Refused(split());
     }
+    ShardView view;
+    synchronized (this) {
+      Set<Attempt> writers = ask(shared -> shared.beforeRead(query.range(), awaited), Set.of());
+      if (!writers.isEmpty()) {
+        return new Answer.Locked(writers);
+      }
+      view = view(query);
+    }
+    return answer(query, view);
+  }
+
+  private Answer answer(Query query, ShardView view) {
+    try (view) {
+      return switch (query) {
+        case Query.Get(var key) ->
+            StorageKeys.isIn(arc, key) ? view.get(key) : new Answer.Refused(split());
+        case Query.Scan scan ->
+            arc.covers(scan.arc()) ? view.page(scan) : new Answer.Refused(split());
+      };
+    }
+  }
+
+  private ShardView view(Query query) {
+    return view(query instanceof Query.Scan ? query.range() : null);
+  }
+
+  /// Between two entries: else a lease that has just ended would look like a key that stays.
+  ///
+  /// @param scanned null if nothing will be
+  public synchronized ShardView view(@Nullable KeyRange scanned) {
+    return new ShardView(
+        shard, store.snapshot(), scanned == null ? Set.of() : leases.keysIn(scanned));
+  }
+
+  /// Asks about the shard's transactions, between two entries. The question must change nothing.
+  ///
+  /// @param none the answer of a shard that has never seen one
+  public synchronized <T> T ask(Function<Participant, T> question, T none) {
+    return transactions.participant() instanceof Participant shared ? question.apply(shared) : none;
+  }
+
+  /// Whether no transaction is under way here. It does not wait for an entry to be applied.
+  public boolean isAtRest() {
+    return transactions.isAtRest();
+  }
+
+  /// No later write has an earlier time.
+  public long completeAtMs() {
+    return transactions.completeAtMs();
+  }
+
+  /// No write so far has a later time.
+  public synchronized long writtenAtMs() {
+    return transactions.stamp().writtenAtMs();
   }
 
   private Receipt receipt(LogPosition position) {
@@ -425,7 +478,8 @@ public final class ShardMachine {
 
   /// The part of the state that lives beside the keys; goes with each flush and checkpoint.
   public Bytes attachment() {
-    return new Attachment(fence, arc, null, history, leases, sessions).encode();
+    return new Attachment(fence, arc, null, history, leases, transactions.marks(), sessions)
+        .encode();
   }
 
   /// The same in front of the log entry that splits the shard: the new shard begins from it, too.
@@ -436,6 +490,7 @@ public final class ShardMachine {
             new Attachment.Division(split.child(), split.border()),
             history,
             leases,
+            transactions.marks(),
             sessions)
         .encode();
   }

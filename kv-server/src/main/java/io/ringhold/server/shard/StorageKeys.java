@@ -11,8 +11,11 @@ public final class StorageKeys {
   /// Begins the keys of a shard's [History]. No keyspace has this id.
   static final Bytes HISTORY = prefix(-1);
 
+  /// Begins the keys of its [StoredRows].
+  static final Bytes TRANSACTIONS = prefix(-2);
+
   /// The keys of all keyspaces.
-  public static final KeyRange DATA = new KeyRange(Bytes.EMPTY, HISTORY);
+  public static final KeyRange DATA = new KeyRange(Bytes.EMPTY, TRANSACTIONS);
 
   private StorageKeys() {}
 

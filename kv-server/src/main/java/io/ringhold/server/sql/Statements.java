@@ -36,11 +36,13 @@ public final class Statements {
     try {
       caller.line().memory().requireRoom();
       Sql.Result result =
-          Sql.run(call.get(), keyspace -> {
-            var store = new StatementStore(requests, caller.anywhere(), keyspace);
-            opened.set(store);
-            return store;
-          });
+          Sql.run(
+              call.get(),
+              keyspace -> {
+                var store = new StatementStore(requests, caller.anywhere(), keyspace);
+                opened.set(store);
+                return store;
+              });
       if (result.cursor().isEmpty() && opened.get() instanceof StatementStore store) {
         store.endSnapshot();
       }

@@ -70,7 +70,8 @@ public final class HistoryPages {
             .setWrittenAtMs(change.writtenAtMs())
             .setExpiresAtMs(Responses.wire(change.expiresAtMs()))
             .setOldValueUnknown(!change.knowsOld())
-            .setLeased(change.leased());
+            .setLeased(change.leased())
+            .setTransaction(change.transaction());
     if (change.value() instanceof Bytes value) {
       sent.setValue(Responses.wrap(value));
     }
@@ -89,6 +90,7 @@ public final class HistoryPages {
         Responses.expiresAtMs(sent.getExpiresAtMs()),
         sent.getLeased(),
         !sent.getOldValueUnknown(),
-        sent.hasOldValue() ? RequestReader.bytes(sent.getOldValue()) : null);
+        sent.hasOldValue() ? RequestReader.bytes(sent.getOldValue()) : null,
+        sent.getTransaction());
   }
 }

@@ -22,7 +22,8 @@ class FeatureTest {
             "7 AVAILABLE_KEYSPACES",
             "8 CLOCKS_IN_ENTRIES",
             "9 EDITS",
-            "10 LARGE_DATA");
+            "10 LARGE_DATA",
+            "11 TRANSACTIONS");
   }
 
   @Test

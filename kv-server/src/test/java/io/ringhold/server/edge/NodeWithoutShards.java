@@ -35,6 +35,7 @@ import io.ringhold.server.shard.History;
 import io.ringhold.server.sql.Statements;
 import io.ringhold.server.time.Time;
 import io.ringhold.server.time.Timing;
+import io.ringhold.server.transaction.Pins;
 import io.ringhold.storage.Engine;
 import io.ringhold.storage.EngineListener;
 import io.ringhold.storage.EngineOptions;
@@ -96,7 +97,7 @@ public final class NodeWithoutShards implements AutoCloseable {
         new Requests(
             keyspaces,
             new Gate(view::state, new AuditLog(() -> 0), Time.SYSTEM),
-            new StrongKeys(shards, leaders),
+            new StrongKeys(shards, leaders, new Pins("a", raft::replica, Time.SYSTEM, 0)),
             new AvailableKeys(available, self.storeId(), shards::noRoom),
             new Histories(
                 keyspaces,

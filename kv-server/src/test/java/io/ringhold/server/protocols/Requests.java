@@ -394,8 +394,7 @@ final class Requests {
     return error.toString();
   }
 
-  static String send(Node node, String user, String line)
-      throws IOException, InterruptedException {
+  static String send(Node node, String user, String line) throws IOException, InterruptedException {
     var reply = node.send(user, line, BodyHandlers.ofLines());
     try (Stream<String> lines = reply.body()) {
       if (reply.headers().allValues("Content-Type").contains("text/event-stream")) {

@@ -82,10 +82,13 @@ class StatementsTest extends OnSecureNode {
     SqlResponse last = kv.sql(request.setCursor(cursor).build());
 
     assertThat(last.getSnapshot()).isTrue();
-    assertThat(last.getRowsList()).map(row -> row.getValues(0).getInteger()).containsExactly(0L, 0L);
+    assertThat(last.getRowsList())
+        .map(row -> row.getValues(0).getInteger())
+        .containsExactly(0L, 0L);
     String again = "POST sql {\"statement\": \"%s\", \"snapshot\": true, \"cursor\": \"%s\"}";
     Node.await()
-        .until(() -> node.send("boss", again.formatted(select, cursor)).body().contains("SNAPSHOT_ENDED"));
+        .until(() ->
+            node.send("boss", again.formatted(select, cursor)).body().contains("SNAPSHOT_ENDED"));
   }
 
   @Test

@@ -116,7 +116,8 @@ class TxnTest extends OnSecureNode {
       String id =
           txn(keys, "writes {key: '$A' put: ''} writes {key: '$B' put: ''}").getTransaction();
 
-      assertThat(lines.limit(100).filter(line -> line.contains("\"key\"")).findFirst().orElseThrow())
+      assertThat(
+              lines.limit(100).filter(line -> line.contains("\"key\"")).findFirst().orElseThrow())
           .contains("\"transaction\":\"" + id + "\"");
     }
   }

@@ -26,6 +26,7 @@ import io.ringhold.server.shard.Receipt;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Time;
+import io.ringhold.server.transaction.Pins;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -94,7 +95,9 @@ class BatchAfterSplitTest {
     }
     var halves = new Halves(lower, upper);
     var shards = new ShardCalls("a", halves, halves, new DiskGuard(root, 0), halves);
-    var strong = new StrongKeys(shards, new LeaderCalls(shards, halves));
+    var strong =
+        new StrongKeys(
+            shards, new LeaderCalls(shards, halves), new Pins("a", _ -> null, halves, 0));
     return new Batches(
             shards,
             (part, caller) -> Result.of(() -> Write.Done.of(strong.write(caller, KEYSPACE, part))))

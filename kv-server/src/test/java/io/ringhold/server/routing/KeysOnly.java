@@ -2,10 +2,13 @@ package io.ringhold.server.routing;
 
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.raft.replica.ShardReplica;
+import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.History;
 import io.ringhold.server.shard.Outcome;
+import io.ringhold.server.shard.Query;
 import io.ringhold.server.time.Deadline;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -35,6 +38,23 @@ public interface KeysOnly {
   }
 
   interface Nodes extends Forwarding {
+    @Override
+    default Outcome.Replied transact(
+        String node, int shard, Command.Transact step, Deadline deadline) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    default List<Long> pin(String node, String pin, int shard, PinStep step, Deadline deadline) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    default Answer.Page pinnedPage(
+        String node, String pin, int shard, Query.Scan page, Deadline deadline) {
+      throw new UnsupportedOperationException();
+    }
+
     @Override
     default Outcome.Written acquire(
         String node, Keyspace keyspace, Command.Write write, long waitMs, Deadline deadline) {

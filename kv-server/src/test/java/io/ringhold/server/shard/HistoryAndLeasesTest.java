@@ -104,7 +104,7 @@ class HistoryAndLeasesTest {
     try (Snapshot snapshot = store.snapshot()) {
       return machine
           .history()
-          .read(snapshot, new History.Source(0, machine.arc(), true), after)
+          .read(snapshot, new History.Source(0, machine.arc(), true), after, machine.completeAtMs())
           .map(page ->
               page.changes().stream()
                   .map(change ->

@@ -63,7 +63,8 @@ class ShardMachineTest {
     Operation expiring = new Operation.Put(Bytes.utf8("new"), Bytes.utf8("1"), NONE, 5_000);
     for (Operation operation :
         List.of(put("brief", "2", IF_ABSENT), delete("brief", NONE), expiring)) {
-      assertThat(inDoubt(1, operation)).isEqualTo(new Outcome.Refused(machine.clocksDiffer(1_000)));
+      assertThat(inDoubt(1, operation))
+          .isEqualTo(new Outcome.Refused(Refusal.clocksDiffer(machine.shard(), 1_000)));
     }
     assertThat(inDoubt(2, put("lasting", "2", IF_ABSENT)))
         .isInstanceOf(Outcome.ConditionFailed.class);

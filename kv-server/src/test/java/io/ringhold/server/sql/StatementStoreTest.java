@@ -37,15 +37,18 @@ class StatementStoreTest {
       var store =
           new StatementStore(node.serving().requests(), new Caller(Identity.NODE, false, line), "");
 
-      assertThatThrownBy(() -> {
-            for (int conflicts = 0; conflicts < 1_000; conflicts++) {
-              store.awaitRetry();
-            }
-          })
-          .isInstanceOfSatisfying(Failure.class, why -> {
-            assertThat(why.facts().reason()).isEqualTo("LOCKED");
-            assertThat(why.facts().retryAfter()).isNotNull();
-          });
+      assertThatThrownBy(
+              () -> {
+                for (int conflicts = 0; conflicts < 1_000; conflicts++) {
+                  store.awaitRetry();
+                }
+              })
+          .isInstanceOfSatisfying(
+              Failure.class,
+              why -> {
+                assertThat(why.facts().reason()).isEqualTo("LOCKED");
+                assertThat(why.facts().retryAfter()).isNotNull();
+              });
     }
   }
 }

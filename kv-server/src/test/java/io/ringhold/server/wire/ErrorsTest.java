@@ -79,6 +79,8 @@ class ErrorsTest {
       errors.add(Errors.refused(Refusal.of(reason, "why")));
     }
     errors.add(Errors.historyGone(0, 1));
+    errors.add(Errors.snapshotEnded("a"));
+    errors.add(Errors.invalid("DUPLICATE_KEY", "twice"));
     errors.add(Errors.invalid("INVALID_POSITION", "damaged"));
     errors.add(Errors.invalid("INVALID_LEASE", "another tag"));
     for (long cause = Outcome.ConditionFailed.LEASED; cause < 0; cause++) {

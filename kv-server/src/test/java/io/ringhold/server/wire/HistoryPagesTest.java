@@ -30,9 +30,9 @@ class HistoryPagesTest {
     Bytes key = Bytes.utf8("k");
     List<Change> changes =
         List.of(
-            new Change(key, Bytes.EMPTY, 5, 100, 200, true, true, Bytes.EMPTY),
-            new Change(key, null, 6, 101, Versioned.NEVER, false, false, null),
-            new Change(key, key, 7, 102, Versioned.NEVER, false, true, null));
+            new Change(key, Bytes.EMPTY, 5, 100, 200, true, true, Bytes.EMPTY, ""),
+            new Change(key, null, 6, 101, Versioned.NEVER, false, false, null, ""),
+            new Change(key, key, 7, 102, Versioned.NEVER, false, true, null, "00000000000000ab"));
     var page = new History.Page(4, changes, 8, 103, true);
     assertThat(HistoryPages.page(HistoryPages.response(ShardArc.getDefaultInstance(), page)))
         .isEqualTo(page);

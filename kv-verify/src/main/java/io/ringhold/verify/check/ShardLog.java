@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// One shard's versions, and who took them. They begin with 1, each key that is written takes the
-/// next one, and nothing else does: no refusal, no read, no value that expires. Transactions do take
-/// others, so a history beside them is judged by [Judgement#amongOthers].
+/// next one, and nothing else does: no refusal, no read, no value that expires. Transactions do
+/// take others, so a history beside them is judged by [Judgement#amongOthers].
 final class ShardLog {
   /// Versions that nobody is known to have taken.
   ///

@@ -201,7 +201,6 @@ final class ListCheck {
   }
 
   private void report(String anomaly, String about, String message) {
-    violations.putIfAbsent(
-        anomaly + " " + about, Findings.violation(NAME, anomaly, message));
+    violations.putIfAbsent(anomaly + " " + about, Findings.violation(NAME, anomaly, message));
   }
 }

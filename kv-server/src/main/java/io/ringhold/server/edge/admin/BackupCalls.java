@@ -96,7 +96,7 @@ final class BackupCalls {
       replica.requireOwner(arc);
       // The snapshot can hold a part of the next log entry, which has a later time.
       awaitFresh(replica);
-      checkpoint.setDigestVersion(snapshot.sequence()).setDigestAtMs(replica.appliedAtMs());
+      checkpoint.setDigestVersion(snapshot.sequence()).setDigestAtMs(replica.writtenAtMs());
       return new BackupDigest(snapshot, arc, checkpoint.getDigestAtMs());
     }
   }

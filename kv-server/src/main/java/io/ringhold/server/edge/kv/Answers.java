@@ -63,7 +63,8 @@ public final class Answers {
   }
 
   static io.ringhold.api.v1.RangeStep step(RangeStep step) {
-    var response = io.ringhold.api.v1.RangeStep.newBuilder().setKeys(step.keys());
+    var response =
+        io.ringhold.api.v1.RangeStep.newBuilder().setKeys(step.keys()).setSnapshot(step.snapshot());
     return (step.resume() instanceof Bytes resume ? response.setResume(wrap(resume)) : response)
         .build();
   }
@@ -83,7 +84,7 @@ public final class Answers {
   }
 
   static ScanPage page(Scan.Page page) {
-    var response = ScanPage.newBuilder();
+    var response = ScanPage.newBuilder().setSnapshot(page.snapshot());
     page.entries().forEach(entry -> response.addEntries(entry(entry)));
     page.receipts().forEach(receipt -> response.addReceipts(receipt(receipt)));
     return (page.resume() instanceof Bytes resume ? response.setResume(wrap(resume)) : response)
@@ -115,6 +116,7 @@ public final class Answers {
             .setRead(result.read())
             .setChanged(result.changed())
             .addAllNotices(result.notices())
+            .setSnapshot(result.snapshot())
             .setCursor(result.cursor());
     for (List<Value> row : result.rows()) {
       SqlResponse.Row.Builder wire = response.addRowsBuilder();

@@ -30,6 +30,8 @@ import io.ringhold.api.v1.ScanRequest;
 import io.ringhold.api.v1.Siblings;
 import io.ringhold.api.v1.SqlRequest;
 import io.ringhold.api.v1.SqlResponse;
+import io.ringhold.api.v1.TxnRequest;
+import io.ringhold.api.v1.TxnResponse;
 import io.ringhold.api.v1.UpdateRequest;
 import io.ringhold.api.v1.WatchRequest;
 import io.ringhold.api.v1.WatchResponse;
@@ -80,6 +82,7 @@ public class KeyValueService implements BindableService, KvGrpc.AsyncService {
             .raw(
                 KvGrpc.getBatchMethod(),
                 (batch, answer) -> write(answer, () -> Questions.write(batch), Answers::batch))
+            .raw(KvGrpc.getTxnMethod(), this::txn)
             .raw(KvGrpc.getGetMethod(), this::get)
             .raw(KvGrpc.getGetSiblingsMethod(), this::getSiblings)
             .raw(KvGrpc.getUpdateMethod(), this::update)
@@ -122,6 +125,17 @@ public class KeyValueService implements BindableService, KvGrpc.AsyncService {
         () -> {
           var written = nodes.requests().write(Calls.caller(), write.get());
           return written.thenApply(result -> response.apply(result.orThrow()));
+        });
+  }
+
+  @Override
+  public void txn(TxnRequest request, StreamObserver<TxnResponse> answer) {
+    Calls.unary(
+        answer,
+        () -> {
+          Requests requests = nodes.requests();
+          var done = requests.transact(Calls.caller(), TxnCalls.of(request)).orThrow();
+          return TxnCalls.response(done, requests::ttlMsUntil);
         });
   }
 
@@ -181,8 +195,11 @@ public class KeyValueService implements BindableService, KvGrpc.AsyncService {
     var start = bytes(range.getStart());
     var end = bytes(range.getEnd());
     var level = RequestReader.askedLevel(range.getLevel());
+    String snapshot = range.hasSnapshot() ? range.getSnapshot() : null;
     return Answers.step(
-        node.requests().count(Calls.caller(), range.getKeyspace(), start, end, level).orThrow());
+        node.requests()
+            .count(Calls.caller(), range.getKeyspace(), start, end, level, snapshot)
+            .orThrow());
   }
 
   private static RangeStep deleteRange(ServingNode node, DeleteRangeRequest range) {
@@ -222,7 +239,11 @@ public class KeyValueService implements BindableService, KvGrpc.AsyncService {
         scan.forgetReadAhead();
         pages.awaitTaken();
       }
-      pages.sendNow(Answers.page(scan.next().orThrow()));
+      Scan.Page page = scan.next().orThrow();
+      pages.sendNow(Answers.page(page));
+      if (page.resume() == null) {
+        node.requests().endSnapshot(page.snapshot());
+      }
     }
   }
 

@@ -102,6 +102,7 @@ final class Pipeline {
       case DELETE ->
           service.delete(one.getDelete(), new Part<>("delete", number, One.Builder::setDelete));
       case EDIT -> service.edit(one.getEdit(), new Part<>("edit", number, One.Builder::setEdit));
+      case TXN -> service.txn(one.getTxn(), new Part<>("txn", number, One.Builder::setTxn));
       case GET_SIBLINGS ->
           service.getSiblings(
               one.getGetSiblings(), new Part<>("getsiblings", number, One.Builder::setSiblings));

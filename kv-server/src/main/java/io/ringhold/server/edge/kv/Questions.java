@@ -84,7 +84,8 @@ public final class Questions {
         scan.getReverse(),
         scan.getLimit(),
         RequestReader.askedLevel(scan.getLevel()),
-        scan.getKeysOnly());
+        scan.getKeysOnly(),
+        scan.hasSnapshot() ? scan.getSnapshot() : null);
   }
 
   static Watcher.Options watch(WatchRequest watch) {

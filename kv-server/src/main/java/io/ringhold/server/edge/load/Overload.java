@@ -38,6 +38,7 @@ public class Overload implements ServerBuilderCustomizer<VertxServerBuilder> {
               KvGrpc.getGetMethod(),
               KvGrpc.getDeleteMethod(),
               KvGrpc.getBatchMethod(),
+              KvGrpc.getTxnMethod(),
               KvGrpc.getScanMethod(),
               KvGrpc.getEditMethod(),
               KvGrpc.getGetManyMethod(),

@@ -21,6 +21,7 @@ public enum Need {
           Map.entry(KvGrpc.SERVICE_NAME + "/Get", USER),
           Map.entry(KvGrpc.SERVICE_NAME + "/Delete", USER),
           Map.entry(KvGrpc.SERVICE_NAME + "/Batch", USER),
+          Map.entry(KvGrpc.SERVICE_NAME + "/Txn", USER),
           Map.entry(KvGrpc.SERVICE_NAME + "/Scan", USER),
           Map.entry(KvGrpc.SERVICE_NAME + "/Edit", USER),
           Map.entry(KvGrpc.SERVICE_NAME + "/GetMany", USER),

@@ -37,6 +37,8 @@ public class PeerService implements BindableService {
             .raw(PeerGrpc.getReadIndexMethod(), this::readIndex)
             .raw(PeerGrpc.getCandidacyMethod(), PeerService::candidacy)
             .raw(PeerGrpc.getScanShardMethod(), this::scanShard)
+            .unary(PeerGrpc.getTransactMethod(), TransactionCalls::transact)
+            .unary(PeerGrpc.getPinShardMethod(), TransactionCalls::pin)
             .unary(PeerGrpc.getIntroduceMethod(), DocumentCalls::introduce)
             .unary(PeerGrpc.getReportDamageMethod(), DocumentCalls::reportDamage)
             .unary(PeerGrpc.getReadStateMethod(), DocumentCalls::readState)

@@ -38,6 +38,11 @@ final class ShardReads {
   static ScanShardResponse scanShard(ServingNode node, ScanShardRequest request)
       throws InterruptedException {
     // The other node has checked what its caller may read.
+    if (!request.getPin().isEmpty()) {
+      return ShardPages.response(
+          TransactionCalls.pins(node)
+              .page(request.getPin(), request.getShard(), ShardPages.query(request)));
+    }
     Answer page =
         node.requests()
             .strong()

@@ -65,6 +65,8 @@ public final class CommandLane implements AutoCloseable {
   private final IntToLongFunction slowdown;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
+  private final Condition idle = lock.newCondition();
+  private final Hold hold = new Hold(System.nanoTime());
   private final ArrayDeque<Waiting> queue = new ArrayDeque<>();
   private long queuedBytes;
   private long arrivedAtNanos;
@@ -159,7 +161,8 @@ public final class CommandLane implements AutoCloseable {
   private boolean wouldBeLate(Waiting next) {
     Waiting first = queue.peekFirst();
     return first != null
-        && next.command() instanceof Command.Write
+        && (next.command() instanceof Command.Write
+            || (next.command() instanceof Command.Transact step && step.work() != null))
         && (isBusy || pausedUntilNanos - next.sinceNanos() > 0)
         && appliedAtNanos - first.sinceNanos() > 0
         && 2 * (next.sinceNanos() - first.sinceNanos()) > next.deadline().remainingNanos();
@@ -213,6 +216,9 @@ public final class CommandLane implements AutoCloseable {
       return Long.MAX_VALUE;
     }
     long now = System.nanoTime();
+    if (hold.left(now) > 0) {
+      return Math.min(LOOK_NANOS, hold.left(now));
+    }
     if (pausedUntilNanos - now > 0 && (renewal == null || renewal.outcome().isDone())) {
       return Math.min(LOOK_NANOS, pausedUntilNanos - now);
     }
@@ -317,9 +323,47 @@ public final class CommandLane implements AutoCloseable {
       underWay = List.of();
       expected = Math.min(COMMANDS_PER_ENTRY_MAX, commands + queue.size());
       appliedAtNanos = System.nanoTime();
+      idle.signalAll();
       if (!queue.isEmpty()) { // else the next command wakes the lane
         changed.signal();
       }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Returns when a [#hold] could begin at once.
+  public void awaitRest() throws InterruptedException {
+    lock.lock();
+    try {
+      for (long nanos; (nanos = hold.rest(System.nanoTime())) > 0; ) {
+        idle.awaitNanos(nanos);
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Proposes nothing until [#release], or until the [Hold] ends by itself. Returns when no entry
+  /// is under way, or it has ended.
+  public void hold(Object holder) throws InterruptedException {
+    lock.lock();
+    try {
+      awaitRest();
+      hold.join(holder, System.nanoTime());
+      for (long nanos; isBusy && (nanos = hold.left(System.nanoTime())) > 0; ) {
+        idle.awaitNanos(nanos);
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  public void release(Object holder) {
+    lock.lock();
+    try {
+      hold.leave(holder, System.nanoTime());
+      changed.signal();
     } finally {
       lock.unlock();
     }

@@ -7,7 +7,20 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /// The outcomes of an entry's commands, handed from the state machine to the lane within this
 /// process; never on a wire.
-record OutcomesMessage(List<Outcome> outcomes) implements Message {
+final class OutcomesMessage implements Message {
+  private volatile List<Outcome> outcomes;
+
+  OutcomesMessage(List<Outcome> outcomes) {
+    this.outcomes = outcomes;
+  }
+
+  /// Only once. Ratis keeps the message for seconds, and transactions answer with values.
+  List<Outcome> take() {
+    List<Outcome> taken = outcomes;
+    outcomes = List.of();
+    return taken;
+  }
+
   @Override
   public ByteString getContent() {
     return ByteString.EMPTY;

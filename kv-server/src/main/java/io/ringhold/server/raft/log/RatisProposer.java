@@ -47,9 +47,9 @@ public final class RatisProposer implements CommandLane.Proposer {
         .handle((answer, failure) -> {
           if (failure == null
               && answer.isSuccess()
-              && answer.getMessage() instanceof OutcomesMessage(var outcomes)) {
+              && answer.getMessage() instanceof OutcomesMessage outcomes) {
             refusedWrites.end();
-            return outcomes;
+            return outcomes.take();
           }
           Throwable cause = failure != null ? failure : answer.getException();
           if (cause instanceof LeaderSteppingDownException) {

@@ -1,10 +1,13 @@
 package io.ringhold.server.raft.replica;
 
+import com.google.common.collect.Lists;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.cluster.Demand;
 import io.ringhold.server.shard.Command;
+import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.StorageKeys;
+import io.ringhold.txn.Txn;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -57,10 +60,19 @@ final class DemandMeter {
     this.openedAtNanos = nanos.getAsLong();
   }
 
-  /// A batch is one request.
+  /// A batch or a transaction is one request.
   void count(Command command) {
-    if (isSampled() && command instanceof Command.Write(_, var all) && !all.isEmpty()) {
-      add(all.get(random.get().nextInt(all.size())).key(), 0, 1);
+    if (!isSampled()) {
+      return;
+    }
+    List<Bytes> keys =
+        switch (command) {
+          case Command.Write(_, var all) -> Lists.transform(all, Operation::key);
+          case Command.Transact step when step.work() instanceof Txn work -> work.keys();
+          default -> List.of();
+        };
+    if (!keys.isEmpty()) {
+      add(keys.get(random.get().nextInt(keys.size())), 0, 1);
     }
   }
 

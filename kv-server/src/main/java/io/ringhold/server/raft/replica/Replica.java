@@ -42,6 +42,8 @@ import io.ringhold.storage.Shard;
 import io.ringhold.storage.Snapshot;
 import io.ringhold.storage.StorageException;
 import io.ringhold.storage.Versioned;
+import io.ringhold.txn.Holder;
+import io.ringhold.txn.Participant;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -57,7 +59,7 @@ import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
 /// This node's replica of one shard: writes through the log, reads at the level asked for.
-public final class Replica implements ShardReplica, LeaseHandover.Leader {
+public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWaits.Leader {
   private final ShardGroup group;
   private final Seat seat;
   private final LocalReplica.Incarnation incarnation;
@@ -73,6 +75,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader {
   private final Freshness freshness;
   private final DemandMeter meter;
   private final LeaseHandover handover;
+  private final LockWaits waits;
   private final CommandLane lane;
   private final RefusedWrites refusedWrites;
   private final ReentrantLock votersChange = new ReentrantLock();
@@ -119,6 +122,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader {
     this.freshness = new Freshness(seat, applied, confirmation, common.peers());
     this.proposer = new RatisProposer(shard(), seat.node(), refusedWrites);
     this.handover = new LeaseHandover(machine, common.proposers().apply(proposer), Time.SYSTEM);
+    this.waits = new LockWaits(machine, Time.SYSTEM);
     this.lane =
         new CommandLane(
             shard(),
@@ -142,6 +146,11 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader {
 
   @Override
   public Outcome write(Command command, Deadline deadline) throws InterruptedException {
+    return waits.write(this, command, deadline);
+  }
+
+  @Override
+  public Outcome writeOnce(Command command, Deadline deadline) throws InterruptedException {
     if (awaitTime(deadline) instanceof Refusal refusal) {
       return new Outcome.Refused(refusal);
     }
@@ -196,10 +205,24 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader {
       return new Answer.Refused(refusal);
     }
     meter.count(query);
-    Answer answer = answer(query);
-    return level instanceof ReadLevel.Linearizable && answer.expiresAtMs() != Versioned.NEVER
-        ? atThisTime(query, answer, deadline)
-        : answer;
+    if (!(level instanceof ReadLevel.Linearizable)) {
+      return answer(query);
+    }
+    Answer answer = answerInTurn(query, deadline);
+    return answer.expiresAtMs() == Versioned.NEVER ? answer : atThisTime(query, answer, deadline);
+  }
+
+  private Answer answerInTurn(Query query, Deadline deadline) throws InterruptedException {
+    try {
+      return waits.read(this, query, deadline);
+    } catch (StorageException e) {
+      return new Answer.Refused(unreadable(e));
+    }
+  }
+
+  @Override
+  public @Nullable Refusal notLeading() {
+    return seat.standing() instanceof Standing.NotLeading(var refusal) ? refusal : null;
   }
 
   @Override
@@ -232,7 +255,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader {
     Answer answer = now.earliestMs() < logged.expiresAtMs() ? logged : answerLater(query, deadline);
     // What is still there by the earliest time may have expired by the latest.
     return answer.expiresAtMs() < now.latestMs() - MedianTime.TOLERANCE_MS
-        ? new Answer.Refused(machine.clocksDiffer(now.doubtMs()))
+        ? new Answer.Refused(Refusal.clocksDiffer(shard(), now.doubtMs()))
         : answer;
   }
 
@@ -241,7 +264,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader {
   /// leader, whose clock is ahead, had called it expired.
   private Answer answerLater(Query query, Deadline deadline) throws InterruptedException {
     return switch (write(Command.Write.NOTHING, deadline)) {
-      case Outcome.Written _ -> answer(query);
+      case Outcome.Written _ -> answerInTurn(query, deadline);
       case Outcome.Refused(var refusal) -> new Answer.Refused(refusal);
       default -> new Answer.Refused(seat.noLeader());
     };
@@ -467,6 +490,30 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader {
     if (endMs != Long.MAX_VALUE && awaitTime(deadline) == null && clock.needsEntry(endMs)) {
       var _ = write(Command.Write.NOTHING, deadline); // the next round tries again
     }
+  }
+
+  /// Whether no transaction is under way here.
+  public boolean isAtRest() {
+    return machine.isAtRest();
+  }
+
+  public LockReport locks() {
+    var none = new LockReport(0, 0, waits.conflicts());
+    return isAtRest() ? none : machine.ask(shard -> LockReport.of(shard, none.conflicts()), none);
+  }
+
+  /// See [Participant#overdue].
+  public List<Holder> overdue() {
+    return machine.ask(Participant::overdue, List.of());
+  }
+
+  /// See [ShardMachine#writtenAtMs].
+  public long writtenAtMs() {
+    return machine.writtenAtMs();
+  }
+
+  CommandLane lane() {
+    return lane;
   }
 
   public long appliedIndex() {

@@ -28,8 +28,9 @@ record ReplicaHistory(Replica replica, History.Query query, Deadline deadline) {
         instanceof Refusal refusal) {
       throw Errors.refused(refusal);
     }
+    long completeAtMs = replica.machine().completeAtMs();
     try (Snapshot snapshot = replica.snapshot()) {
-      return page(snapshot, after.orElse(snapshot.sequence()));
+      return page(snapshot, after.orElse(snapshot.sequence()), completeAtMs);
     } catch (StorageException e) {
       throw Errors.refused(replica.unreadable(e));
     }
@@ -50,7 +51,7 @@ record ReplicaHistory(Replica replica, History.Query query, Deadline deadline) {
     }
   }
 
-  private History.Page page(Snapshot snapshot, long after) {
+  private History.Page page(Snapshot snapshot, long after, long completeAtMs) {
     replica.requireOwner(query.source().arc());
     if (Long.compareUnsigned(after, snapshot.sequence()) > 0) {
       throw Errors.notReady(
@@ -59,7 +60,7 @@ record ReplicaHistory(Replica replica, History.Query query, Deadline deadline) {
     return replica
         .machine()
         .history()
-        .read(snapshot, query.source(), after)
+        .read(snapshot, query.source(), after, completeAtMs)
         .orElseThrow(() -> Errors.historyGone(replica.shard(), after));
   }
 }

@@ -13,8 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class RangeStepsTest {
   private static final RangeStep FIRST = new RangeStep(3, Bytes.utf8("m"), "cut");
-  private static final Result<RangeStep> LAST =
-      new Result.Done<>(new RangeStep(2, null, "cut"));
+  private static final Result<RangeStep> LAST = new Result.Done<>(new RangeStep(2, null, "cut"));
 
   private static RangeStep walk(Result<RangeStep> second, boolean hasTime) {
     var start = new Cursor(Bytes.EMPTY, "");

@@ -35,7 +35,7 @@ class TreeLevelTest {
             .toList();
     rowsRead += entries.size();
     return new Scan.Page(
-        entries, List.of(), entries.size() < rows ? null : entries.getLast().key().next());
+        entries, List.of(), entries.size() < rows ? null : entries.getLast().key().next(), "");
   }
 
   private List<TreeLevel.Child> all(int readsPerPage) {

@@ -1,0 +1,69 @@
+package io.ringhold.server.edge.kv;
+
+import static io.ringhold.server.wire.RequestReader.bytes;
+
+import io.ringhold.api.v1.TxnRequest;
+import io.ringhold.api.v1.TxnResponse;
+import io.ringhold.bytes.Bytes;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.request.Transaction;
+import io.ringhold.server.wire.RequestReader;
+import io.ringhold.server.wire.Responses;
+import io.ringhold.txn.Condition;
+import io.ringhold.txn.Write;
+import java.util.function.LongUnaryOperator;
+
+/// A transaction in gRPC, both ways.
+final class TxnCalls {
+  private TxnCalls() {}
+
+  static Transaction of(TxnRequest request) {
+    return new Transaction(
+        request.getChecksList().stream()
+            .map(check -> new Transaction.In<>(check.getKeyspace(), condition(check)))
+            .toList(),
+        request.getReadsList().stream()
+            .map(read -> new Transaction.In<>(read.getKeyspace(), bytes(read.getKey())))
+            .toList(),
+        request.getWritesList().stream()
+            .map(write -> new Transaction.In<>(write.getKeyspace(), write(write)))
+            .toList(),
+        RequestReader.identity(request.hasIdentity(), request.getIdentity()));
+  }
+
+  private static Condition condition(TxnRequest.Check check) {
+    Bytes key = bytes(check.getKey());
+    return switch (check.getKindCase()) {
+      case IF_VERSION -> new Condition.IfVersion(key, check.getIfVersion());
+      case IF_VALUE -> new Condition.IfValue(key, bytes(check.getIfValue()));
+      case IF_HELD -> new Condition.IfHeld(key, check.getIfHeld());
+      case IF_ABSENT, KIND_NOT_SET -> {
+        if (!check.getIfAbsent()) {
+          throw Errors.invalid(
+              "EMPTY_OPERATION", "a check needs if_absent, if_version, if_value or if_held");
+        }
+        yield new Condition.IfAbsent(key);
+      }
+    };
+  }
+
+  private static Write write(TxnRequest.Write write) {
+    if (write.hasPut()) {
+      return new Write.Put(bytes(write.getKey()), bytes(write.getPut()), write.getTtlMs());
+    }
+    if (!write.getDelete()) {
+      throw Errors.invalid("EMPTY_OPERATION", "a write is neither put nor delete");
+    }
+    return new Write.Delete(bytes(write.getKey()));
+  }
+
+  static TxnResponse response(Transaction.Done done, LongUnaryOperator ttlMsUntil) {
+    return TxnResponse.newBuilder()
+        .setTransaction(done.id())
+        .addAllReads(done.reads().stream().map(found -> Answers.get(found, ttlMsUntil)).toList())
+        .addAllVersions(done.writes().versions())
+        .addAllExisted(done.writes().eachExisted())
+        .addAllReceipts(done.writes().receipts().stream().map(Responses::receipt).toList())
+        .build();
+  }
+}

@@ -1,0 +1,59 @@
+package io.ringhold.server.edge.peer;
+
+import io.ringhold.api.peer.v1.PinShardRequest;
+import io.ringhold.api.peer.v1.PinShardResponse;
+import io.ringhold.api.peer.v1.TransactRequest;
+import io.ringhold.api.peer.v1.TransactResponse;
+import io.ringhold.ring.Arc;
+import io.ringhold.server.edge.calls.Calls;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.node.ServingNode;
+import io.ringhold.server.routing.PinCalls;
+import io.ringhold.server.routing.PinStep;
+import io.ringhold.server.routing.Trip;
+import io.ringhold.server.shard.Command;
+import io.ringhold.server.shard.Outcome;
+import io.ringhold.server.wire.RequestReader;
+import io.ringhold.server.wire.Responses;
+import io.ringhold.txn.Formats;
+import java.util.List;
+import java.util.Set;
+
+/// This node's shards in the transactions and snapshots of other nodes, which have checked what
+/// their callers may do.
+final class TransactionCalls {
+  private TransactionCalls() {}
+
+  static TransactResponse transact(ServingNode node, TransactRequest request)
+      throws InterruptedException {
+    var step = new Command.Transact(Formats.command(RequestReader.bytes(request.getCommand())));
+    var trip = new Trip(Calls.deadline(), true);
+    Outcome.Replied replied =
+        node.requests().strong().leaders().transact(request.getShard(), step, trip);
+    return TransactResponse.newBuilder()
+        .setReceipt(Responses.receipt(replied.receipt()))
+        .setReply(Responses.wrap(Formats.encode(replied.reply())))
+        .build();
+  }
+
+  static PinShardResponse pin(ServingNode node, PinShardRequest request)
+      throws InterruptedException {
+    PinShardRequest.Take take = request.getTake();
+    PinStep step =
+        switch (request.getStepCase()) {
+          case READY -> new PinStep.Ready();
+          case TAKE ->
+              new PinStep.Take(new Arc(take.getArcStart(), take.getArcEnd()), take.getHolds());
+          case CONFIRM -> new PinStep.Confirm(Set.copyOf(request.getConfirm().getCommittedList()));
+          case DROP -> new PinStep.Drop();
+          case STEP_NOT_SET -> throw Errors.invalid("EMPTY_OPERATION", "the request has no step");
+        };
+    List<Long> committed =
+        pins(node).step(request.getPin(), request.getShard(), step, Calls.deadline());
+    return PinShardResponse.newBuilder().addAllCommitted(committed).build();
+  }
+
+  static PinCalls.Here pins(ServingNode node) {
+    return node.requests().strong().snapshots().calls().here();
+  }
+}

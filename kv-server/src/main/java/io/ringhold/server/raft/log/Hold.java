@@ -1,0 +1,46 @@
+package io.ringhold.server.raft.log;
+
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
+
+/// The time in which a lane proposes nothing, so that snapshots can pin all shards at one moment.
+/// Each hold is short, and is followed by as much time without one. Times are in nanoseconds.
+final class Hold {
+  static final Duration LONGEST = Duration.ofMillis(300);
+
+  private final Set<Object> holders = new HashSet<>();
+  private long since;
+  private long until;
+
+  Hold(long now) {
+    since = now;
+    until = now;
+  }
+
+  /// 0 while the lane may propose.
+  long left(long now) {
+    return Math.max(0, until - now);
+  }
+
+  /// How long a new holder has to wait.
+  long rest(long now) {
+    return left(now) > 0 ? 0 : Math.max(0, until + (until - since) - now);
+  }
+
+  /// Begins one, or joins the running one, which that does not prolong.
+  void join(Object holder, long now) {
+    if (left(now) == 0) {
+      holders.clear();
+      since = now;
+      until = now + LONGEST.toNanos();
+    }
+    holders.add(holder);
+  }
+
+  void leave(Object holder, long now) {
+    if (holders.remove(holder) && holders.isEmpty() && left(now) > 0) {
+      until = now;
+    }
+  }
+}

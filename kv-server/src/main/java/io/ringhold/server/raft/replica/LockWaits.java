@@ -1,0 +1,133 @@
+package io.ringhold.server.raft.replica;
+
+import io.ringhold.bytes.Bytes;
+import io.ringhold.server.raft.ratis.RaftMeters;
+import io.ringhold.server.shard.Answer;
+import io.ringhold.server.shard.Command;
+import io.ringhold.server.shard.Outcome;
+import io.ringhold.server.shard.Query;
+import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.shard.ShardMachine;
+import io.ringhold.server.time.Deadline;
+import io.ringhold.server.time.Time;
+import io.ringhold.txn.Attempt;
+import io.ringhold.txn.Command.Abort;
+import io.ringhold.txn.Reply;
+import io.ringhold.txn.TxnId;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Lets the writes and reads that have met a transaction's lock wait on the shard's leader, which
+/// is the first to know when their turn has come.
+final class LockWaits {
+  /// Claims are renewed long before they look abandoned, and a lost leadership is noticed.
+  private static final Duration AGAIN = Duration.ofMillis(250);
+
+  /// With less time left, another try could end as "unknown".
+  private static final Duration MARGIN = Duration.ofMillis(100);
+
+  /// What a waiter needs of its replica.
+  interface Leader {
+    Outcome writeOnce(Command command, Deadline deadline) throws InterruptedException;
+
+    Optional<CompletableFuture<Outcome>> offer(Command command, Deadline deadline);
+
+    /// Null while it leads.
+    @Nullable Refusal notLeading();
+
+    void awaitState(BooleanSupplier condition, Deadline deadline) throws InterruptedException;
+  }
+
+  private final ShardMachine machine;
+  private final Time time;
+  private final LongAdder conflicts = new LongAdder();
+
+  LockWaits(ShardMachine machine, Time time) {
+    this.machine = machine;
+    this.time = time;
+  }
+
+  /// How many writes and steps of transactions have had to wait here.
+  long conflicts() {
+    return conflicts.sum();
+  }
+
+  Outcome write(Leader leader, Command command, Deadline deadline) throws InterruptedException {
+    Outcome outcome = leader.writeOnce(command, deadline);
+    if (!isBlocked(outcome)) {
+      return outcome;
+    }
+    conflicts.increment();
+    RaftMeters.CONFLICTS.increment();
+    return switch (command) {
+      case Command.Transact(var step) -> inTurn(leader, command, step.attempt(), outcome, deadline);
+      case Command.Write write when time.until(deadline) > MARGIN.toNanos() ->
+          queue(leader, write, deadline);
+      default -> outcome;
+    };
+  }
+
+  private Outcome queue(Leader leader, Command.Write write, Deadline deadline)
+      throws InterruptedException {
+    var id = new TxnId(machine.writtenAtMs(), Bytes.EMPTY, ThreadLocalRandom.current().nextLong());
+    var queued = new Command.Queued(id, write);
+    Outcome first = leader.writeOnce(queued, deadline);
+    Outcome last = inTurn(leader, queued, queued.place(), first, deadline);
+    if (last instanceof Outcome.Refused) {
+      // Else its retry would wait behind the claims of this try.
+      var leave = new Command.Transact(new Abort(queued.place()));
+      var _ = leader.offer(leave, time.after(AGAIN));
+    }
+    return last;
+  }
+
+  /// A step that has younger ones to abort goes back to its coordinator, which does that.
+  private Outcome inTurn(
+      Leader leader, Command command, Attempt attempt, Outcome first, Deadline deadline)
+      throws InterruptedException {
+    Outcome outcome = first;
+    while (isBlocked(outcome)
+        && !(outcome instanceof Outcome.Replied(_, Reply.Blocked(var younger))
+            && !younger.isEmpty())
+        && await(leader, () -> machine.ask(shard -> shard.isTurnOf(attempt), true), deadline)) {
+      outcome = leader.writeOnce(command, deadline);
+    }
+    return outcome;
+  }
+
+  private static boolean isBlocked(Outcome outcome) {
+    return outcome instanceof Outcome.Replied(_, Reply.Blocked _)
+        || (outcome instanceof Outcome.Refused(var refusal)
+            && refusal.reason() == Refusal.Reason.LOCKED);
+  }
+
+  /// A follower hears late of a resolve, so it leaves the read to the leader.
+  Answer read(Leader leader, Query query, Deadline deadline) throws InterruptedException {
+    Answer answer = machine.answerUnlessLocked(query, null);
+    while (answer instanceof Answer.Locked(var awaited)) {
+      if (leader.notLeading() instanceof Refusal refusal) {
+        return new Answer.Refused(refusal);
+      }
+      BooleanSupplier isFree =
+          () -> machine.ask(shard -> shard.beforeRead(query.range(), awaited).isEmpty(), true);
+      if (!await(leader, isFree, deadline)) {
+        return new Answer.Refused(Refusal.locked(machine.shard()));
+      }
+      answer = machine.answerUnlessLocked(query, awaited);
+    }
+    return answer;
+  }
+
+  /// Returns whether there is time for another try.
+  private boolean await(Leader leader, BooleanSupplier condition, Deadline deadline)
+      throws InterruptedException {
+    long nanos = Math.min(AGAIN.toNanos(), time.until(deadline) - MARGIN.toNanos());
+    leader.awaitState(condition, time.after(Duration.ofNanos(nanos)));
+    return time.until(deadline) > MARGIN.toNanos();
+  }
+}

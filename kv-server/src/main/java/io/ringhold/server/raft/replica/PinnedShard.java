@@ -1,0 +1,146 @@
+package io.ringhold.server.raft.replica;
+
+import io.ringhold.bytes.KeyRange;
+import io.ringhold.ring.Arc;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.failure.Failure;
+import io.ringhold.server.shard.Command;
+import io.ringhold.server.shard.ReadLevel;
+import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.shard.ShardMachine;
+import io.ringhold.server.shard.ShardView;
+import io.ringhold.server.time.Deadline;
+import io.ringhold.txn.Attempt;
+import io.ringhold.txn.Row;
+import io.ringhold.txn.Write;
+import io.ringhold.txn.Written;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// One shard's part of a snapshot (ADR 37).
+public final class PinnedShard implements AutoCloseable {
+  private final Replica replica;
+  private final Arc arc;
+  private final ShardView view;
+  private final Open open;
+  private final Object holder;
+
+  /// The transactions that were under way in the pinned state.
+  private record Open(List<Row.Intent> intents, Set<Attempt> unsettled) {}
+
+  private PinnedShard(Replica replica, Arc arc, ShardView view, Open open, Object holder) {
+    this.replica = replica;
+    this.arc = arc;
+    this.view = view;
+    this.open = open;
+    this.holder = holder;
+  }
+
+  /// Shows that the replica leads, and moves its time on, so that what has expired is gone.
+  public static void ready(Replica replica, Deadline deadline) throws InterruptedException {
+    var _ = Errors.written(replica.write(Command.Write.NOTHING, deadline));
+    replica.lane().awaitRest();
+  }
+
+  /// @param holds whether writes wait for [#confirm]
+  public static PinnedShard take(Replica replica, Arc arc, boolean holds)
+      throws InterruptedException {
+    var holder = new Object();
+    if (holds) {
+      replica.lane().hold(holder);
+    }
+    ShardMachine machine = replica.machine();
+    PinnedShard pinned;
+    synchronized (machine) {
+      Open open =
+          machine.ask(
+              shard -> new Open(shard.intents(KeyRange.all()).toList(), shard.unsettled()),
+              new Open(List.of(), Set.of()));
+      pinned = new PinnedShard(replica, arc, machine.view(KeyRange.all()), open, holder);
+    }
+    try {
+      pinned.requireWhole();
+      return pinned;
+    } catch (Failure why) {
+      pinned.close();
+      throw why;
+    }
+  }
+
+  /// A value that has expired under an intent is gone only after its transaction, which the
+  /// snapshot may lack.
+  private void requireWhole() {
+    replica.requireOwner(arc);
+    long nowMs = view.snapshot().position().timestampMs();
+    if (open.intents().stream().anyMatch(intent -> intent.expiresAtMs() <= nowMs)) {
+      throw Errors.refused(Refusal.locked(replica.shard()));
+    }
+  }
+
+  /// Of the attempts that had committed here, and may have had intents in other shards.
+  public List<Long> committed() {
+    return open.unsettled().stream().map(PinnedShard::fingerprint).toList();
+  }
+
+  private static long fingerprint(Attempt attempt) {
+    return attempt.call() + attempt.number(); // the first is random
+  }
+
+  /// Fails unless the shard was unchanged at some moment during this call. Only that makes the
+  /// snapshot safe: the hold just makes it likely.
+  ///
+  /// @param committed what all shards have said. Their writes become a part of this one
+  public void confirm(Set<Long> committed, Deadline deadline) throws InterruptedException {
+    try {
+      requireUnchanged(deadline);
+    } finally {
+      release();
+    }
+    for (Row.Intent intent : open.intents()) {
+      if (intent.write() instanceof Write write
+          && committed.contains(fingerprint(intent.attempt()))) {
+        replica.awaitState(() -> written(intent).isPresent(), deadline);
+        view.amend(
+            write,
+            written(intent).orElseThrow(() -> Errors.refused(Refusal.locked(replica.shard()))));
+      }
+    }
+  }
+
+  private void requireUnchanged(Deadline deadline) throws InterruptedException {
+    if (replica.awaitFresh(new ReadLevel.Linearizable(), deadline) instanceof Refusal refusal) {
+      throw Errors.refused(refusal);
+    }
+    replica.requireOwner(arc);
+    if (replica.lastVersion() != view.snapshot().sequence()
+        || replica.appliedAtMs() != view.snapshot().position().timestampMs()) {
+      throw Errors.overloaded(
+          "the shards could not be held still at one moment: shard %d was written meanwhile. Nothing was read; try again"
+              .formatted(replica.shard()));
+    }
+  }
+
+  private Optional<Written> written(Row.Intent intent) {
+    return replica
+        .machine()
+        .ask(
+            shard -> Optional.ofNullable(shard.writtenBy(intent.attempt(), intent.key())),
+            Optional.empty());
+  }
+
+  public ShardView view() {
+    return view;
+  }
+
+  /// Lets the shard's writes go on.
+  public void release() {
+    replica.lane().release(holder);
+  }
+
+  @Override
+  public void close() {
+    release();
+    view.close();
+  }
+}

@@ -1,0 +1,135 @@
+package io.ringhold.server.request;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.Lists;
+import io.ringhold.bytes.Bytes;
+import io.ringhold.server.cluster.Keyspace;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.failure.Failure;
+import io.ringhold.server.shard.Outcome;
+import io.ringhold.server.shard.Receipt;
+import io.ringhold.server.shard.RequestIdentity;
+import io.ringhold.server.shard.Transactions;
+import io.ringhold.server.transaction.Coordinators;
+import io.ringhold.txn.Answer;
+import io.ringhold.txn.Condition;
+import io.ringhold.txn.Txn;
+import io.ringhold.txn.TxnId;
+import io.ringhold.txn.Value;
+import io.ringhold.txn.Written;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Commits a transaction that has passed the gate, and says its answer in the user's terms.
+///
+/// @param txn with storage keys
+record Commit(Requests requests, Txn txn, @Nullable RequestIdentity identity) {
+  /// A request from further in the future would wait behind all others, and be remembered as long.
+  private static final long CLOCK_AHEAD_MS_MAX = 60_000;
+
+  /// @param ofCheck the position that an error names for that of a condition; the same for a write
+  Transaction.Done run(Caller caller, IntUnaryOperator ofCheck, IntUnaryOperator ofWrite)
+      throws InterruptedException {
+    TxnId id = id();
+    var answered = requests.strong().coordinators().commit(id, txn, caller.trip());
+    return switch (answered.answer()) {
+      case Answer.Failed failed ->
+          throw failure(failed, receipt(answered, failed.key()), ofCheck, ofWrite);
+      case Answer.Committed(var _, var found) -> {
+        List<Written> written =
+            txn.writes().stream()
+                .map(write -> requireNonNull(answered.written().get(write.key())))
+                .toList();
+        yield new Transaction.Done(
+            Transactions.id(id),
+            txn.reads().stream()
+                .map(key -> found(key, requireNonNull(found).get(key), receipt(answered, key)))
+                .toList(),
+            new Write.Done(
+                written.stream().map(Written::version).toList(),
+                answered.receipts(),
+                written.stream().map(Written::existed).toList(),
+                0));
+      }
+    };
+  }
+
+  /// One that writes nothing may run again, so its retry does not look for the first answer.
+  private TxnId id() {
+    long nowMs = requests.nowMs().getAsLong();
+    if (identity == null || txn.writes().isEmpty()) {
+      byte[] client = new byte[RequestIdentity.CLIENT_ID_BYTES];
+      ThreadLocalRandom.current().nextBytes(client);
+      return new TxnId(nowMs, Bytes.wrap(client), 0);
+    }
+    // The time is part of a transaction's name, so with another one a retry would be applied again.
+    if (!identity.isTimed()) {
+      throw Errors.invalid(
+          "INVALID_IDENTITY",
+          "this write is a transaction, and its retries can be recognised only by an idempotency key that contains its time; nothing was changed. Use a UUID of version 7");
+    }
+    if (identity.issuedAtMs() > nowMs + CLOCK_AHEAD_MS_MAX) {
+      long aheadMs = identity.issuedAtMs() - nowMs;
+      long waitMs = aheadMs - CLOCK_AHEAD_MS_MAX;
+      throw Errors.clockAhead(
+          new Outcome.ClockAhead(
+              new Receipt(shardOf(txn.keys().getFirst()), 0, 0),
+              "the client's clock was at least %d ms ahead of the cluster's; not applied. Set that clock; the same request can be sent again in %d ms"
+                  .formatted(aheadMs, waitMs),
+              waitMs));
+    }
+    return new TxnId(identity.issuedAtMs(), identity.clientId(), identity.requestId());
+  }
+
+  private int shardOf(Bytes key) {
+    return requests.strong().shards().shardOf(Keyspace.userKey(key));
+  }
+
+  /// A retry may have heard only from the anchor's shard. A receipt of another shard is safe, too.
+  private Receipt receipt(Coordinators.Answered answered, Bytes key) {
+    int shard = shardOf(key);
+    return answered.receipts().stream()
+        .filter(receipt -> receipt.shard() == shard)
+        .findFirst()
+        .orElse(answered.receipts().getFirst());
+  }
+
+  private static Entry.Found found(Bytes key, @Nullable Value value, Receipt receipt) {
+    return new Entry.Found(
+        value instanceof Value(var bytes, var version, var expiresAtMs)
+            ? new Entry(Keyspace.userKey(key), bytes, List.of(), version, expiresAtMs, false)
+            : null,
+        receipt);
+  }
+
+  private Failure failure(
+      Answer.Failed failed, Receipt receipt, IntUnaryOperator ofCheck, IntUnaryOperator ofWrite) {
+    boolean isWrite = failed.place() == Answer.Failed.ENDS_A_LEASE;
+    List<Bytes> keys =
+        isWrite
+            ? Lists.transform(txn.writes(), write -> write.key())
+            : Lists.transform(txn.conditions(), Condition::key);
+    int place =
+        IntStream.range(0, keys.size())
+            .filter(at -> keys.get(at).equals(failed.key()))
+            .skip(isWrite ? 0 : failed.place())
+            .findFirst()
+            .orElseThrow(() ->
+                Errors.invalid(
+                    "INVALID_IDENTITY",
+                    "another transaction had this identity; nothing was changed. Give each request its own"));
+    if (isWrite) {
+      return Errors.endsLease(receipt, ofWrite.applyAsInt(place));
+    }
+    long version =
+        txn.conditions().get(place) instanceof Condition.IfHeld
+            ? Outcome.ConditionFailed.LEASE_ENDED
+            : failed.version();
+    return Errors.conditionFailed(
+        new Outcome.ConditionFailed(receipt, ofCheck.applyAsInt(place), version));
+  }
+}

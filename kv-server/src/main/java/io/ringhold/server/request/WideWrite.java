@@ -1,0 +1,115 @@
+package io.ringhold.server.request;
+
+import static java.util.Objects.requireNonNull;
+
+import io.ringhold.bytes.Bytes;
+import io.ringhold.server.cluster.Keyspace;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.shard.Command;
+import io.ringhold.server.shard.Condition;
+import io.ringhold.server.shard.Operation;
+import io.ringhold.server.shard.StorageKeys;
+import io.ringhold.txn.Condition.IfAbsent;
+import io.ringhold.txn.Condition.IfHeld;
+import io.ringhold.txn.Condition.IfVersion;
+import io.ringhold.txn.Txn;
+import io.ringhold.txn.Write.Delete;
+import io.ringhold.txn.Write.Put;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+
+/// A write whose keys or leases can lie in different shards, and which is therefore a transaction.
+/// It is one also while they lie in the same, so that a retry after a split finds its answer.
+final class WideWrite {
+  private final List<io.ringhold.txn.Condition> checks = new ArrayList<>();
+  private final List<Integer> operationOfCheck = new ArrayList<>();
+
+  /// Of two operations on one key, the later one counts.
+  private final SequencedMap<Bytes, Integer> operationOfKey = new LinkedHashMap<>();
+
+  private final Command.Write command;
+
+  WideWrite(Command.Write command) {
+    this.command = command;
+    List<Operation> operations = command.operations();
+    for (int place = 0; place < operations.size(); place++) {
+      check(place, operations.get(place).key(), operations.get(place).condition());
+      operationOfKey.put(operations.get(place).key(), place);
+    }
+  }
+
+  static boolean isWide(Command.Write command, Write.Scope scope) {
+    for (Operation operation : command.operations()) {
+      if (hasDistantLease(operation)) {
+        return true;
+      }
+    }
+    return scope == Write.Scope.ATOMIC && !Batches.shareTag(command);
+  }
+
+  private static boolean hasDistantLease(Operation operation) {
+    return operation.condition() instanceof Condition.IfHeld fence
+        && StorageKeys.hash(fence.lease()) != StorageKeys.hash(operation.key());
+  }
+
+  private void check(int place, Bytes key, Condition condition) {
+    switch (condition) {
+      case Condition.None _ -> {}
+      case Condition.IfAbsent _ -> add(place, new IfAbsent(key));
+      case Condition.IfVersion(var version) -> add(place, new IfVersion(key, version));
+      case Condition.IfHeld(var lease, var token, var attach, var also)
+          when !attach || command.operations().get(place) instanceof Operation.Delete -> {
+        add(place, new IfHeld(lease, token));
+        check(place, key, also);
+      }
+      case Condition.IfHeld _, Condition.Acquire _ ->
+          throw Errors.invalid(
+              "INVALID_LEASE",
+              "operation %d attaches its key to a lease, so all keys of the batch need the {tag} of that lease; nothing was changed"
+                  .formatted(place));
+    }
+  }
+
+  private void add(int place, io.ringhold.txn.Condition check) {
+    checks.add(check);
+    operationOfCheck.add(place);
+  }
+
+  Write.Done commit(Requests requests, Caller caller) throws InterruptedException {
+    List<Integer> places = List.copyOf(operationOfKey.values());
+    var txn = new Txn(checks, List.of(), places.stream().map(this::write).toList());
+    Write.Done done =
+        new Commit(requests, txn, command.identity())
+            .run(caller, operationOfCheck::get, places::get)
+            .writes();
+    Map<Bytes, Integer> writeOfKey = new HashMap<>();
+    txn.writes().forEach(write -> writeOfKey.put(write.key(), writeOfKey.size()));
+    List<Integer> writes =
+        command.operations().stream()
+            .map(one -> requireNonNull(writeOfKey.get(one.key())))
+            .toList();
+    // The first receipt is that of a single write.
+    int shard =
+        requests.strong().shards().shardOf(Keyspace.userKey(operationOfKey.firstEntry().getKey()));
+    return new Write.Done(
+        writes.stream().map(done.versions()::get).toList(),
+        done.receipts().stream()
+            .sorted(Comparator.comparing(receipt -> receipt.shard() != shard))
+            .toList(),
+        writes.stream().map(done.eachExisted()::get).toList(),
+        0);
+  }
+
+  private io.ringhold.txn.Write write(int place) {
+    return switch (command.operations().get(place)) {
+      case Operation.Put(var key, var value, var _, var ttlMs) -> new Put(key, value, ttlMs);
+      case Operation.Delete(var key, var _) -> new Delete(key);
+      case Operation.Edit edit -> throw new IllegalArgumentException("Limits refuses " + edit);
+    };
+  }
+}

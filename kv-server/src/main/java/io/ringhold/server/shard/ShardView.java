@@ -1,0 +1,121 @@
+package io.ringhold.server.shard;
+
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
+import io.ringhold.ring.Arc;
+import io.ringhold.storage.Cursor;
+import io.ringhold.storage.Direction;
+import io.ringhold.storage.Snapshot;
+import io.ringhold.storage.Versioned;
+import io.ringhold.txn.Write;
+import io.ringhold.txn.Written;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
+import org.jspecify.annotations.Nullable;
+
+/// A shard's keys between two log entries, for any number of scans, until it is closed.
+public final class ShardView implements AutoCloseable {
+  /// Small, because a scan asks all shards at once.
+  private static final int OMITTED_BYTES_PER_PAGE = 1 << 20;
+
+  private final int shard;
+  private final Snapshot snapshot;
+  private final Set<Bytes> leased;
+
+  /// Shown in place of what the store has. Empty hides a key.
+  private final NavigableMap<Bytes, Optional<Answer.Row>> amended = new ConcurrentSkipListMap<>();
+
+  ShardView(int shard, Snapshot snapshot, Set<Bytes> leased) {
+    this.shard = shard;
+    this.snapshot = snapshot;
+    this.leased = leased;
+  }
+
+  public Snapshot snapshot() {
+    return snapshot;
+  }
+
+  /// Adds a write that had committed at the view's moment, and was applied later.
+  public void amend(Write write, Written written) {
+    amended.put(
+        write.key(),
+        write instanceof Write.Put(var key, var value, var _)
+            ? Optional.of(
+                new Answer.Row(key, value, written.version(), written.expiresAtMs(), false))
+            : Optional.empty());
+  }
+
+  Answer.Value get(Bytes key) {
+    return new Answer.Value(receipt(), Versioned.living(snapshot.get(key), nowMs()));
+  }
+
+  public Answer.Page page(Query.Scan scan) {
+    Deque<Answer.Row> added = added(scan);
+    List<Answer.Row> rows = new ArrayList<>();
+    long bytes = 0;
+    long omittedBytes = 0;
+    try (Cursor cursor = snapshot.scan(scan.range(), scan.direction(), nowMs())) {
+      boolean more = cursor.next();
+      while ((more || !added.isEmpty())
+          && rows.size() < scan.rows()
+          && bytes < scan.bytes()
+          && omittedBytes < OMITTED_BYTES_PER_PAGE) {
+        Answer.Row row;
+        if (!more || (!added.isEmpty() && precedes(added.getFirst(), cursor, scan.direction()))) {
+          row = added.removeFirst();
+        } else {
+          row = stored(cursor, scan.arc());
+          more = cursor.next();
+        }
+        if (row != null) {
+          rows.add(scan.keysOnly() ? row.withoutValues() : row);
+          bytes += rows.getLast().bytes();
+          omittedBytes += rows.getLast().omittedBytes();
+        }
+      }
+      return new Answer.Page(receipt(), rows, more || !added.isEmpty());
+    }
+  }
+
+  private Deque<Answer.Row> added(Query.Scan scan) {
+    KeyRange range = scan.range();
+    var within =
+        range.to() instanceof Bytes to
+            ? amended.subMap(range.from(), to)
+            : amended.tailMap(range.from());
+    Deque<Answer.Row> rows = new ArrayDeque<>();
+    within.values().forEach(row -> row.ifPresent(rows::add));
+    return scan.direction() == Direction.FORWARD ? rows : rows.reversed();
+  }
+
+  private static boolean precedes(Answer.Row row, Cursor cursor, Direction direction) {
+    return (row.key().compareTo(cursor.key()) < 0) == (direction == Direction.FORWARD);
+  }
+
+  private Answer.@Nullable Row stored(Cursor cursor, Arc arc) {
+    Bytes key = cursor.key();
+    return StorageKeys.isIn(arc, key) && !amended.containsKey(key)
+        ? new Answer.Row(
+            key, cursor.value(), cursor.version(), cursor.expiresAtMs(), leased.contains(key))
+        : null;
+  }
+
+  private long nowMs() {
+    return snapshot.position().timestampMs();
+  }
+
+  private Receipt receipt() {
+    return new Receipt(shard, snapshot.position().term(), snapshot.position().index());
+  }
+
+  @Override
+  public void close() {
+    snapshot.close();
+  }
+}

@@ -1,0 +1,252 @@
+package io.ringhold.server.shard;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.hash.Hashing;
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
+import io.ringhold.ring.Arc;
+import io.ringhold.storage.LogPosition;
+import io.ringhold.storage.Shard;
+import io.ringhold.storage.Versioned;
+import io.ringhold.storage.WriteBatch;
+import io.ringhold.txn.Attempt;
+import io.ringhold.txn.Limits;
+import io.ringhold.txn.Marks;
+import io.ringhold.txn.Participant;
+import io.ringhold.txn.Reply;
+import io.ringhold.txn.Txn;
+import io.ringhold.txn.TxnId;
+import io.ringhold.txn.Value;
+import io.ringhold.txn.Write;
+import io.ringhold.txn.Written;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// A shard's part in transactions: it connects a [Participant] to the shard's store, leases and
+/// history. Until the first transaction comes, it changes nothing in them.
+///
+/// Only the thread that holds the [ShardMachine] may call it, unless a method says otherwise.
+public final class Transactions implements StoredRows.Keys {
+  /// All replicas must reckon alike: other limits need another feature level.
+  public static final Limits LIMITS = new Limits(2_000, 600_000, 3 << 20, 16 << 10, 8 << 20);
+
+  /// A small log entry could otherwise read gigabytes into the memory.
+  private static final int READ_BYTES_PER_ENTRY = 8 << 20;
+
+  static final long LOCKED = -1;
+
+  private final int shard;
+  private final Shard store;
+  private final History history;
+  private final Leases leases;
+  private final Supplier<Arc> arc;
+  private final LongConsumer onDelete;
+  private final StoredRows rows;
+  private @Nullable Participant participant;
+  private Moment moment;
+  private long readBytesInEntry;
+  private volatile long freeSince;
+  private volatile long completeAtMs;
+  private volatile boolean isAtRest;
+
+  /// @param onDelete is told the bytes of each key and value that a transaction deletes
+  Transactions(
+      int shard, Shard store, Attachment attachment, Supplier<Arc> arc, LongConsumer onDelete) {
+    this.shard = shard;
+    this.store = store;
+    this.history = attachment.history();
+    this.leases = attachment.leases();
+    this.arc = arc;
+    this.onDelete = onDelete;
+    this.rows = new StoredRows(store, leases, this);
+    LogPosition applied = store.applied();
+    this.moment = new Moment(applied.timestampMs(), applied.timestampMs(), false);
+    open(attachment.marks());
+    publish(applied.index());
+  }
+
+  /// What watchers and clients know a transaction by. It does not tell the client's id, with which
+  /// others could repeat its requests.
+  public static String id(TxnId txn) {
+    long hash =
+        Hashing.sha256()
+            .newHasher()
+            .putLong(txn.issuedAtMs())
+            .putBytes(txn.client().array())
+            .putLong(txn.request())
+            .hash()
+            .asLong();
+    return HexFormat.of().toHexDigits(hash);
+  }
+
+  private void open(@Nullable Marks marks) {
+    participant = marks == null ? null : new Participant(rows, marks, LIMITS);
+  }
+
+  /// Null until the first transaction.
+  @Nullable Participant participant() {
+    return participant;
+  }
+
+  @Nullable Marks marks() {
+    return participant == null ? null : participant.marks();
+  }
+
+  void afterSplit() {
+    open(marks());
+  }
+
+  void beginEntry(Moment now, long elapsedMs) {
+    moment = now;
+    readBytesInEntry = 0;
+    if (participant != null) {
+      participant.advance(now.nowMs(), elapsedMs);
+    }
+  }
+
+  void endEntry(long index) {
+    if (participant != null && rows.takeChanges() instanceof WriteBatch notes && notes.size() > 0) {
+      history.note(store, notes, stamp());
+    }
+    publish(index);
+  }
+
+  private void publish(long index) {
+    completeAtMs = participant == null ? moment.nowMs() : participant.completeAtMs();
+    isAtRest = participant == null || participant.isAtRest();
+    if (participant != null && participant.hasLocks()) {
+      freeSince = LOCKED;
+    } else if (freeSince == LOCKED) {
+      freeSince = index;
+    }
+  }
+
+  /// [#LOCKED], or a log index. While that stays the same, no entry has left a lock. Any thread may
+  /// ask this.
+  long freeSince() {
+    return freeSince;
+  }
+
+  /// No later write has an earlier time. Any thread may ask this.
+  long completeAtMs() {
+    return completeAtMs;
+  }
+
+  /// Any thread may ask this.
+  boolean isAtRest() {
+    return isAtRest;
+  }
+
+  /// For a write that is no transaction.
+  History.Stamp stamp() {
+    long nowMs = moment.nowMs();
+    return participant == null
+        ? new History.Stamp(nowMs, nowMs, nowMs, "")
+        : new History.Stamp(nowMs, participant.timeMs(), participant.completeAtMs(), "");
+  }
+
+  boolean hasIntent(Bytes key) {
+    return participant != null
+        && participant.intents(new KeyRange(key, key.next())).findAny().isPresent();
+  }
+
+  /// Whether no lock is in the way of a write that is no transaction.
+  ///
+  /// @param place see [Command.Queued]
+  boolean admit(Command.Write write, @Nullable Attempt place) {
+    if (participant == null || !participant.hasLocks()) {
+      return true;
+    }
+    Set<Bytes> written = new TreeSet<>();
+    Set<Bytes> keys = new TreeSet<>();
+    for (Operation operation : write.operations()) {
+      written.add(operation.key());
+      written.addAll(leases.attachedTo(operation.key()));
+      if (operation.condition() instanceof Condition.IfHeld fence) {
+        keys.add(fence.lease());
+      }
+    }
+    keys.addAll(written);
+    return participant.admits(place, keys, written);
+  }
+
+  Outcome apply(Command.Transact command, Receipt receipt) {
+    if (command.work() instanceof Txn work) {
+      if (moment.doubtMs() > 0 && dependsOnTheTime(work)) {
+        return new Outcome.Refused(Refusal.clocksDiffer(shard, moment.doubtMs()));
+      }
+      if (readBytesInEntry >= READ_BYTES_PER_ENTRY && !work.reads().isEmpty()) {
+        return new Outcome.Refused(
+            Refusal.of(
+                Refusal.Reason.OVERLOADED,
+                "shard %d was asked to read too many large values at once; not applied, try again"
+                    .formatted(shard)));
+      }
+    }
+    if (participant == null) {
+      open(Marks.NEW);
+      beginEntry(moment, 0);
+    }
+    Reply reply = requireNonNull(participant).apply(command.step());
+    readBytesInEntry +=
+        switch (reply) {
+          case Reply.Voted(var answer) -> answer.bytes();
+          case Reply.Decided(var decision) -> decision.answer().bytes();
+          default -> 0;
+        };
+    return new Outcome.Replied(receipt, reply);
+  }
+
+  private boolean dependsOnTheTime(Txn work) {
+    return work.writes().stream().anyMatch(one -> one instanceof Write.Put put && put.ttlMs() != 0)
+        || work.keys().stream()
+            .anyMatch(key ->
+                rows.owns(key)
+                    && rows.value(key) instanceof Value value
+                    && value.expiresAtMs() <= moment.latestMs());
+  }
+
+  @Override
+  public Arc arc() {
+    return arc.get();
+  }
+
+  @Override
+  public long nowMs() {
+    return moment.nowMs();
+  }
+
+  @Override
+  public List<Written> write(List<Write> writes, TxnId txn, long timeMs) {
+    long nowMs = moment.nowMs();
+    var batch = new WriteBatch();
+    List<Written> written = new ArrayList<>();
+    for (Write write : writes) {
+      long version = store.lastSequence() + 1 + batch.size();
+      switch (write) {
+        case Write.Put(var key, var value, var ttlMs) -> {
+          long expiresAtMs = ttlMs == 0 ? Versioned.NEVER : nowMs + ttlMs;
+          batch.put(key, value, expiresAtMs);
+          written.add(new Written(version, false, expiresAtMs));
+        }
+        case Write.Delete(var key) -> {
+          Value old = rows.value(key);
+          batch.delete(key);
+          onDelete.accept(old == null ? 0 : key.length() + old.bytes().length());
+          written.add(new Written(version, old != null, Versioned.NEVER));
+        }
+      }
+      leases.free(write.key());
+    }
+    long boundMs = Math.min(timeMs, requireNonNull(participant).completeAtMs());
+    history.write(store, batch, _ -> false, new History.Stamp(nowMs, timeMs, boundMs, id(txn)));
+    return written;
+  }
+}

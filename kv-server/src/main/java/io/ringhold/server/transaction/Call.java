@@ -1,0 +1,118 @@
+package io.ringhold.server.transaction;
+
+import io.ringhold.server.failure.Failure;
+import io.ringhold.server.routing.Trip;
+import io.ringhold.server.shard.Receipt;
+import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.time.Deadline;
+import io.ringhold.server.time.Time;
+import io.ringhold.txn.Action;
+import io.ringhold.txn.Command;
+import io.ringhold.txn.Coordinator;
+import io.ringhold.txn.Outcome;
+import io.ringhold.txn.Reply;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// One call of a transaction: runs its [Coordinator] on the caller's thread until it reports.
+final class Call {
+  /// The keys of the other shards are not held longer for one that is down. A retry keeps its age.
+  private static final Duration TRYING_MAX = Duration.ofSeconds(5);
+
+  private final Coordinator coordinator;
+  private final Resolvers resolvers;
+  private final Steps steps;
+  private final Time time;
+  private final Trip trip;
+  private final Map<Integer, Receipt> receipts = new TreeMap<>();
+  private @Nullable Outcome outcome;
+  private @Nullable Failure trouble;
+
+  /// Commands that commit, and of which nobody has said that they did not. The way repeats none by
+  /// itself, so this knows more than the coordinator can.
+  private int inDoubt;
+
+  /// @param trouble the last failure of a command, if any
+  record Ended(Outcome outcome, List<Receipt> receipts, @Nullable Failure trouble) {}
+
+  Call(Coordinator coordinator, Resolvers resolvers, Steps.Way way, Time time, Trip trip) {
+    this.coordinator = coordinator;
+    this.resolvers = resolvers;
+    this.time = time;
+    this.trip = trip;
+    // So that the answer reaches a caller who still waits.
+    long nanos = time.until(trip.deadline()) / 20 * 19;
+    this.steps = new Steps(way, time, time.after(Duration.ofNanos(nanos)));
+  }
+
+  Ended run() throws InterruptedException {
+    long nanos = Math.min(TRYING_MAX.toNanos(), time.until(trip.deadline()) / 4 * 3);
+    Deadline givesUp = time.after(Duration.ofNanos(nanos));
+    act(coordinator.start());
+    boolean isLate = false;
+    while (outcome == null) {
+      if (!isLate && time.until(givesUp) == 0) {
+        isLate = true;
+        act(coordinator.expire());
+      } else if (steps.next(isLate ? Long.MAX_VALUE : time.until(givesUp))
+          instanceof Steps.Heard heard) {
+        hear(heard);
+      }
+    }
+    return new Ended(
+        outcome instanceof Outcome.Unknown(var reason) && inDoubt == 0
+            ? new Outcome.NotApplied(reason)
+            : outcome,
+        List.copyOf(receipts.values()),
+        trouble);
+  }
+
+  private void hear(Steps.Heard heard) {
+    if (heard.reply() instanceof Reply.Decided) {
+      inDoubt++;
+    } else if (commits(heard.sent()) && !(heard.reply() instanceof Reply.Silent)) {
+      inDoubt--;
+    }
+    if (heard.receipt() instanceof Receipt receipt) {
+      receipts.merge(
+          receipt.shard(), receipt, BinaryOperator.maxBy(Comparator.comparing(Receipt::index)));
+    }
+    if (heard.failure() instanceof Failure why) {
+      trouble = why;
+      boolean isFull =
+          why.isRefusal(Refusal.Reason.OVERLOADED) || why.isRefusal(Refusal.Reason.DISK_FULL);
+      if (heard.sent() instanceof Command.Commit && inDoubt == 0 && (isFull || trip.endsHere())) {
+        throw why;
+      }
+      if (heard.sent() instanceof Command.Prepare && isFull) {
+        act(coordinator.expire());
+      }
+    }
+    act(coordinator.on(heard.sent(), heard.reply()));
+  }
+
+  private static boolean commits(Command command) {
+    return command instanceof Command.Commit || command instanceof Command.Decide;
+  }
+
+  private void act(List<Action> actions) {
+    for (Action action : actions) {
+      switch (action) {
+        case Action.Send(var command) -> steps.send(counted(command));
+        case Action.SendLater(var command) -> steps.sendLater(counted(command));
+        case Action.Run(var resolver) -> resolvers.run(resolver);
+        case Action.Report(var reported) -> outcome = reported;
+      }
+    }
+  }
+
+  private Command counted(Command command) {
+    inDoubt += commits(command) ? 1 : 0;
+    return command;
+  }
+}

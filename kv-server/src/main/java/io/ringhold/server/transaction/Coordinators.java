@@ -1,0 +1,135 @@
+package io.ringhold.server.transaction;
+
+import static io.ringhold.server.shard.Command.Write.NOTHING;
+
+import io.ringhold.bytes.Bytes;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.failure.Failure;
+import io.ringhold.server.raft.replica.Replica;
+import io.ringhold.server.routing.LeaderCalls;
+import io.ringhold.server.routing.ShardCalls;
+import io.ringhold.server.routing.Trip;
+import io.ringhold.server.shard.Command.Transact;
+import io.ringhold.server.shard.Outcome.Refused;
+import io.ringhold.server.shard.Receipt;
+import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.shard.StorageKeys;
+import io.ringhold.server.shard.Transactions;
+import io.ringhold.server.time.Time;
+import io.ringhold.txn.Answer;
+import io.ringhold.txn.Command;
+import io.ringhold.txn.Coordinator;
+import io.ringhold.txn.Outcome;
+import io.ringhold.txn.Reason;
+import io.ringhold.txn.Resolver;
+import io.ringhold.txn.Txn;
+import io.ringhold.txn.TxnId;
+import io.ringhold.txn.Written;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
+
+/// Carries out the transactions that this node is asked for, and ends those that others have left.
+public final class Coordinators {
+  private static final Duration ENTRY_WITHIN = Duration.ofMillis(250);
+
+  /// @param written empty unless it has committed
+  public record Answered(Answer answer, Map<Bytes, Written> written, List<Receipt> receipts) {}
+
+  private final ShardCalls shards;
+  private final LeaderCalls leaders;
+  private final Time time;
+  private final Resolvers resolvers;
+
+  public Coordinators(ShardCalls shards, LeaderCalls leaders) {
+    this.shards = shards;
+    this.leaders = leaders;
+    this.time = shards.time();
+    this.resolvers = new Resolvers(way(false), time);
+  }
+
+  private int shardOf(Bytes key) {
+    return shards.shardOf(StorageKeys.userKey(key));
+  }
+
+  /// @param endsHere a transaction of one shard is refused unless this node leads that
+  private Steps.Way way(boolean endsHere) {
+    return (command, deadline) ->
+        leaders.transact(
+            shardOf(command.target().getFirst()),
+            new Transact(command),
+            new Trip(deadline, endsHere && command instanceof Command.Commit));
+  }
+
+  /// @param txn with storage keys
+  /// @throws Failure when it has no answer
+  public Answered commit(TxnId id, Txn txn, Trip trip) throws InterruptedException {
+    long call = ThreadLocalRandom.current().nextLong();
+    var coordinator = new Coordinator(this::shardOf, Transactions.LIMITS, id, call, txn);
+    Call.Ended ended = new Call(coordinator, resolvers, way(trip.endsHere()), time, trip).run();
+    int anchor = shardOf(txn.keys().getFirst());
+    return switch (ended.outcome()) {
+      case Outcome.Answered(var answer, var written) ->
+          new Answered(answer, written, ended.receipts());
+      case Outcome.Unknown(var reason) when !txn.writes().isEmpty() ->
+          throw unknown(reason, ended.trouble());
+      case Outcome.Unknown(var reason) -> throw notApplied(reason, anchor, ended.trouble());
+      case Outcome.NotApplied(var reason) -> throw notApplied(reason, anchor, ended.trouble());
+    };
+  }
+
+  private static Failure unknown(Reason reason, @Nullable Failure trouble) {
+    return Errors.indeterminate(
+        reason == Reason.ANSWER_LOST
+            ? "the transaction has committed, but its first answer was lost, and the values that it read or the versions that it wrote are no longer known"
+            : "not all shards of the transaction have confirmed it in time; it may be applied, whole or not at all"
+                + (trouble == null
+                    ? ""
+                    : ". The cause: " + trouble.facts().message().replace(Errors.FIND_OUT, "")));
+  }
+
+  private static Failure notApplied(Reason reason, int anchor, @Nullable Failure trouble) {
+    return switch (reason) {
+      case TOO_LARGE -> Errors.readsTooMuch(Transactions.LIMITS.readBytes());
+      case FORGOTTEN -> Errors.transactionForgotten(anchor, Transactions.LIMITS.keepMs());
+      case FULL ->
+          Errors.overloaded(
+              "a shard has no room for the locks of another transaction; not applied, try again later");
+      case DEADLINE, ANSWER_LOST -> {
+        if (trouble == null) {
+          yield Errors.refused(
+              Refusal.of(
+                  Refusal.Reason.LOCKED,
+                  "the transaction did not get all its keys in time, because older ones held them; not applied, try again"));
+        }
+        yield trouble.facts().outcome() instanceof Refused
+            ? trouble
+            : Errors.refused(
+                Refusal.of(
+                    Refusal.Reason.NO_LEADER,
+                    "a shard of the transaction did not answer in time; not applied, try again"));
+      }
+    };
+  }
+
+  /// Ends what is overdue in the shards that this node leads. Does not wait for that.
+  public void sweep(List<Replica> replicas) {
+    for (Replica replica : replicas) {
+      if (!replica.isAtRest() && replica.leads()) {
+        Thread.startVirtualThread(() -> sweep(replica));
+      }
+    }
+  }
+
+  private void sweep(Replica replica) {
+    try {
+      // Only a log entry lets a shard's time pass.
+      var _ = replica.write(NOTHING, time.after(ENTRY_WITHIN));
+      replica.overdue().forEach(holder -> resolvers.run(new Resolver(this::shardOf, holder)));
+    } catch (InterruptedException _) {
+      // The node stops.
+    }
+  }
+}

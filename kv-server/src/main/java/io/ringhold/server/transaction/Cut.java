@@ -1,0 +1,60 @@
+package io.ringhold.server.transaction;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.ringhold.ring.Sharding;
+import io.ringhold.server.failure.Errors;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.StringJoiner;
+
+/// A snapshot of the cluster: where each shard is pinned. As a text it lets any node go on reading,
+/// and permits nothing: each page passes the gate.
+///
+/// @param pin random, so that nobody ends another's snapshot
+/// @param sharding when it was taken. Later splits do not matter
+/// @param nodes by shard
+public record Cut(String pin, Sharding sharding, List<String> nodes) {
+  /// Far more than a cluster has. Each costs whoever reads a thread.
+  private static final int SHARDS_MAX = 4_096;
+
+  public String text() {
+    var text = new StringJoiner(" ").add(pin).add(sharding.wasSplit() ? "split" : "equal");
+    List<Long> starts = sharding.starts();
+    for (int shard = 0; shard < nodes.size(); shard++) {
+      text.add(Long.toHexString(starts.get(shard))).add(nodes.get(shard));
+    }
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(text.toString().getBytes(UTF_8));
+  }
+
+  public static Cut of(String text) {
+    try {
+      List<String> words =
+          List.of(new String(Base64.getUrlDecoder().decode(text), UTF_8).split(" ", -1));
+      int shards = words.size() / 2 - 1;
+      if (shards < 1 || shards > SHARDS_MAX) {
+        throw new IllegalArgumentException();
+      }
+      List<Long> starts = new ArrayList<>();
+      List<String> nodes = new ArrayList<>();
+      for (int shard = 1; shard <= shards; shard++) {
+        starts.add(Long.parseUnsignedLong(words.get(2 * shard), 16));
+        nodes.add(words.get(2 * shard + 1));
+      }
+      var cut =
+          new Cut(
+              words.getFirst(),
+              words.get(1).equals("split") ? Sharding.of(starts) : Sharding.equal(shards),
+              nodes);
+      if (cut.text().equals(text)) {
+        return cut;
+      }
+    } catch (IllegalArgumentException _) {
+      // As below.
+    }
+    throw Errors.invalid(
+        "INVALID_POSITION",
+        "this is no snapshot that a node has returned; nothing was read. Send the text of the last page unchanged, or an empty one for a new snapshot");
+  }
+}

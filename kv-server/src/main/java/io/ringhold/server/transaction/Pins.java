@@ -1,0 +1,157 @@
+package io.ringhold.server.transaction;
+
+import io.ringhold.ring.Arc;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.failure.Failure;
+import io.ringhold.server.raft.replica.PinnedShard;
+import io.ringhold.server.raft.replica.Replica;
+import io.ringhold.server.routing.PinCalls;
+import io.ringhold.server.routing.PinStep;
+import io.ringhold.server.shard.Answer;
+import io.ringhold.server.shard.Query;
+import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.time.Deadline;
+import io.ringhold.server.time.Time;
+import io.ringhold.storage.Snapshot;
+import io.ringhold.storage.StorageException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/// The shards that snapshots have pinned on this node. Each keeps memtables on the heap and tables
+/// on the disk, so those that nobody reads are ended first.
+public final class Pins implements PinCalls.Here, AutoCloseable {
+  static final Duration UNREAD_MAX = Duration.ofMinutes(5);
+
+  /// The last pages may be lost on their way, and be asked for again.
+  static final Duration AFTER_ITS_END = Duration.ofSeconds(5);
+
+  static final int COUNT_MAX = 1_000;
+
+  private record Name(String pin, int shard) {}
+
+  private record Kept(PinnedShard pinned, Deadline end, boolean isEnding) {}
+
+  private final String node;
+  private final IntFunction<@Nullable Replica> replicas;
+  private final Time time;
+  private final long memtableBytesMax;
+  private final Map<Name, Kept> kept = new HashMap<>();
+
+  public Pins(
+      String node, IntFunction<@Nullable Replica> replicas, Time time, long memtableBytesMax) {
+    this.node = node;
+    this.replicas = replicas;
+    this.time = time;
+    this.memtableBytesMax = memtableBytesMax;
+  }
+
+  @Override
+  public List<Long> step(String pin, int shard, PinStep step, Deadline deadline)
+      throws InterruptedException {
+    var name = new Name(pin, shard);
+    switch (step) {
+      case PinStep.Ready _ -> PinnedShard.ready(replica(shard), deadline);
+      case PinStep.Take(var arc, var holds) -> {
+        PinnedShard pinned = take(shard, arc, holds);
+        keep(name, pinned);
+        return pinned.committed();
+      }
+      case PinStep.Confirm(var committed) -> use(name).confirm(committed, deadline);
+      case PinStep.Drop _ -> endSoon(name);
+    }
+    return List.of();
+  }
+
+  private PinnedShard take(int shard, Arc arc, boolean holds) throws InterruptedException {
+    try {
+      return PinnedShard.take(replica(shard), arc, holds);
+    } catch (StorageException _) {
+      throw gone(shard);
+    }
+  }
+
+  private Replica replica(int shard) {
+    if (shard >= 0 && replicas.apply(shard) instanceof Replica replica) {
+      return replica;
+    }
+    throw gone(shard);
+  }
+
+  private Failure gone(int shard) {
+    return Errors.refused(
+        Refusal.of(
+            Refusal.Reason.SHARD_MOVED,
+            "node %s does not serve shard %d; nothing was read, try again".formatted(node, shard)));
+  }
+
+  @Override
+  public Answer.Page page(String pin, int shard, Query.Scan query) {
+    try {
+      return use(new Name(pin, shard)).view().page(query);
+    } catch (StorageException _) {
+      throw Errors.snapshotEnded(node);
+    }
+  }
+
+  private synchronized void keep(Name name, PinnedShard pinned) {
+    drop(name);
+    kept.put(name, new Kept(pinned, time.after(UNREAD_MAX), false));
+    sweep();
+  }
+
+  private synchronized PinnedShard use(Name name) {
+    if (!(kept.get(name) instanceof Kept(var pinned, var _, var isEnding))) {
+      throw Errors.snapshotEnded(node);
+    }
+    if (!isEnding) {
+      kept.put(name, new Kept(pinned, time.after(UNREAD_MAX), false));
+    }
+    return pinned;
+  }
+
+  private synchronized void endSoon(Name name) {
+    if (kept.get(name) instanceof Kept(var pinned, var _, var isEnding) && !isEnding) {
+      pinned.release();
+      kept.put(name, new Kept(pinned, time.after(AFTER_ITS_END), true));
+    }
+  }
+
+  private synchronized void drop(Name name) {
+    if (kept.remove(name) instanceof Kept(var pinned, var _, var _)) {
+      pinned.close();
+    }
+  }
+
+  public synchronized int count() {
+    return kept.size();
+  }
+
+  /// Ends those that are too old or too many.
+  public synchronized void sweep() {
+    var soonestFirst =
+        Map.Entry.<Name, Kept>comparingByValue(
+            Comparator.comparingLong(one -> one.end().atNanos()));
+    while (kept.entrySet().stream().min(soonestFirst).orElse(null)
+            instanceof Map.Entry<Name, Kept> first
+        && (time.until(first.getValue().end()) == 0
+            || kept.size() > COUNT_MAX
+            || memtableBytes() > memtableBytesMax)) {
+      drop(first.getKey());
+    }
+  }
+
+  private long memtableBytes() {
+    return Snapshot.memtableBytes(
+        kept.values().stream().map(one -> one.pinned().view().snapshot()));
+  }
+
+  @Override
+  public synchronized void close() {
+    List.copyOf(kept.keySet()).forEach(this::drop);
+  }
+}

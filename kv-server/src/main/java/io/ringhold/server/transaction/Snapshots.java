@@ -1,0 +1,123 @@
+package io.ringhold.server.transaction;
+
+import io.ringhold.ring.Arc;
+import io.ringhold.ring.Sharding;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.failure.Failure;
+import io.ringhold.server.routing.PinCalls;
+import io.ringhold.server.routing.PinStep;
+import io.ringhold.server.routing.Trip;
+import io.ringhold.server.shard.Answer;
+import io.ringhold.server.shard.Query;
+import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.time.Deadline;
+import io.ringhold.server.time.Time;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/// Takes, reads and ends snapshots of the whole cluster (ADR 37).
+///
+/// All shards are pinned, and then each confirms that it has not changed since. So at the moment
+/// between the two steps, the cluster was as the pins show it.
+public record Snapshots(PinCalls calls) {
+  private static final Duration TRYING_MAX = Duration.ofSeconds(5);
+  private static final Duration DROP_WITHIN = Duration.ofSeconds(2);
+  private static final int PAUSE_MS_MAX = 100;
+
+  private interface OnShard<T> {
+    T run(int shard) throws InterruptedException;
+  }
+
+  public Cut take(Trip trip) throws InterruptedException {
+    Time time = calls.shards().time();
+    long nanos = Math.min(TRYING_MAX.toNanos(), time.until(trip.deadline()) / 2);
+    Deadline lastTry = time.after(Duration.ofNanos(nanos));
+    while (true) {
+      try {
+        return takeOnce(trip.deadline());
+      } catch (Failure why) {
+        if (time.until(lastTry) == 0 || trip.isAbandoned().getAsBoolean()) {
+          throw why.facts().retryAfter() == null ? notTaken(why) : why;
+        }
+        time.pass(Duration.ofMillis(ThreadLocalRandom.current().nextInt(PAUSE_MS_MAX)));
+      }
+    }
+  }
+
+  private static Failure notTaken(Failure why) {
+    return Errors.refused(
+        Refusal.of(
+            Refusal.Reason.NO_LEADER,
+            "no snapshot was taken, because a shard did not answer; nothing was read, try again. The cause: "
+                + why.facts().message().replace(Errors.FIND_OUT, "")));
+  }
+
+  private Cut takeOnce(Deadline deadline) throws InterruptedException {
+    Sharding sharding = calls.shards().sharding();
+    String pin = UUID.randomUUID().toString();
+    // First, so that no shard is held while another one has no leader.
+    var cut = new Cut(pin, sharding, onAll(sharding, shard -> calls.ready(pin, shard, deadline)));
+    boolean holds = sharding.shards() > 1;
+    try {
+      IntFunction<PinStep> take =
+          shard -> new PinStep.Take(sharding.wasSplit() ? sharding.arcOf(shard) : Arc.ALL, holds);
+      Set<Long> committed = onAll(cut, take, deadline);
+      if (holds) {
+        var _ = onAll(cut, _ -> new PinStep.Confirm(committed), deadline);
+      }
+      return cut;
+    } catch (InterruptedException | RuntimeException e) {
+      end(cut);
+      throw e;
+    }
+  }
+
+  public Answer.Page page(Cut cut, int shard, Query.Scan query, Trip trip) {
+    return calls.page(cut.nodes().get(shard), cut.pin(), shard, query, trip.deadline());
+  }
+
+  /// Does not wait. A pin that this does not reach ends by itself.
+  public void end(Cut cut) {
+    Thread.startVirtualThread(() -> {
+      try {
+        var _ = onAll(cut, _ -> new PinStep.Drop(), calls.shards().time().after(DROP_WITHIN));
+      } catch (Failure | InterruptedException _) {
+        // As said.
+      }
+    });
+  }
+
+  private Set<Long> onAll(Cut cut, IntFunction<PinStep> step, Deadline deadline)
+      throws InterruptedException {
+    OnShard<List<Long>> ask =
+        shard -> calls.step(cut.nodes().get(shard), cut.pin(), shard, step.apply(shard), deadline);
+    return onAll(cut.sharding(), ask).stream().flatMap(List::stream).collect(Collectors.toSet());
+  }
+
+  private static <T> List<T> onAll(Sharding sharding, OnShard<T> work) throws InterruptedException {
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      List<Callable<T>> tasks =
+          IntStream.range(0, sharding.shards())
+              .<Callable<T>>mapToObj(shard -> () -> work.run(shard))
+              .toList();
+      List<T> results = new ArrayList<>();
+      for (Future<T> ended : threads.invokeAll(tasks)) {
+        if (ended.state() == Future.State.FAILED) {
+          throw Errors.of(ended.exceptionNow());
+        }
+        results.add(ended.resultNow());
+      }
+      return results;
+    }
+  }
+}

@@ -1,0 +1,267 @@
+package io.ringhold.server.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
+
+import io.ringhold.bytes.Bytes;
+import io.ringhold.ring.Arc;
+import io.ringhold.ring.Sharding;
+import io.ringhold.server.cluster.Feature;
+import io.ringhold.server.disk.DiskGuard;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.failure.Failure;
+import io.ringhold.server.raft.replica.PinnedShard;
+import io.ringhold.server.raft.replica.Replica;
+import io.ringhold.server.routing.GrpcForwarding;
+import io.ringhold.server.routing.LeaderCalls;
+import io.ringhold.server.routing.PeerClients;
+import io.ringhold.server.routing.PinStep;
+import io.ringhold.server.routing.Route;
+import io.ringhold.server.routing.Routes;
+import io.ringhold.server.routing.ShardCalls;
+import io.ringhold.server.routing.UnreachableNodes;
+import io.ringhold.server.shard.Answer;
+import io.ringhold.server.shard.Command;
+import io.ringhold.server.shard.Condition;
+import io.ringhold.server.shard.Operation;
+import io.ringhold.server.shard.Outcome;
+import io.ringhold.server.shard.Query;
+import io.ringhold.server.shard.ReadLevel;
+import io.ringhold.server.shard.StorageKeys;
+import io.ringhold.server.time.Deadline;
+import io.ringhold.server.time.Time;
+import io.ringhold.server.transaction.Coordinators;
+import io.ringhold.server.transaction.Pins;
+import io.ringhold.storage.Direction;
+import io.ringhold.txn.Answer.Committed;
+import io.ringhold.txn.Attempt;
+import io.ringhold.txn.Command.Decide;
+import io.ringhold.txn.Command.Prepare;
+import io.ringhold.txn.Command.Resolve;
+import io.ringhold.txn.Fate;
+import io.ringhold.txn.Reply;
+import io.ringhold.txn.Txn;
+import io.ringhold.txn.TxnId;
+import io.ringhold.txn.Write.Put;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Intents and snapshots on three real replicas. The test is the coordinator, and the other shards.
+@SideBySide
+class LocksAndPinsTest {
+  private static final ReadLevel LINEARIZABLE = new ReadLevel.Linearizable();
+  private static final Bytes KEY = StorageKeys.prefix(1).concat(Bytes.utf8("k"));
+  private static final Query.Scan ALL =
+      new Query.Scan(StorageKeys.DATA, Direction.FORWARD, 10, 1_000, Arc.ALL);
+
+  @TempDir private Path root;
+
+  private static Deadline soon() {
+    return Deadline.in(TestCluster.TIMEOUT);
+  }
+
+  private static Attempt prepare(Replica leader, String value) throws InterruptedException {
+    var id = new TxnId(System.currentTimeMillis(), Bytes.utf8(value), 1);
+    var attempt = new Attempt(id, KEY, value.hashCode(), 0);
+    var part = new Txn(List.of(), List.of(), List.of(new Put(KEY, Bytes.utf8(value), 0)));
+    assertThat(step(leader, new Prepare(attempt, part))).isInstanceOf(Reply.Voted.class);
+    return attempt;
+  }
+
+  private static void commit(Replica leader, Attempt attempt) throws InterruptedException {
+    step(leader, new Resolve(attempt, List.of(KEY), new Fate.Committed(leader.writtenAtMs())));
+  }
+
+  private static Reply step(Replica leader, io.ringhold.txn.Command step)
+      throws InterruptedException {
+    return Errors.replied(leader.write(new Command.Transact(step), soon())).reply();
+  }
+
+  private static Command.Write put(String value) {
+    return new Command.Write(
+        null, List.of(new Operation.Put(KEY, Bytes.utf8(value), new Condition.None())));
+  }
+
+  @Test
+  void readsAndWritesWaitForAnIntentOnEveryReplica() throws Exception {
+    try (var cluster = new TestCluster(root, TestCluster.Weakness.none());
+        var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      String name = cluster.awaitLeader();
+      Replica leader = cluster.replica(name);
+      Attempt attempt = prepare(leader, "staged");
+      var get = new Query.Get(KEY);
+      for (String other : TestCluster.NAMES) {
+        Answer answer =
+            cluster.replica(other).read(get, LINEARIZABLE, Deadline.in(Duration.ofMillis(300)));
+        assertThat(answer).as("on %s", other).isInstanceOf(Answer.Refused.class);
+      }
+      var read = threads.submit(() -> leader.read(get, LINEARIZABLE, soon()));
+      commit(leader, attempt);
+      assertThat(TestCluster.text(read.get())).isEqualTo("staged");
+
+      attempt = prepare(leader, "second");
+      var write = threads.submit(() -> leader.write(put("plain"), soon()));
+      await().atMost(TestCluster.TIMEOUT).until(() -> leader.locks().conflicts() == 1);
+      assertThat(leader.locks().intents()).isOne();
+      commit(leader, attempt);
+      assertThat(write.get()).isInstanceOf(Outcome.Written.class);
+      assertThat(TestCluster.text(leader.read(get, LINEARIZABLE, soon()))).isEqualTo("plain");
+      assertThat(leader.isAtRest()).isTrue();
+    }
+  }
+
+  @Test
+  void theLeaderFreesTheKeysOfADeadCoordinator() throws Exception {
+    try (var cluster = new TestCluster(root, TestCluster.Weakness.none())) {
+      String name = cluster.awaitLeader();
+      Replica leader = cluster.replica(name);
+      cluster.raft(name).use(Feature.TRANSACTIONS.level());
+      Attempt attempt = prepare(leader, "abandoned");
+      var shards =
+          new ShardCalls(
+              name,
+              new OneShard(leader),
+              new GrpcForwarding(new PeerClients(new UnreachableNodes(), Optional.empty())),
+              new DiskGuard(root, 0),
+              Time.SYSTEM);
+      var coordinators = new Coordinators(shards, new LeaderCalls(shards, Time.SYSTEM));
+      await()
+          .atMost(TestCluster.TIMEOUT)
+          .until(() -> {
+            coordinators.sweep(List.of(leader));
+            return leader.isAtRest();
+          });
+
+      var late = new Decide(attempt, new Committed(1, Map.of()), List.of(KEY));
+      assertThat(step(leader, late)).isEqualTo(new Reply.Aborted());
+      assertThat(TestCluster.text(leader.read(new Query.Get(KEY), LINEARIZABLE, soon()))).isNull();
+    }
+  }
+
+  private record OneShard(Replica leader) implements Routes {
+    @Override
+    public Sharding sharding() {
+      return Sharding.equal(1);
+    }
+
+    @Override
+    public Route forWrite(int shard, boolean forwarded) {
+      return new Route.Local(leader);
+    }
+
+    @Override
+    public Route forRead(int shard, boolean forwarded) {
+      return new Route.Local(leader);
+    }
+
+    @Override
+    public void leaderIs(int shard, String node) {}
+
+    @Override
+    public void couldNotAnswer(int shard, String node) {}
+  }
+
+  @Test
+  void aPinIsConfirmedOnlyIfNothingWasWrittenSince() throws Exception {
+    try (var cluster = new TestCluster(root, TestCluster.Weakness.none())) {
+      String name = cluster.awaitLeader();
+      Replica leader = cluster.replica(name);
+      PinnedShard.ready(leader, soon());
+      try (PinnedShard pinned = PinnedShard.take(leader, Arc.ALL, true)) {
+        pinned.confirm(Set.of(), soon());
+      }
+      try (PinnedShard pinned = PinnedShard.take(leader, Arc.ALL, true)) {
+        assertThat(leader.write(put("after the hold"), soon())).isInstanceOf(Outcome.Written.class);
+        assertThatExceptionOfType(Failure.class)
+            .isThrownBy(() -> pinned.confirm(Set.of(), soon()))
+            .withMessageContaining("was written meanwhile");
+      }
+      try (PinnedShard pinned = PinnedShard.take(leader, Arc.ALL, false)) {
+        for (String other : TestCluster.othersThan(name)) {
+          cluster.stop(other);
+        }
+        assertThatExceptionOfType(Failure.class)
+            .as("another leader may have written")
+            .isThrownBy(() -> pinned.confirm(Set.of(), Deadline.in(Duration.ofMillis(300))));
+      }
+    }
+  }
+
+  @Test
+  void aSnapshotHasTheWritesThatWereDecidedElsewhereAndEndsWhenNobodyReadsIt() throws Exception {
+    var now = new AtomicLong();
+    Time time =
+        new Time() {
+          @Override
+          public long nanos() {
+            return now.get();
+          }
+
+          @Override
+          public void pass(Duration pause) {}
+        };
+    try (var cluster = new TestCluster(root, TestCluster.Weakness.none());
+        var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      Replica leader = cluster.replica(cluster.awaitLeader());
+      var pins = new Pins("node", _ -> leader, time, Long.MAX_VALUE);
+      Attempt attempt = prepare(leader, "staged");
+      for (String pin : List.of("decided", "undecided")) {
+        pins.step(pin, 0, new PinStep.Take(Arc.ALL, false), soon());
+      }
+      pins.step("undecided", 0, new PinStep.Confirm(Set.of()), soon());
+      var decided = new PinStep.Confirm(Set.of(attempt.call()));
+      assertThatExceptionOfType(Failure.class)
+          .as("the version is not known before the resolve")
+          .isThrownBy(() -> pins.step("decided", 0, decided, Deadline.in(Duration.ofMillis(200))));
+
+      var confirming = new CompletableFuture<Thread>();
+      var confirmed =
+          threads.submit(() -> {
+            confirming.complete(Thread.currentThread());
+            return pins.step("decided", 0, decided, soon());
+          });
+      await()
+          .atMost(TestCluster.TIMEOUT)
+          .until(() ->
+              Stream.of(confirming.get().getStackTrace())
+                  .anyMatch(frame -> frame.getMethodName().equals("awaitState")));
+      commit(leader, attempt);
+      confirmed.get();
+      assertThat(pins.page("undecided", 0, ALL).rows()).isEmpty();
+
+      now.set(Duration.ofMinutes(4).toNanos());
+      assertThat(pins.page("decided", 0, ALL).rows())
+          .isEqualTo(((Answer.Page) leader.read(ALL, LINEARIZABLE, soon())).rows())
+          .hasSize(1);
+      now.set(Duration.ofMinutes(6).toNanos());
+      pins.sweep();
+      assertThat(pins.count()).isOne();
+      assertThatExceptionOfType(Failure.class)
+          .isThrownBy(() -> pins.page("undecided", 0, ALL))
+          .matches(why -> why.is(Errors.SNAPSHOT_ENDED));
+
+      pins.step("decided", 0, new PinStep.Drop(), soon());
+      pins.sweep();
+      assertThat(pins.count()).as("its last page can be asked for again").isOne();
+      now.addAndGet(Duration.ofSeconds(5).toNanos());
+      pins.sweep();
+      assertThat(pins.count()).isZero();
+
+      var small = new Pins("node", _ -> leader, time, 1);
+      small.step("large", 0, new PinStep.Take(Arc.ALL, false), soon());
+      assertThat(small.count()).as("its memtable is above the limit").isZero();
+      pins.close();
+    }
+  }
+}

@@ -1,0 +1,37 @@
+package io.ringhold.server.raft.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class HoldTest {
+  private static final long LONGEST = Hold.LONGEST.toNanos();
+
+  private final Hold hold = new Hold(0);
+
+  @Test
+  void itLastsUntilTheLastHolderHasLeftAndRestsAsLong() {
+    hold.join("a", 10);
+    hold.join("b", 20);
+    hold.leave("a", 30);
+    assertThat(hold.left(30)).isPositive();
+    hold.leave("b", 40);
+    assertThat(hold.left(40)).isZero();
+    assertThat(hold.rest(40)).isEqualTo(30);
+    assertThat(hold.rest(70)).isZero();
+  }
+
+  @Test
+  void holdersThatNeverLeaveDoNotProlongIt() {
+    hold.join("a", 0);
+    hold.join("b", LONGEST - 1);
+    assertThat(hold.left(LONGEST)).isZero();
+    assertThat(hold.rest(LONGEST)).isEqualTo(LONGEST);
+
+    hold.join("c", 2 * LONGEST);
+    hold.leave("a", 2 * LONGEST + 1);
+    assertThat(hold.left(2 * LONGEST + 1)).isPositive();
+    hold.leave("c", 2 * LONGEST + 2);
+    assertThat(hold.left(2 * LONGEST + 2)).isZero();
+  }
+}

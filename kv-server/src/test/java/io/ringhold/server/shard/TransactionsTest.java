@@ -1,0 +1,389 @@
+package io.ringhold.server.shard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
+import io.ringhold.ring.Arc;
+import io.ringhold.storage.Direction;
+import io.ringhold.storage.Engine;
+import io.ringhold.storage.EngineListener;
+import io.ringhold.storage.EngineOptions;
+import io.ringhold.storage.Shard;
+import io.ringhold.storage.Snapshot;
+import io.ringhold.storage.Versioned;
+import io.ringhold.storage.entry.Entry;
+import io.ringhold.storage.io.DiskFileSystem;
+import io.ringhold.txn.Answer.Failed;
+import io.ringhold.txn.Attempt;
+import io.ringhold.txn.Command.Commit;
+import io.ringhold.txn.Command.Prepare;
+import io.ringhold.txn.Command.Resolve;
+import io.ringhold.txn.Condition.IfHeld;
+import io.ringhold.txn.Fate;
+import io.ringhold.txn.Formats;
+import io.ringhold.txn.Reason;
+import io.ringhold.txn.Reply;
+import io.ringhold.txn.Row;
+import io.ringhold.txn.Txn;
+import io.ringhold.txn.TxnId;
+import io.ringhold.txn.Write;
+import io.ringhold.txn.Write.Delete;
+import io.ringhold.txn.Write.Put;
+import io.ringhold.txn.Written;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Transactions beside the store, the leases and the history. Each entry goes through the codec.
+class TransactionsTest {
+  private static final Bytes A = key("a");
+  private static final Bytes B = key("b");
+  private static final Bytes LEASE = key("jobs");
+  private static final Bytes ATTACHED = key("{jobs}1");
+  private static final Outcome LOCKED = new Outcome.Refused(Refusal.locked(0));
+
+  private Engine engine;
+  private Shard store;
+  private ShardMachine machine;
+  private long nowMs = 1_000_000;
+  private long lastMs = nowMs;
+  private long doubtMs;
+  private int transactions;
+
+  @BeforeEach
+  void open(@TempDir Path directory) {
+    engine =
+        Engine.open(new DiskFileSystem(), directory, EngineOptions.defaults(), EngineListener.NONE);
+    openShard();
+  }
+
+  private void openShard() {
+    store = engine.openShard("s", attachment -> ShardMachine.kept(0, attachment));
+    machine = new ShardMachine(0, store);
+  }
+
+  @AfterEach
+  void close() {
+    engine.close();
+  }
+
+  private void restart() {
+    Bytes before = machine.attachment();
+    store.flush(before);
+    store.close();
+    openShard();
+    assertThat(machine.attachment()).isEqualTo(before);
+  }
+
+  private static Bytes key(String name) {
+    return StorageKeys.prefix(1).concat(Bytes.utf8(name));
+  }
+
+  private List<Outcome> applyAll(List<Command> commands) {
+    var clocks = new LogEntry.Clocks(doubtMs, nowMs - lastMs, 1);
+    var entry = new LogEntry(nowMs, commands, true, clocks);
+    lastMs = nowMs;
+    assertThat(LogEntryCodec.decode(ByteBuffer.wrap(LogEntryCodec.encode(entry)))).isEqualTo(entry);
+    return machine.apply(entry, 1, store.applied().index() + 1);
+  }
+
+  private Outcome apply(Command command) {
+    return applyAll(List.of(command)).getFirst();
+  }
+
+  private Reply step(io.ringhold.txn.Command step) {
+    return ((Outcome.Replied) apply(new Command.Transact(step))).reply();
+  }
+
+  private Attempt attempt(Bytes anchor) {
+    return new Attempt(new TxnId(nowMs, Bytes.utf8("client"), ++transactions), anchor, 1, 0);
+  }
+
+  private static Txn putting(Bytes... keys) {
+    return new Txn(
+        List.of(),
+        List.of(),
+        Stream.of(keys).<Write>map(key -> new Put(key, Bytes.utf8("new"), 0)).toList());
+  }
+
+  private static Txn reading(Bytes key) {
+    return new Txn(List.of(), List.of(key), List.of());
+  }
+
+  /// Its anchor is in another shard.
+  private Attempt prepared(Txn part) {
+    Attempt attempt = attempt(key("elsewhere"));
+    assertThat(step(new Prepare(attempt, part))).isInstanceOf(Reply.Voted.class);
+    return attempt;
+  }
+
+  private void commit(Attempt attempt, long timeMs, Bytes... keys) {
+    step(new Resolve(attempt, List.of(keys), new Fate.Committed(timeMs)));
+  }
+
+  private static Command.Write put(Bytes key, Condition condition, long ttlMs) {
+    return new Command.Write(
+        null, List.of(new Operation.Put(key, Bytes.utf8("plain"), condition, ttlMs)));
+  }
+
+  private static Command.Write put(Bytes key) {
+    return put(key, new Condition.None(), 0);
+  }
+
+  private long acquire() {
+    return ((Outcome.Written) apply(put(LEASE, new Condition.Acquire(1_000), 0))).firstVersion();
+  }
+
+  private String get(Bytes key) {
+    return switch (machine.answerUnlessLocked(new Query.Get(key), null)) {
+      case Answer.Value(var _, var value) -> value == null ? "absent" : value.value().toString();
+      case Answer other -> other.getClass().getSimpleName();
+    };
+  }
+
+  private void record() {
+    apply(new Command.KeepHistory(nowMs + 100_000, 0, 200_000, 50 << 20));
+  }
+
+  private History.Page history(long after) {
+    try (Snapshot snapshot = store.snapshot()) {
+      var source = new History.Source(0, machine.arc(), false);
+      return machine.history().read(snapshot, source, after, machine.completeAtMs()).orElseThrow();
+    }
+  }
+
+  @Test
+  void aShardThatHasSeenNoTransactionStoresNothingForThem() {
+    apply(put(A));
+    assertThat(Attachment.decode(0, machine.attachment()).marks()).isNull();
+    assertThat(store.lastSequence()).isOne();
+  }
+
+  @Test
+  void anIntentOutlivesARestartAndKeepsReadsAndWritesOut() {
+    apply(put(A));
+    Attempt attempt = prepared(putting(A));
+    restart();
+
+    assertThat(get(A)).isEqualTo("Locked");
+    var all = new Query.Scan(StorageKeys.DATA, Direction.FORWARD, 10, 1_000, Arc.ALL);
+    assertThat(machine.answerUnlessLocked(all, null)).isEqualTo(new Answer.Locked(Set.of(attempt)));
+    assertThat(((Answer.Page) machine.answer(all)).rows()).as("a weaker read").hasSize(1);
+    assertThat(apply(put(A))).isEqualTo(LOCKED);
+    assertThat(apply(put(B))).isInstanceOf(Outcome.Written.class);
+
+    commit(attempt, nowMs, A);
+    assertThat(get(A)).isEqualTo("new");
+    assertThat(apply(put(A))).isInstanceOf(Outcome.Written.class);
+  }
+
+  @Test
+  void aQueuedWriteIsNotOvertaken() {
+    Attempt reader = prepared(reading(A));
+    var queued = new Command.Queued(new TxnId(nowMs, Bytes.EMPTY, 7), put(A));
+    assertThat(apply(queued)).isEqualTo(LOCKED);
+    nowMs++;
+    assertThat(step(new Prepare(attempt(B), reading(A)))).isInstanceOf(Reply.Blocked.class);
+
+    commit(reader, nowMs, A);
+    assertThat(apply(queued)).isInstanceOf(Outcome.Written.class);
+  }
+
+  @Test
+  void aRetryGetsTheFirstAnswerUntilItIsRefusedAsForgotten() {
+    var commit = new Commit(attempt(A), putting(A, B));
+    Reply first = step(commit);
+    restart();
+    long version = store.lastSequence();
+    nowMs += Transactions.LIMITS.keepMs() - 1;
+    assertThat(step(commit)).isEqualTo(first);
+    nowMs++;
+    assertThat(step(commit)).isEqualTo(new Reply.Refused(Reason.FORGOTTEN));
+    assertThat(store.lastSequence()).isEqualTo(version);
+  }
+
+  @Test
+  void watchersSeeTheChangesAfterTheCommitWithItsIdAndNoGap() {
+    record();
+    Attempt attempt = prepared(putting(A, B));
+    assertThat(history(0).changes()).isEmpty();
+
+    commit(attempt, nowMs + 5, A, B);
+    apply(put(A));
+    assertThat(history(0).changes())
+        .extracting(Change::key, Change::writtenAtMs, Change::transaction)
+        .containsExactly(
+            tuple(A, nowMs + 5, Transactions.id(attempt.txn())),
+            tuple(B, nowMs + 5, Transactions.id(attempt.txn())),
+            tuple(A, nowMs + 5, ""));
+    assertThat(machine.writtenAtMs()).isEqualTo(nowMs + 5);
+  }
+
+  /// Else a restore would stop reading the log before the rest of a transaction.
+  @Test
+  void theHistoryIsNotCompleteBeyondAStagedWrite() {
+    record();
+    long preparedAtMs = nowMs;
+    Attempt attempt = prepared(putting(A));
+    nowMs += 500;
+    Operation large = new Operation.Put(B, Bytes.wrap(new byte[200_000]), new Condition.None());
+    applyAll(Collections.nCopies(4, new Command.Write(null, List.of(large))));
+    assertThat(history(store.lastSequence()).completeAtMs()).isEqualTo(preparedAtMs);
+
+    commit(attempt, preparedAtMs, A);
+    History.Page first = history(0);
+    assertThat(first.more()).isTrue();
+    assertThat(first.completeAtMs()).isEqualTo(preparedAtMs);
+    assertThat(history(store.lastSequence()).completeAtMs()).isEqualTo(nowMs);
+  }
+
+  @Test
+  void nobodySeesAValueExpireBeforeTheTransactionThatReadItHasEnded() {
+    apply(put(A, new Condition.None(), 100));
+    Attempt reader = prepared(reading(A));
+    assertThat(get(A)).isEqualTo("plain");
+    nowMs += 100;
+    apply(Command.Write.NOTHING);
+    assertThat(get(A)).isEqualTo("Locked");
+
+    commit(reader, nowMs, A);
+    assertThat(get(A)).isEqualTo("absent");
+  }
+
+  @Test
+  void aLeaseEndsOnlyAfterTheTransactionThatItFences() {
+    long token = acquire();
+    var fenced = new Txn(List.of(new IfHeld(LEASE, token)), List.of(), List.of());
+    Attempt holder = prepared(fenced);
+    nowMs += 1_000;
+    apply(Command.Write.NOTHING);
+    assertThat(get(LEASE)).isEqualTo("plain");
+
+    var resolve = new Resolve(holder, List.of(LEASE), new Fate.Aborted());
+    List<Outcome> outcomes =
+        applyAll(
+            List.of(
+                new Command.Transact(resolve),
+                new Command.Transact(new Prepare(attempt(A), fenced))));
+    assertThat(((Outcome.Replied) outcomes.getLast()).reply())
+        .isEqualTo(new Reply.Voted(new Failed(LEASE, 0, 0)));
+    assertThat(machine.leases()).isZero();
+  }
+
+  @Test
+  void aReleaseWaitsForTheLocksOnTheAttachedKeys() {
+    long token = acquire();
+    apply(put(ATTACHED, new Condition.IfHeld(LEASE, token, true, new Condition.None()), 0));
+    Attempt reader = prepared(reading(ATTACHED));
+    var release =
+        new Command.Write(null, List.of(new Operation.Delete(LEASE, new Condition.None())));
+    assertThat(apply(release)).isEqualTo(LOCKED);
+
+    commit(reader, nowMs, ATTACHED);
+    assertThat(step(new Prepare(attempt(A), putting(LEASE))))
+        .isEqualTo(new Reply.Voted(new Failed(LEASE, Failed.ENDS_A_LEASE, token)));
+    step(new Commit(attempt(ATTACHED), putting(ATTACHED)));
+    apply(release);
+    assertThat(get(ATTACHED)).as("the transaction has detached it").isEqualTo("new");
+  }
+
+  @Test
+  void aFencedWriteWaitsForATransactionThatEndsItsLease() {
+    long token = acquire();
+    Attempt ending = prepared(new Txn(List.of(), List.of(), List.of(new Delete(LEASE))));
+    var fenced = put(ATTACHED, new Condition.IfHeld(LEASE, token, true, new Condition.None()), 0);
+    assertThat(apply(fenced)).isEqualTo(LOCKED);
+
+    commit(ending, nowMs, LEASE);
+    assertThat(apply(fenced)).isInstanceOf(Outcome.ConditionFailed.class);
+  }
+
+  @Test
+  void aSplitLeavesEachIntentWithItsKey() {
+    Attempt attempt = prepared(putting(A, B));
+    boolean aIsLower = Long.compareUnsigned(StorageKeys.hash(A), StorageKeys.hash(B)) < 0;
+    Bytes stays = aIsLower ? A : B;
+    Bytes leaves = aIsLower ? B : A;
+    var split = new Command.Split(1, 1, UUID.randomUUID(), StorageKeys.hash(leaves), List.of());
+    store.flush(machine.attachment(split));
+    assertThat(locked(new ShardMachine(1, store))).containsExactly(leaves);
+
+    apply(split);
+    assertThat(locked(machine)).containsExactly(stays);
+    assertThat(step(new Resolve(attempt, List.of(A, B), new Fate.Aborted())))
+        .isEqualTo(new Reply.Elsewhere());
+    for (Bytes key : List.of(stays, leaves)) {
+      byte[] row = StorageKeys.TRANSACTIONS.concat(Formats.name(Row.Name.of(attempt, key))).array();
+      var entry = new Entry();
+      entry.at(Entry.put(1), row, 0, row.length, row, 0, 0);
+      assertThat(ShardMachine.kept(0, machine.attachment()).test(entry))
+          .isEqualTo(key.equals(stays));
+    }
+  }
+
+  private static List<Bytes> locked(ShardMachine shard) {
+    return shard.ask(one -> one.intents(KeyRange.all()).map(Row::key).toList(), List.of());
+  }
+
+  @Test
+  void noTablesAreInstalledOverTheRowsOfTransactions() {
+    prepared(putting(A));
+    assertThat(apply(machine.reservation(Arc.ALL).orElseThrow()))
+        .isInstanceOf(Outcome.ConditionFailed.class);
+  }
+
+  @Test
+  void whatDependsOnATimeInDoubtIsRefused() {
+    apply(put(A, new Condition.None(), 1_000));
+    doubtMs = 5_000;
+    assertThat(apply(new Command.Transact(new Commit(attempt(A), reading(A)))))
+        .isEqualTo(new Outcome.Refused(Refusal.clocksDiffer(0, doubtMs)));
+    assertThat(step(new Commit(attempt(B), putting(B)))).isInstanceOf(Reply.Decided.class);
+  }
+
+  @Test
+  void oneEntryReadsOnlySoMuch() {
+    Operation large = new Operation.Put(A, Bytes.wrap(new byte[1 << 20]), new Condition.None());
+    apply(new Command.Write(null, List.of(large)));
+    List<Command> reads =
+        Stream.<Command>generate(() -> new Command.Transact(new Commit(attempt(A), reading(A))))
+            .limit(20)
+            .toList();
+    assertThat(applyAll(reads)).filteredOn(Outcome.Replied.class::isInstance).hasSize(8);
+    assertThat(store.stats().memtableBytes()).as("no value is recorded").isLessThan(2 << 20);
+  }
+
+  @Test
+  void aViewShowsWhatWasAmendedInBothDirections() {
+    List.of("a", "c", "e").forEach(name -> apply(put(key(name))));
+    try (ShardView view = machine.view(KeyRange.all())) {
+      apply(put(key("later")));
+      var written = new Written(99, false, Versioned.NEVER);
+      List.of("b", "e", "f").forEach(name -> view.amend(new Put(key(name), A, 0), written));
+      view.amend(new Delete(key("c")), written);
+
+      assertThat(page(view, Direction.FORWARD, 10)).isEqualTo("a1 b99 e99 f99");
+      assertThat(page(view, Direction.REVERSE, 10)).isEqualTo("f99 e99 b99 a1");
+      assertThat(page(view, Direction.FORWARD, 3)).isEqualTo("a1 b99 e99 more");
+    }
+  }
+
+  private static String page(ShardView view, Direction direction, int rows) {
+    var page = view.page(new Query.Scan(StorageKeys.DATA, direction, rows, 1_000, Arc.ALL));
+    return page.rows().stream()
+            .map(row -> StorageKeys.userKey(row.key()).toString() + row.version())
+            .collect(Collectors.joining(" "))
+        + (page.more() ? " more" : "");
+  }
+}
