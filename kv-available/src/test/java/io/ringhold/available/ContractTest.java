@@ -26,7 +26,7 @@ class ContractTest {
     assertThat(Verb.markdown())
         .hasLineCount(2 + Verb.values().length)
         .contains(
-            "| atomic batch | within a shard | **refused**: each key is replicated on its own;"
+            "| atomic batch | of any keys | **refused**: each key is replicated on its own;"
                 + " use a STRONG keyspace |");
   }
 

@@ -101,7 +101,7 @@ record Installer(
 
   private void warnOfRefusal(Part part) {
     warnings.accept(
-        "shard %d has keys, or records its changes for a watch or a backup, so each of its keys is written. That is slower"
+        "shard %d has keys, has seen a transaction, or records its changes for a watch or a backup, so each of its keys is written. That is slower"
             .formatted(part.target().getShard()));
   }
 

@@ -252,4 +252,15 @@ class CoordinatorTest {
   private static Action answered(Answer answer) {
     return new Action.Report(new Outcome.Answered(answer, AT_BOTH));
   }
+
+  /// Each row repeats it, so a long one would turn a small request into megabytes.
+  @Test
+  void theAnchorIsTheShortestKey() {
+    var txn = Examples.reading(Bytes.utf8("a".repeat(4_000)), Examples.B, Examples.C);
+    var limits = new Limits(1, 1, 1, 1, 1);
+    assertThat(new Coordinator(_ -> 0, limits, Examples.issuedAt(1), 1, txn).start())
+        .containsExactly(
+            new Action.Send(
+                new Command.Commit(new Attempt(Examples.issuedAt(1), Examples.B, 1, 0), txn)));
+  }
 }

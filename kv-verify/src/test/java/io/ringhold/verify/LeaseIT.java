@@ -131,8 +131,8 @@ class LeaseIT {
       try (var holder = KvClient.connect(client.options())) {
         lease = holder.acquire("", "leader", bytes("me"), ttl);
         write(lease.attached(), "leader", "address");
-        assertThatThrownBy(() -> write(lease.fenced(), "other", 1))
-            .hasMessageContaining("cannot protect");
+        assertThatThrownBy(() -> write(lease.attached(), "other", 1))
+            .hasMessageContaining("cannot attach");
         assertThat(client.tryAcquire("", "leader", bytes("you"), TTL, ttl.plusSeconds(1)))
             .isEmpty();
       }

@@ -46,6 +46,8 @@ class NativeMetadataIT extends WithUsers {
       200 POST /counters/visits?increment=1
       200 POST /kv/batch {"operations":[{"put":{"key":"bob","value":"1"}}]}
       200 GET /kv/range?from=a&to=z
+      200 GET /kv/range?from=a&to=z&snapshot=true
+      200 POST /txn {"reads":[{"key":"ada"}],"writes":[{"put":{"key":"bob","value":"1"}},{"delete":{"key":"eve"}}]}
       200 POST /sql {"statement":"SELECT key, age FROM default WHERE key LIKE 'a%' LIMIT 5"}
       200 POST /sql {"statement":"UPDATE default SET value = '2' WHERE key IN ('bob', 'eve')"}
       400 POST /sql {"statement":"SELECT FROM WHERE"}

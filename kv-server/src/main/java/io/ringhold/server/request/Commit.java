@@ -35,7 +35,8 @@ record Commit(Requests requests, Txn txn, @Nullable RequestIdentity identity) {
   Transaction.Done run(Caller caller, IntUnaryOperator ofCheck, IntUnaryOperator ofWrite)
       throws InterruptedException {
     TxnId id = id();
-    var answered = requests.strong().coordinators().commit(id, txn, caller.trip());
+    Memory memory = caller.line().memory();
+    var answered = requests.strong().coordinators().commit(id, txn, caller.trip(), memory::finds);
     return switch (answered.answer()) {
       case Answer.Failed failed ->
           throw failure(failed, receipt(answered, failed.key()), ofCheck, ofWrite);

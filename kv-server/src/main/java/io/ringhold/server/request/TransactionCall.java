@@ -34,6 +34,7 @@ record TransactionCall(Requests requests, Caller caller) {
             .orThrow();
     long readBytes = done.reads().stream().mapToLong(Entry.Found::bytes).sum();
     gate.charge(caller.who(), 0, () -> readBytes);
+    caller.line().memory().shrinksTo(0);
     caller.line().memory().sends(readBytes);
     return done;
   }

@@ -9,7 +9,6 @@ import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Time;
-import io.ringhold.txn.Txn;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
@@ -53,16 +52,14 @@ public final class LeaderCalls {
         (others, node) -> others.renew(node, keyspace, renew, trip.deadline()));
   }
 
-  /// A full disk refuses only new work: what ends an attempt frees keys.
+  /// A full disk refuses new work, since even reads leave rows. What ends an attempt frees keys.
   public Outcome.Replied transact(int shard, Command.Transact step, Trip trip)
       throws InterruptedException {
     return shards.onLeader(
         shard,
         trip.endsHere(),
         replica -> {
-          if (step.work() instanceof Txn work
-              && !work.writes().isEmpty()
-              && shards.noRoom() instanceof Refusal noRoom) {
+          if (step.work() != null && shards.noRoom() instanceof Refusal noRoom) {
             throw Errors.refused(noRoom);
           }
           return Errors.replied(replica.write(step, trip.deadline()));

@@ -1,10 +1,13 @@
 package io.ringhold.server.shard;
 
+import com.google.common.collect.Lists;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.ring.Arc;
 import io.ringhold.txn.Attempt;
 import io.ringhold.txn.Txn;
 import io.ringhold.txn.TxnId;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +28,8 @@ public sealed interface Command {
   /// ones away meanwhile.
   record Queued(TxnId id, Write write) implements Command {
     public Attempt place() {
-      return new Attempt(id, write.operations().getFirst().key(), 0, 0);
+      List<Bytes> keys = Lists.transform(write.operations(), Operation::key);
+      return new Attempt(id, Collections.min(keys, Comparator.comparingInt(Bytes::length)), 0, 0);
     }
   }
 

@@ -17,6 +17,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /// A shard's keys between two log entries, for any number of scans, until it is closed.
@@ -24,6 +25,9 @@ public final class ShardView implements AutoCloseable {
   /// Small, because a scan asks all shards at once.
   private static final int OMITTED_BYTES_PER_PAGE = 1 << 20;
 
+  private static final int BYTES_PER_LEASED_KEY = 48;
+
+  private final AtomicLong amendedBytes = new AtomicLong();
   private final int shard;
   private final Snapshot snapshot;
   private final Set<Bytes> leased;
@@ -41,8 +45,14 @@ public final class ShardView implements AutoCloseable {
     return snapshot;
   }
 
+  /// What it keeps on the heap besides the memtables, roughly.
+  public long bytes() {
+    return (long) leased.size() * BYTES_PER_LEASED_KEY + amendedBytes.get();
+  }
+
   /// Adds a write that had committed at the view's moment, and was applied later.
   public void amend(Write write, Written written) {
+    amendedBytes.addAndGet(write instanceof Write.Put put ? put.value().length() : 0);
     amended.put(
         write.key(),
         write instanceof Write.Put(var key, var value, var _)

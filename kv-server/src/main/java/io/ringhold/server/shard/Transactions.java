@@ -168,7 +168,8 @@ public final class Transactions implements StoredRows.Keys {
     Set<Bytes> keys = new TreeSet<>();
     for (Operation operation : write.operations()) {
       written.add(operation.key());
-      written.addAll(leases.attachedTo(operation.key()));
+      // Not all of them: each would get a claim, and there can be very many.
+      leases.attachedTo(operation.key()).stream().filter(this::hasIntent).forEach(written::add);
       if (operation.condition() instanceof Condition.IfHeld fence) {
         keys.add(fence.lease());
       }

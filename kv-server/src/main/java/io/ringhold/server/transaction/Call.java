@@ -1,5 +1,6 @@
 package io.ringhold.server.transaction;
 
+import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
 import io.ringhold.server.routing.Trip;
 import io.ringhold.server.shard.Receipt;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// One call of a transaction: runs its [Coordinator] on the caller's thread until it reports.
@@ -50,17 +52,24 @@ final class Call {
     this.steps = new Steps(way, time, time.after(Duration.ofNanos(nanos)));
   }
 
-  Ended run() throws InterruptedException {
+  /// @param findsRoom takes memory for all values that the shards have read so far, if there is
+  ///   some
+  Ended run(LongPredicate findsRoom) throws InterruptedException {
     long nanos = Math.min(TRYING_MAX.toNanos(), time.until(trip.deadline()) / 4 * 3);
     Deadline givesUp = time.after(Duration.ofNanos(nanos));
     act(coordinator.start());
     boolean isLate = false;
+    long readBytes = 0;
     while (outcome == null) {
       if (!isLate && time.until(givesUp) == 0) {
         isLate = true;
         act(coordinator.expire());
       } else if (steps.next(isLate ? Long.MAX_VALUE : time.until(givesUp))
           instanceof Steps.Heard heard) {
+        if (heard.reply() instanceof Reply.Voted(var vote) && vote.bytes() > 0) {
+          readBytes += vote.bytes();
+          giveUpUnless(findsRoom.test(readBytes));
+        }
         hear(heard);
       }
     }
@@ -72,6 +81,17 @@ final class Call {
         trouble);
   }
 
+  private void giveUpUnless(boolean hasMemory) {
+    if (!hasMemory) {
+      trouble =
+          Errors.refused(
+              Refusal.of(
+                  Refusal.Reason.OVERLOADED,
+                  "this node has no memory left for what the transaction reads; not applied, try again later"));
+      act(coordinator.expire());
+    }
+  }
+
   private void hear(Steps.Heard heard) {
     if (heard.reply() instanceof Reply.Decided) {
       inDoubt++;
@@ -80,7 +100,7 @@ final class Call {
     }
     if (heard.receipt() instanceof Receipt receipt) {
       receipts.merge(
-          receipt.shard(), receipt, BinaryOperator.maxBy(Comparator.comparing(Receipt::index)));
+          receipt.shard(), receipt, BinaryOperator.maxBy(Comparator.comparingLong(Receipt::index)));
     }
     if (heard.failure() instanceof Failure why) {
       trouble = why;

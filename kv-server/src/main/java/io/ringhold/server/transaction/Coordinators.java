@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Carries out the transactions that this node is asked for, and ends those that others have left.
@@ -64,11 +65,14 @@ public final class Coordinators {
   }
 
   /// @param txn with storage keys
+  /// @param findsRoom see [Call#run]
   /// @throws Failure when it has no answer
-  public Answered commit(TxnId id, Txn txn, Trip trip) throws InterruptedException {
+  public Answered commit(TxnId id, Txn txn, Trip trip, LongPredicate findsRoom)
+      throws InterruptedException {
     long call = ThreadLocalRandom.current().nextLong();
     var coordinator = new Coordinator(this::shardOf, Transactions.LIMITS, id, call, txn);
-    Call.Ended ended = new Call(coordinator, resolvers, way(trip.endsHere()), time, trip).run();
+    Call.Ended ended =
+        new Call(coordinator, resolvers, way(trip.endsHere()), time, trip).run(findsRoom);
     int anchor = shardOf(txn.keys().getFirst());
     return switch (ended.outcome()) {
       case Outcome.Answered(var answer, var written) ->

@@ -10,6 +10,7 @@ import io.ringhold.server.routing.PinStep;
 import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.shard.ShardView;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Time;
 import io.ringhold.storage.Snapshot;
@@ -39,15 +40,14 @@ public final class Pins implements PinCalls.Here, AutoCloseable {
   private final String node;
   private final IntFunction<@Nullable Replica> replicas;
   private final Time time;
-  private final long memtableBytesMax;
+  private final long bytesMax;
   private final Map<Name, Kept> kept = new HashMap<>();
 
-  public Pins(
-      String node, IntFunction<@Nullable Replica> replicas, Time time, long memtableBytesMax) {
+  public Pins(String node, IntFunction<@Nullable Replica> replicas, Time time, long bytesMax) {
     this.node = node;
     this.replicas = replicas;
     this.time = time;
-    this.memtableBytesMax = memtableBytesMax;
+    this.bytesMax = bytesMax;
   }
 
   @Override
@@ -140,14 +140,15 @@ public final class Pins implements PinCalls.Here, AutoCloseable {
             instanceof Map.Entry<Name, Kept> first
         && (time.until(first.getValue().end()) == 0
             || kept.size() > COUNT_MAX
-            || memtableBytes() > memtableBytesMax)) {
+            || bytes() > bytesMax)) {
       drop(first.getKey());
     }
   }
 
-  private long memtableBytes() {
-    return Snapshot.memtableBytes(
-        kept.values().stream().map(one -> one.pinned().view().snapshot()));
+  private long bytes() {
+    List<ShardView> views = kept.values().stream().map(one -> one.pinned().view()).toList();
+    return Snapshot.memtableBytes(views.stream().map(ShardView::snapshot))
+        + views.stream().mapToLong(ShardView::bytes).sum();
   }
 
   @Override

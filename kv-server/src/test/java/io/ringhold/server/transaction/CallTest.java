@@ -20,6 +20,7 @@ import io.ringhold.txn.Reason;
 import io.ringhold.txn.Reply;
 import io.ringhold.txn.Txn;
 import io.ringhold.txn.TxnId;
+import io.ringhold.txn.Value;
 import io.ringhold.txn.Write;
 import java.time.Duration;
 import java.util.List;
@@ -74,7 +75,7 @@ class CallTest {
     var coordinator =
         new Coordinator(key -> key.at(0), Transactions.LIMITS, new TxnId(1, A, 1), 1, txn);
     var trip = new Trip(time.after(Duration.ofSeconds(60)), endsHere);
-    return new Call(coordinator, new Resolvers(way, time), way, time, trip).run();
+    return new Call(coordinator, new Resolvers(way, time), way, time, trip).run(_ -> false);
   }
 
   @Test
@@ -97,6 +98,25 @@ class CallTest {
     var vote = new Reply.Voted(new Answer.Committed(1, Map.of()));
     assertThat(call(one -> one instanceof Command.Prepare ? vote : SILENCE, false, A, B).outcome())
         .isInstanceOf(Outcome.Unknown.class);
+  }
+
+  @Test
+  void withoutMemoryForWhatWasReadNothingIsDecided() throws InterruptedException {
+    var vote = new Reply.Voted(new Answer.Committed(1, Map.of(A, new Value(B, 1, Value.NEVER))));
+    Call.Ended ended =
+        call(
+            command ->
+                switch (command) {
+                  case Command.Prepare _ -> vote;
+                  case Command.Abort _ -> new Reply.Aborted();
+                  default -> new Reply.Done(Map.of());
+                },
+            false,
+            A,
+            B);
+    assertThat(ended.outcome()).isInstanceOf(Outcome.NotApplied.class);
+    assertThat(ended.trouble()).hasMessageContaining("no memory");
+    assertThat(sent).doesNotContain("Decide");
   }
 
   @Test

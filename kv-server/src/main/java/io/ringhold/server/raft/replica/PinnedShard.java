@@ -23,11 +23,15 @@ public final class PinnedShard implements AutoCloseable {
   private final Replica replica;
   private final Arc arc;
   private final ShardView view;
-  private final Open open;
   private final Object holder;
 
+  /// Let go when it is confirmed: intents have values.
+  private volatile Open open;
+
   /// The transactions that were under way in the pinned state.
-  private record Open(List<Row.Intent> intents, Set<Attempt> unsettled) {}
+  private record Open(List<Row.Intent> intents, Set<Attempt> unsettled) {
+    static final Open NONE = new Open(List.of(), Set.of());
+  }
 
   private PinnedShard(Replica replica, Arc arc, ShardView view, Open open, Object holder) {
     this.replica = replica;
@@ -56,7 +60,7 @@ public final class PinnedShard implements AutoCloseable {
       Open open =
           machine.ask(
               shard -> new Open(shard.intents(KeyRange.all()).toList(), shard.unsettled()),
-              new Open(List.of(), Set.of()));
+              Open.NONE);
       pinned = new PinnedShard(replica, arc, machine.view(KeyRange.all()), open, holder);
     }
     try {
@@ -106,6 +110,7 @@ public final class PinnedShard implements AutoCloseable {
             written(intent).orElseThrow(() -> Errors.refused(Refusal.locked(replica.shard()))));
       }
     }
+    open = Open.NONE;
   }
 
   private void requireUnchanged(Deadline deadline) throws InterruptedException {
