@@ -1,5 +1,8 @@
 package io.ringhold.verify.run;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNullElse;
+
 import io.ringhold.client.KvClientOptions;
 import io.ringhold.client.ReadLevel;
 import io.ringhold.tooling.connection.CredentialOptions;
@@ -16,6 +19,7 @@ import io.ringhold.verify.check.Violation;
 import io.ringhold.verify.history.CutHistory;
 import io.ringhold.verify.history.HistoryReader;
 import io.ringhold.verify.history.Operation;
+import io.ringhold.verify.nemesis.Kind;
 import io.ringhold.verify.nemesis.Need;
 import io.ringhold.verify.report.HtmlReport;
 import io.ringhold.verify.report.Summary;
@@ -84,8 +88,8 @@ final class VerifyCommand implements Callable<Integer> {
   @Option(names = "--nodes", defaultValue = "3", description = "Default: ${DEFAULT-VALUE}.")
   private int nodes;
 
-  @Option(names = "--shards", defaultValue = "6", description = "Default: ${DEFAULT-VALUE}.")
-  private int shards;
+  @Option(names = "--shards", description = "At first. Default: 6, or 3 with the nemesis split.")
+  private @Nullable Integer shards;
 
   @Option(names = "--minutes", defaultValue = "2", description = "Default: ${DEFAULT-VALUE}.")
   private double minutes;
@@ -211,7 +215,7 @@ final class VerifyCommand implements Callable<Integer> {
     }
     boolean alone = endpoints.isEmpty() && !Files.exists(file.resolveSibling(Findings.FILE));
     Judgement judgement =
-        SplitHistory.is(history, shards)
+        SplitHistory.is(history, shardsAtFirst()) || hadSplit(file.resolveSibling("faults.jsonl"))
             ? Judgement.acrossSplits(history)
             : alone ? Judgement.of(history) : Judgement.amongOthers(history);
     if (output.json()) {
@@ -305,6 +309,16 @@ final class VerifyCommand implements Callable<Integer> {
     faults.inVain().forEach(kinds -> progress.phase("the run will be VOID for lack of " + kinds));
   }
 
+  /// Each further shard is another move when a node joins, and the later faults wait for those.
+  private int shardsAtFirst() {
+    return requireNonNullElse(shards, nemesis.contains(Kind.SPLIT.word()) ? 3 : 6);
+  }
+
+  private static boolean hadSplit(Path faults) throws IOException {
+    return Files.exists(faults)
+        && new String(Files.readAllBytes(faults), UTF_8).contains("\"kind\":\"split\"");
+  }
+
   private static int exitCode(Verdict verdict) {
     return switch (verdict) {
       case OK -> ExitCode.OK;
@@ -335,7 +349,7 @@ final class VerifyCommand implements Callable<Integer> {
             ? null
             : credentials.in(KvClientOptions.to(endpoints.toArray(String[]::new))),
         nodes,
-        shards,
+        shardsAtFirst(),
         Duration.ofMillis((long) (minutes * 60_000)),
         until,
         chosen,
