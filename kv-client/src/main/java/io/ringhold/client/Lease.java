@@ -109,9 +109,8 @@ public final class Lease implements AutoCloseable {
     return fence;
   }
 
-  /// A client whose writes fail with `FENCED` once the lease has ended. Puts, deletes and
-  /// transactions may write any key. The keys of other writes need the lease's name as their
-  /// `{tag}`.
+  /// A client whose writes fail with `FENCED` once the lease has ended. Puts, deletes, batches and
+  /// transactions may write any key. Edits need the lease's name as their `{tag}`.
   public KvClient fenced() {
     return client.fenced(fence, false);
   }

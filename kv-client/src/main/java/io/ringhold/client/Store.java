@@ -242,8 +242,8 @@ public final class Store<V> {
   }
 
   /// This store, with writes that throw [FencedException] once the lock has ended. `put`, `delete`,
-  /// `batch` and a [Transaction] may write any key. Other writes, and `keepTtl`, need the `{tag}`
-  /// of the lock.
+  /// `deleteMany`, `batch` and a [Transaction] may write any key. Other writes, and `keepTtl`, need
+  /// the `{tag}` of the lock.
   public Store<V> fenced(Fence fence) {
     return new Store<>(calls.with(kv -> kv.fenced(fence, false)), keyspace, layout, level);
   }

@@ -3,8 +3,6 @@ package io.ringhold.txn;
 import static java.util.Objects.requireNonNull;
 
 import io.ringhold.bytes.Bytes;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -62,9 +60,7 @@ public final class Coordinator implements Machine {
     this.limits = limits;
     this.txn = txn;
     this.keys = txn.keys();
-    // From the transaction alone, so that each retry finds the same decision. Each row repeats it.
-    Bytes anchor = Collections.min(keys, Comparator.comparingInt(Bytes::length));
-    this.attempt = new Attempt(id, anchor, call, 0);
+    this.attempt = new Attempt(id, txn.anchor(), call, 0);
   }
 
   @Override

@@ -1,6 +1,8 @@
 package io.ringhold.txn;
 
 import io.ringhold.bytes.Bytes;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +30,12 @@ public record Txn(List<Condition> conditions, List<Bytes> reads, List<Write> wri
     conditions.forEach(condition -> keys.add(condition.key()));
     writes.forEach(write -> keys.add(write.key()));
     return List.copyOf(keys);
+  }
+
+  /// The key whose shard decides. It follows from the transaction alone, so that each retry finds
+  /// the same decision. It is the shortest, because each row repeats it.
+  public Bytes anchor() {
+    return Collections.min(keys(), Comparator.comparingInt(Bytes::length));
   }
 
   Map<Bytes, Write> writesByKey() {

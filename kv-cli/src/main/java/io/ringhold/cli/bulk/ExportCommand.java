@@ -45,7 +45,7 @@ import picocli.CommandLine.Parameters;
       "Leases, and the keys that are attached to them, are left out.",
       "A table (--format) has the columns key, value and expires_at_ms.",
       "",
-      "Without --snapshot, writes that happen during the export may be missing. FILE appears",
+      "Without --snapshot, it can have some concurrent writes and lack others. FILE appears",
       "only when it is complete, but a device or a pipe is written to directly. FILE is",
       "compressed if its name ends in .gz."
     })

@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
     header = "Runs an SQL statement.",
     description = {
       "A keyspace is a table. Its columns are key, value, version, expires_at, and the members of",
-      "JSON values. A change is atomic for each row, not for the whole statement.",
+      "JSON values. A statement that changes up to 1,000 rows and 3 MiB is atomic.",
       "Only a SELECT takes --snapshot.",
       "  kv sql \"SELECT section, COUNT(*) FROM default GROUP BY section\"",
       "  kv sql 'SELECT * FROM default WHERE name = ? AND age > ?' --text \"$name\" --number 30"

@@ -1,11 +1,13 @@
 package io.ringhold.server.metrics;
 
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.ringhold.server.raft.replica.LockReport;
 import io.ringhold.server.raft.replica.Replica;
 import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -32,6 +34,12 @@ public final class TransactionMeters implements AutoCloseable {
                     () -> led.get().mapToLong(LockReport::oldestMs).max().orElse(0) / 1e3)
                 .baseUnit("seconds")
                 .description("For how long the oldest of those keys has been held.")
+                .register(registry),
+            FunctionCounter.builder(
+                    "ringhold.transaction.conflicts",
+                    LockReport.CONFLICTS_OF_THE_NODE,
+                    LongAdder::sum)
+                .description("Writes and steps of transactions that had to wait for a key here.")
                 .register(registry),
             Gauge.builder("ringhold.snapshot.pins", pins::getAsInt)
                 .description("States of shards that snapshots keep on this node.")

@@ -31,7 +31,8 @@ record Commit(Requests requests, Txn txn, @Nullable RequestIdentity identity) {
   /// A request from further in the future would wait behind all others, and be remembered as long.
   private static final long CLOCK_AHEAD_MS_MAX = 60_000;
 
-  /// @param ofCheck the position that an error names for that of a condition; the same for a write
+  /// @param ofCheck maps the position of a condition to the one that an error names
+  /// @param ofWrite the same for a write
   Transaction.Done run(Caller caller, IntUnaryOperator ofCheck, IntUnaryOperator ofWrite)
       throws InterruptedException {
     TxnId id = id();
@@ -78,7 +79,7 @@ record Commit(Requests requests, Txn txn, @Nullable RequestIdentity identity) {
       long waitMs = aheadMs - CLOCK_AHEAD_MS_MAX;
       throw Errors.clockAhead(
           new Outcome.ClockAhead(
-              new Receipt(shardOf(txn.keys().getFirst()), 0, 0),
+              new Receipt(shardOf(txn.anchor()), 0, 0),
               "the client's clock was at least %d ms ahead of the cluster's; not applied. Set that clock; the same request can be sent again in %d ms"
                   .formatted(aheadMs, waitMs),
               waitMs));

@@ -93,7 +93,7 @@ final class WideWrite {
         command.operations().stream()
             .map(one -> requireNonNull(writeOfKey.get(one.key())))
             .toList();
-    // The first receipt is that of a single write.
+    // A single put or delete reports only the first receipt, so that of its shard comes first.
     int shard =
         requests.strong().shards().shardOf(Keyspace.userKey(operationOfKey.firstEntry().getKey()));
     return new Write.Done(

@@ -52,7 +52,8 @@ public final class LeaderCalls {
         (others, node) -> others.renew(node, keyspace, renew, trip.deadline()));
   }
 
-  /// A full disk refuses new work, since even reads leave rows. What ends an attempt frees keys.
+  /// A full disk refuses commits and prepares, since even reads leave rows. It takes the steps that
+  /// end an attempt, because they free keys.
   public Outcome.Replied transact(int shard, Command.Transact step, Trip trip)
       throws InterruptedException {
     return shards.onLeader(

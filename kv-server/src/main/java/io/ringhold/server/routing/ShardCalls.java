@@ -76,7 +76,7 @@ public record ShardCalls(String self, Routes routes, Forwarding others, DiskGuar
         ? CompletableFuture.completedFuture(Optional.empty())
         : begun
             .get()
-            .thenApply(outcome -> isPassing(outcome) ? Optional.empty() : Optional.of(outcome));
+            .thenApply(outcome -> mustWait(outcome) ? Optional.empty() : Optional.of(outcome));
   }
 
   /// Whether all keys of a write are still in one shard. After a split they may be in two, unless
@@ -166,6 +166,12 @@ public record ShardCalls(String self, Routes routes, Forwarding others, DiskGuar
     }
   }
 
+  /// Only [ShardReplica#write] waits for a lock.
+  private static boolean mustWait(Outcome offered) {
+    return offered instanceof Outcome.Refused(var refusal)
+        && (isPassing(refusal) || refusal.reason() == Refusal.Reason.LOCKED);
+  }
+
   private static boolean isPassing(Outcome outcome) {
     return outcome instanceof Outcome.Refused(var refusal) && isPassing(refusal);
   }
@@ -173,8 +179,9 @@ public record ShardCalls(String self, Routes routes, Forwarding others, DiskGuar
   /// Whether it will soon be otherwise.
   private static boolean isPassing(Refusal refusal) {
     return switch (refusal.reason()) {
-      case NOT_LEADER, NO_LEADER, SHARD_SPLIT, CLOCKS_DIFFER, LOCKED -> true;
-      case OVERLOADED, DISK_FULL, NOT_READY, SHARD_MOVED, SHARD_UNAVAILABLE, DEADLINE -> false;
+      case NOT_LEADER, NO_LEADER, SHARD_SPLIT, CLOCKS_DIFFER -> true;
+      case OVERLOADED, DISK_FULL, NOT_READY, SHARD_MOVED, SHARD_UNAVAILABLE, LOCKED, DEADLINE ->
+          false;
     };
   }
 

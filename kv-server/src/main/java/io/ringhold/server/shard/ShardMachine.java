@@ -444,7 +444,7 @@ public final class ShardMachine {
 
   /// Between two entries: else a lease that has just ended would look like a key that stays.
   ///
-  /// @param scanned null if nothing will be
+  /// @param scanned the range that will be scanned; null for a get
   public synchronized ShardView view(@Nullable KeyRange scanned) {
     return new ShardView(
         shard, store.snapshot(), scanned == null ? Set.of() : leases.keysIn(scanned));

@@ -128,8 +128,9 @@ public final class Transactions implements StoredRows.Keys {
     }
   }
 
-  /// [#LOCKED], or a log index. While that stays the same, no entry has left a lock. Any thread may
-  /// ask this.
+  /// [#LOCKED] while the shard has locks; otherwise the index of the entry that removed the last
+  /// one. If it is the same index before and after a read, the read has passed no lock. Any thread
+  /// may ask this.
   long freeSince() {
     return freeSince;
   }
@@ -168,7 +169,8 @@ public final class Transactions implements StoredRows.Keys {
     Set<Bytes> keys = new TreeSet<>();
     for (Operation operation : write.operations()) {
       written.add(operation.key());
-      // Not all of them: each would get a claim, and there can be very many.
+      // Ending a lease deletes its attached keys. Only those with an intent count: each gets a
+      // claim, and a lease can have very many.
       leases.attachedTo(operation.key()).stream().filter(this::hasIntent).forEach(written::add);
       if (operation.condition() instanceof Condition.IfHeld fence) {
         keys.add(fence.lease());

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /// One call of a transaction: runs its [Coordinator] on the caller's thread until it reports.
 final class Call {
-  /// The keys of the other shards are not held longer for one that is down. A retry keeps its age.
+  /// A call gives up after this time, so that a shard that is down does not keep keys locked in the
+  /// others. A retry keeps its place in the queues.
   private static final Duration TRYING_MAX = Duration.ofSeconds(5);
 
   private final Coordinator coordinator;
@@ -35,8 +36,8 @@ final class Call {
   private @Nullable Outcome outcome;
   private @Nullable Failure trouble;
 
-  /// Commands that commit, and of which nobody has said that they did not. The way repeats none by
-  /// itself, so this knows more than the coordinator can.
+  /// How many `Commit` and `Decide` commands may have committed. [Steps.Way] never sends one twice,
+  /// so at 0 an unknown outcome is certainly not applied.
   private int inDoubt;
 
   /// @param trouble the last failure of a command, if any

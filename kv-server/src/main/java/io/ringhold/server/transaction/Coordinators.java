@@ -73,14 +73,13 @@ public final class Coordinators {
     var coordinator = new Coordinator(this::shardOf, Transactions.LIMITS, id, call, txn);
     Call.Ended ended =
         new Call(coordinator, resolvers, way(trip.endsHere()), time, trip).run(findsRoom);
-    int anchor = shardOf(txn.keys().getFirst());
     return switch (ended.outcome()) {
       case Outcome.Answered(var answer, var written) ->
           new Answered(answer, written, ended.receipts());
       case Outcome.Unknown(var reason) when !txn.writes().isEmpty() ->
           throw unknown(reason, ended.trouble());
-      case Outcome.Unknown(var reason) -> throw notApplied(reason, anchor, ended.trouble());
-      case Outcome.NotApplied(var reason) -> throw notApplied(reason, anchor, ended.trouble());
+      case Outcome.Unknown(var reason) -> throw notApplied(reason, txn, ended.trouble());
+      case Outcome.NotApplied(var reason) -> throw notApplied(reason, txn, ended.trouble());
     };
   }
 
@@ -94,10 +93,11 @@ public final class Coordinators {
                     : ". The cause: " + trouble.facts().message().replace(Errors.FIND_OUT, "")));
   }
 
-  private static Failure notApplied(Reason reason, int anchor, @Nullable Failure trouble) {
+  private Failure notApplied(Reason reason, Txn txn, @Nullable Failure trouble) {
     return switch (reason) {
       case TOO_LARGE -> Errors.readsTooMuch(Transactions.LIMITS.readBytes());
-      case FORGOTTEN -> Errors.transactionForgotten(anchor, Transactions.LIMITS.keepMs());
+      case FORGOTTEN ->
+          Errors.transactionForgotten(shardOf(txn.anchor()), Transactions.LIMITS.keepMs());
       case FULL ->
           Errors.overloaded(
               "a shard has no room for the locks of another transaction; not applied, try again later");

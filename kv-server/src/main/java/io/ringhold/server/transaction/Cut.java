@@ -16,7 +16,7 @@ import java.util.StringJoiner;
 /// @param sharding when it was taken. Later splits do not matter
 /// @param nodes by shard
 public record Cut(String pin, Sharding sharding, List<String> nodes) {
-  /// Far more than a cluster has. Each costs whoever reads a thread.
+  /// Far more than a cluster has. The text comes from a client, and each shard costs a thread.
   private static final int SHARDS_MAX = 4_096;
 
   public String text() {

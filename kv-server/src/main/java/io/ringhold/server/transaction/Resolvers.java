@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// The resolvers that run on this node: one at most for the same work, and none for long. What one
-/// leaves undone becomes overdue again.
+/// The resolvers that run on this node, none for long. What one leaves undone becomes overdue
+/// again. Only one at a time asks the anchor about an attempt.
 final class Resolvers {
   private static final Duration LIFE = Duration.ofSeconds(5);
 
@@ -34,7 +34,9 @@ final class Resolvers {
         } catch (InterruptedException _) {
           // The node stops.
         } finally {
-          running.remove(resolver.holder());
+          if (!resolver.knowsFate()) {
+            running.remove(resolver.holder());
+          }
         }
       });
     }

@@ -92,7 +92,7 @@ public record Snapshots(PinCalls calls) {
       try {
         var _ = onAll(cut, _ -> new PinStep.Drop(), calls.shards().time().after(DROP_WITHIN));
       } catch (Failure | InterruptedException _) {
-        // As said.
+        // The pins end by themselves.
       }
     });
   }

@@ -183,7 +183,9 @@ class SameRulesTest extends OnSecureNode {
     return eachOffered(row -> {
       Target target = target(row);
       String before = stored(target);
-      String result = writes(row) ? "DISK_FULL" : OK;
+      // A transaction leaves rows, also if it only reads.
+      boolean isTxn = row.covers().stream().anyMatch(name -> name.matches("(?i).*txn"));
+      String result = writes(row) || isTxn ? "DISK_FULL" : OK;
 
       assertThat(FullDisk.during(() -> row.sender().send(node, "audited", target)))
           .isEqualTo(result);

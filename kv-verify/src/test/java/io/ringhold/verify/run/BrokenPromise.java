@@ -50,7 +50,7 @@ record BrokenPromise(
             "a node answers reads from a cache that is up to half a second old",
             new Defect(
                 "raft/replica/Replica.java",
-                "Answer answer = answer(query);",
+                "Answer answer = answerInTurn(query, deadline);",
                 """
                 Answer answer =
                     shard() < 0

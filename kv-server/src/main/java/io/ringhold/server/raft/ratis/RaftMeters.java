@@ -1,6 +1,5 @@
 package io.ringhold.server.raft.ratis;
 
-import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.Metrics;
 import io.micrometer.core.instrument.Timer;
@@ -19,11 +18,6 @@ public final class RaftMeters {
       DistributionSummary.builder("ringhold.raft.entry.commands")
           .description("Commands that went into one log entry.")
           .serviceLevelObjectives(1, 2, 4, 8, 16, 32, 64, 128, 256)
-          .register(Metrics.globalRegistry);
-
-  public static final Counter CONFLICTS =
-      Counter.builder("ringhold.transaction.conflicts")
-          .description("Writes and steps of transactions that had to wait for a key on this node.")
           .register(Metrics.globalRegistry);
 
   private RaftMeters() {}

@@ -1,7 +1,6 @@
 package io.ringhold.server.raft.replica;
 
 import io.ringhold.bytes.Bytes;
-import io.ringhold.server.raft.ratis.RaftMeters;
 import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Outcome;
@@ -63,7 +62,7 @@ final class LockWaits {
       return outcome;
     }
     conflicts.increment();
-    RaftMeters.CONFLICTS.increment();
+    LockReport.CONFLICTS_OF_THE_NODE.increment();
     return switch (command) {
       case Command.Transact(var step) -> inTurn(leader, command, step.attempt(), outcome, deadline);
       case Command.Write write when time.until(deadline) > MARGIN.toNanos() ->

@@ -25,7 +25,7 @@ public final class PinnedShard implements AutoCloseable {
   private final ShardView view;
   private final Object holder;
 
-  /// Let go when it is confirmed: intents have values.
+  /// Dropped after [#confirm], because intents hold staged values.
   private volatile Open open;
 
   /// The transactions that were under way in the pinned state.

@@ -1,0 +1,127 @@
+package io.ringhold.server.transaction;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringhold.bytes.Bytes;
+import io.ringhold.ring.Sharding;
+import io.ringhold.server.cluster.Keyspace;
+import io.ringhold.server.disk.DiskGuard;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.routing.KeysOnly;
+import io.ringhold.server.routing.PinCalls;
+import io.ringhold.server.routing.PinStep;
+import io.ringhold.server.routing.Route;
+import io.ringhold.server.routing.Routes;
+import io.ringhold.server.routing.ShardCalls;
+import io.ringhold.server.routing.Trip;
+import io.ringhold.server.shard.Answer;
+import io.ringhold.server.shard.Command;
+import io.ringhold.server.shard.Outcome;
+import io.ringhold.server.shard.Query;
+import io.ringhold.server.shard.ReadLevel;
+import io.ringhold.server.time.Deadline;
+import io.ringhold.server.time.Time;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Two shards, each a number. Between the first pin and the second, a client counts both up.
+class SnapshotsTest {
+  @TempDir private Path root;
+
+  @Test
+  void aSnapshotThatWritesHaveOvertakenIsTakenAgain() throws InterruptedException {
+    assertThat(pinned(true)).containsExactly(1L, 1L);
+  }
+
+  @Test
+  void withoutItsConfirmationASnapshotIsCaughtTorn() throws InterruptedException {
+    assertThat(pinned(false)).containsExactlyInAnyOrder(0L, 1L);
+  }
+
+  private List<Long> pinned(boolean confirms) throws InterruptedException {
+    var shards = new TwoShards(confirms);
+    var calls = new ShardCalls("a", shards, shards, new DiskGuard(root, 0), Time.SYSTEM);
+    var trip = new Trip(Deadline.in(Duration.ofMinutes(1)), false);
+    Cut cut = new Snapshots(new PinCalls(calls, shards)).take(trip);
+    return List.copyOf(shards.pins.getOrDefault(cut.pin(), Map.of()).values());
+  }
+
+  private static final class TwoShards implements Routes, KeysOnly.Nodes, PinCalls.Here {
+    final Map<String, Map<Integer, Long>> pins = new ConcurrentHashMap<>();
+    private final boolean confirms;
+    private long number;
+
+    TwoShards(boolean confirms) {
+      this.confirms = confirms;
+    }
+
+    @Override
+    public synchronized List<Long> step(String pin, int shard, PinStep step, Deadline deadline) {
+      Map<Integer, Long> pinned = pins.computeIfAbsent(pin, _ -> new TreeMap<>());
+      if (step instanceof PinStep.Take) {
+        pinned.put(shard, number);
+        number = 1;
+      }
+      if (confirms
+          && step instanceof PinStep.Confirm
+          && pinned.getOrDefault(shard, -1L) != number) {
+        throw Errors.overloaded("written meanwhile");
+      }
+      return List.of();
+    }
+
+    @Override
+    public List<Long> pin(String node, String pin, int shard, PinStep step, Deadline deadline) {
+      return step(pin, shard, step, deadline);
+    }
+
+    @Override
+    public Sharding sharding() {
+      return Sharding.equal(2);
+    }
+
+    @Override
+    public Route forWrite(int shard, boolean forwarded) {
+      return new Route.Remote("b");
+    }
+
+    @Override
+    public Route forRead(int shard, boolean forwarded) {
+      return forWrite(shard, forwarded);
+    }
+
+    @Override
+    public void leaderIs(int shard, String node) {}
+
+    @Override
+    public void couldNotAnswer(int shard, String node) {}
+
+    @Override
+    public Answer.Page page(String pin, int shard, Query.Scan query) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Outcome write(String node, Keyspace keyspace, Command.Write write, Deadline deadline) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Answer get(
+        String node, Keyspace keyspace, Bytes userKey, ReadLevel level, Deadline deadline) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Answer scan(
+        String node, int shard, Query.Scan page, ReadLevel level, Deadline deadline) {
+      throw new UnsupportedOperationException();
+    }
+  }
+}
