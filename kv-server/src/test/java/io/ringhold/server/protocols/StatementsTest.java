@@ -85,10 +85,10 @@ class StatementsTest extends OnSecureNode {
     assertThat(last.getRowsList())
         .map(row -> row.getValues(0).getInteger())
         .containsExactly(0L, 0L);
-    String again = "POST sql {\"statement\": \"%s\", \"snapshot\": true, \"cursor\": \"%s\"}";
-    Node.await()
-        .until(() ->
-            node.send("boss", again.formatted(select, cursor)).body().contains("SNAPSHOT_ENDED"));
+    String again =
+        "POST sql {\"statement\": \"%s\", \"snapshot\": true, \"cursor\": \"%s\"}"
+            .formatted(select, cursor);
+    Node.await().until(() -> node.send("boss", again).body().contains("SNAPSHOT_ENDED"));
   }
 
   @Test

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 class CallTest {
   private static final Bytes A = Bytes.utf8("a");
   private static final Bytes B = Bytes.utf8("b");
-  private static final Failure SILENCE = Errors.indeterminate("lost");
+  private final Failure silence = Errors.indeterminate("lost");
 
   private final List<String> sent = new CopyOnWriteArrayList<>();
 
@@ -87,16 +87,16 @@ class CallTest {
   @Test
   void oneLostCommitLeavesItUnknown() throws InterruptedException {
     Function<Command, Object> shard =
-        _ -> sent.size() == 1 ? SILENCE : refusal(Refusal.Reason.OVERLOADED);
+        _ -> sent.size() == 1 ? silence : refusal(Refusal.Reason.OVERLOADED);
     assertThat(call(shard, true, A).outcome()).isEqualTo(new Outcome.Unknown(Reason.DEADLINE));
   }
 
   @Test
   void lostPreparesLeaveNoDoubtButALostDecisionDoes() throws InterruptedException {
-    assertThat(call(_ -> SILENCE, false, A, B).outcome()).isInstanceOf(Outcome.NotApplied.class);
+    assertThat(call(_ -> silence, false, A, B).outcome()).isInstanceOf(Outcome.NotApplied.class);
 
     var vote = new Reply.Voted(new Answer.Committed(1, Map.of()));
-    assertThat(call(one -> one instanceof Command.Prepare ? vote : SILENCE, false, A, B).outcome())
+    assertThat(call(one -> one instanceof Command.Prepare ? vote : silence, false, A, B).outcome())
         .isInstanceOf(Outcome.Unknown.class);
   }
 

@@ -35,16 +35,16 @@ class SnapshotsTest {
   @TempDir private Path root;
 
   @Test
-  void aSnapshotThatWritesHaveOvertakenIsTakenAgain() throws InterruptedException {
+  void aSnapshotThatWritesHaveOvertakenIsTakenAgain() throws Exception {
     assertThat(pinned(true)).containsExactly(1L, 1L);
   }
 
   @Test
-  void withoutItsConfirmationASnapshotIsCaughtTorn() throws InterruptedException {
+  void withoutItsConfirmationASnapshotIsCaughtTorn() throws Exception {
     assertThat(pinned(false)).containsExactlyInAnyOrder(0L, 1L);
   }
 
-  private List<Long> pinned(boolean confirms) throws InterruptedException {
+  private List<Long> pinned(boolean confirms) throws Exception {
     var shards = new TwoShards(confirms);
     var calls = new ShardCalls("a", shards, shards, new DiskGuard(root, 0), Time.SYSTEM);
     var trip = new Trip(Deadline.in(Duration.ofMinutes(1)), false);
