@@ -214,6 +214,11 @@ public final class Errors {
     return error(Kind.UNKNOWN, INDETERMINATE, message + FIND_OUT);
   }
 
+  /// Its message as a part of another one, which gives advice of its own.
+  public static String asCause(Failure why) {
+    return why.facts().message().replace(FIND_OUT, "");
+  }
+
   /// An SQL statement failed after it had changed rows, or may have.
   public static Failure unfinishedStatement(long changed, Failure why) {
     boolean inDoubt = why.isIndeterminate();
@@ -221,8 +226,7 @@ public final class Errors {
         inDoubt ? Kind.UNKNOWN : Kind.ABORTED,
         inDoubt ? INDETERMINATE : "PARTIALLY_APPLIED",
         "the statement stopped after this call had changed %d%s rows, which stay changed; read them before you run it again. The cause: %s"
-            .formatted(
-                changed, inDoubt ? " or more" : "", why.facts().message().replace(FIND_OUT, "")),
+            .formatted(changed, inDoubt ? " or more" : "", asCause(why)),
         Map.of("changed", Long.toString(changed)),
         null);
   }

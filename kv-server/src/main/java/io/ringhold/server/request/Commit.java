@@ -88,7 +88,7 @@ record Commit(Requests requests, Txn txn, @Nullable RequestIdentity identity) {
   }
 
   private int shardOf(Bytes key) {
-    return requests.strong().shards().shardOf(Keyspace.userKey(key));
+    return requests.strong().shards().shardOfStored(key);
   }
 
   /// A retry may have heard only from the anchor's shard. A receipt of another shard is safe, too.

@@ -3,7 +3,6 @@ package io.ringhold.server.request;
 import static java.util.Objects.requireNonNull;
 
 import io.ringhold.bytes.Bytes;
-import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
@@ -94,8 +93,7 @@ final class WideWrite {
             .map(one -> requireNonNull(writeOfKey.get(one.key())))
             .toList();
     // A single put or delete reports only the first receipt, so that of its shard comes first.
-    int shard =
-        requests.strong().shards().shardOf(Keyspace.userKey(operationOfKey.firstEntry().getKey()));
+    int shard = requests.strong().shards().shardOfStored(operationOfKey.firstEntry().getKey());
     return new Write.Done(
         writes.stream().map(done.versions()::get).toList(),
         done.receipts().stream()

@@ -42,6 +42,10 @@ public record ShardCalls(String self, Routes routes, Forwarding others, DiskGuar
     return routes.sharding().shardOf(userKey.array());
   }
 
+  public int shardOfStored(Bytes storageKey) {
+    return shardOf(Keyspace.userKey(storageKey));
+  }
+
   /// @param write of keys of one shard. When that is split meanwhile, and the keys belong to two,
   ///   nothing is written and the answer is `SHARD_SPLIT`
   public Outcome write(Keyspace keyspace, Command.Write write, Trip trip)

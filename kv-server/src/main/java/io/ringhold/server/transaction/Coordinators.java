@@ -13,7 +13,6 @@ import io.ringhold.server.shard.Command.Transact;
 import io.ringhold.server.shard.Outcome.Refused;
 import io.ringhold.server.shard.Receipt;
 import io.ringhold.server.shard.Refusal;
-import io.ringhold.server.shard.StorageKeys;
 import io.ringhold.server.shard.Transactions;
 import io.ringhold.server.time.Time;
 import io.ringhold.txn.Answer;
@@ -51,15 +50,11 @@ public final class Coordinators {
     this.resolvers = new Resolvers(way(false), time);
   }
 
-  private int shardOf(Bytes key) {
-    return shards.shardOf(StorageKeys.userKey(key));
-  }
-
   /// @param endsHere a transaction of one shard is refused unless this node leads that
   private Steps.Way way(boolean endsHere) {
     return (command, deadline) ->
         leaders.transact(
-            shardOf(command.target().getFirst()),
+            shards.shardOfStored(command.target().getFirst()),
             new Transact(command),
             new Trip(deadline, endsHere && command instanceof Command.Commit));
   }
@@ -70,7 +65,7 @@ public final class Coordinators {
   public Answered commit(TxnId id, Txn txn, Trip trip, LongPredicate findsRoom)
       throws InterruptedException {
     long call = ThreadLocalRandom.current().nextLong();
-    var coordinator = new Coordinator(this::shardOf, Transactions.LIMITS, id, call, txn);
+    var coordinator = new Coordinator(shards::shardOfStored, Transactions.LIMITS, id, call, txn);
     Call.Ended ended =
         new Call(coordinator, resolvers, way(trip.endsHere()), time, trip).run(findsRoom);
     return switch (ended.outcome()) {
@@ -88,16 +83,15 @@ public final class Coordinators {
         reason == Reason.ANSWER_LOST
             ? "the transaction has committed, but its first answer was lost, and the values that it read or the versions that it wrote are no longer known"
             : "not all shards of the transaction have confirmed it in time; it may be applied, whole or not at all"
-                + (trouble == null
-                    ? ""
-                    : ". The cause: " + trouble.facts().message().replace(Errors.FIND_OUT, "")));
+                + (trouble == null ? "" : ". The cause: " + Errors.asCause(trouble)));
   }
 
   private Failure notApplied(Reason reason, Txn txn, @Nullable Failure trouble) {
     return switch (reason) {
       case TOO_LARGE -> Errors.readsTooMuch(Transactions.LIMITS.readBytes());
       case FORGOTTEN ->
-          Errors.transactionForgotten(shardOf(txn.anchor()), Transactions.LIMITS.keepMs());
+          Errors.transactionForgotten(
+              shards.shardOfStored(txn.anchor()), Transactions.LIMITS.keepMs());
       case FULL ->
           Errors.overloaded(
               "a shard has no room for the locks of another transaction; not applied, try again later");
@@ -131,7 +125,9 @@ public final class Coordinators {
     try {
       // Only a log entry lets a shard's time pass.
       var _ = replica.write(NOTHING, time.after(ENTRY_WITHIN));
-      replica.overdue().forEach(holder -> resolvers.run(new Resolver(this::shardOf, holder)));
+      replica
+          .overdue()
+          .forEach(holder -> resolvers.run(new Resolver(shards::shardOfStored, holder)));
     } catch (InterruptedException _) {
       // The node stops.
     }

@@ -59,7 +59,7 @@ public record Snapshots(PinCalls calls) {
         Refusal.of(
             Refusal.Reason.NO_LEADER,
             "no snapshot was taken, because a shard did not answer; nothing was read, try again. The cause: "
-                + why.facts().message().replace(Errors.FIND_OUT, "")));
+                + Errors.asCause(why)));
   }
 
   private Cut takeOnce(Deadline deadline) throws InterruptedException {
