@@ -419,7 +419,12 @@ public final class RaftNode implements AutoCloseable {
 
   private void takeSnapshot(Replica replica) {
     try {
-      groups.takeSnapshot(replica.seat().groupId());
+      RaftServer.Division group = replica.seat().division();
+      if (group.getInfo().getLifeCycleState() == LifeCycle.State.STARTING) {
+        replica.stateMachine().publishAside(group.getRaftLog());
+      } else {
+        groups.takeSnapshot(replica.seat().groupId());
+      }
     } catch (IOException | RuntimeException e) {
       LOG.log(
           Level.DEBUG,

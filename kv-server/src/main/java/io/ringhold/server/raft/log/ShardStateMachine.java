@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -73,6 +74,10 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
   private final Division onSplit;
   private final Runnable onInstall;
   private final LogKeeping keeping;
+
+  /// Makes one writer of the store out of the thread that applies and callers of [#publishAside].
+  private final ReentrantLock writing = new ReentrantLock();
+
   private volatile @Nullable SnapshotInfo published;
   private long appliedLogBytes;
   private volatile boolean flushRequested;
@@ -163,6 +168,7 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
     if (skips()) {
       return CompletableFuture.completedFuture(WITHOUT_OUTCOME);
     }
+    writing.lock();
     try {
       LogEntry entry = entryOf(transaction, logEntry);
       if (entry.commands().getFirst() instanceof Command.Install install
@@ -194,6 +200,8 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
     } catch (IOException | RuntimeException e) {
       fail(e);
       return CompletableFuture.completedFuture(WITHOUT_OUTCOME);
+    } finally {
+      writing.unlock();
     }
   }
 
@@ -268,8 +276,7 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
     return appenders.values();
   }
 
-  /// Makes the next [#takeSnapshot] flush first. That runs on the thread that applies, the only one
-  /// that may.
+  /// Makes the next [#takeSnapshot] or [#publishAside] flush first.
   public void requestFlush() {
     flushRequested = true;
   }
@@ -299,12 +306,15 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
     if (skips()) {
       return;
     }
+    writing.lock();
     try {
       machine.advance(term, index);
       super.notifyTermIndexUpdated(term, index);
       applied.advanceTo(index);
     } catch (RuntimeException e) {
       fail(e);
+    } finally {
+      writing.unlock();
     }
   }
 
@@ -315,21 +325,10 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
     if (skips()) {
       return RaftLog.INVALID_LOG_INDEX;
     }
-    if (flushRequested) {
-      flushRequested = false;
-      flushIfThereIsRoom();
-    } else if (rotationRequested && store.pressure() == 0) { // else it could block
-      rotate();
-    }
-    rotationRequested = false;
-    publishDurable();
+    writing.lock();
     try {
       RaftServer.Division division = getServer().join().getDivision(getGroupId());
-      SnapshotInfo durable = published;
-      if (durable != null) {
-        // Ratis does it only when it cuts. From this it knows that it has nothing to install.
-        division.getRaftLog().updateSnapshotIndex(durable.getIndex());
-      }
+      publish(division.getRaftLog());
       long cut = keeping.cut(store.durable().index(), neededByNobody(division));
       if (cut > cutAt) {
         RaftConfiguration voters = division.getRaftConf();
@@ -341,8 +340,41 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
       }
     } catch (IOException _) {
       // Closing, or the disk is full.
+    } finally {
+      writing.unlock();
     }
     return RaftLog.INVALID_LOG_INDEX;
+  }
+
+  /// For a replica that waits for its vote: Ratis 3.3.0 takes no snapshot of it. A leader whose log
+  /// begins behind the tables would offer it a state for ever, though it has applied enough.
+  ///
+  /// Does nothing while an entry is applied, which may wait for room; the leader asks again.
+  public void publishAside(RaftLog log) {
+    if (writing.tryLock()) {
+      try {
+        if (!skips()) {
+          publish(log);
+        }
+      } finally {
+        writing.unlock();
+      }
+    }
+  }
+
+  private void publish(RaftLog log) {
+    if (flushRequested) {
+      flushRequested = false;
+      flushIfThereIsRoom();
+    } else if (rotationRequested && store.pressure() == 0) { // else it could block
+      rotate();
+    }
+    rotationRequested = false;
+    publishDurable();
+    if (published instanceof SnapshotInfo durable) {
+      // Ratis does it only when it cuts. From this it knows that it has nothing to install.
+      log.updateSnapshotIndex(durable.getIndex());
+    }
   }
 
   /// Before the log loses the entry that names them. Ratis 3.3.0 stores them too, but goes on when

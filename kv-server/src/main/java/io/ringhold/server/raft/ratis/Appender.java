@@ -1,6 +1,7 @@
 package io.ringhold.server.raft.ratis;
 
 import io.ringhold.server.raft.group.VotersOf;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -8,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
@@ -75,12 +77,40 @@ public final class Appender extends GrpcLogAppender {
     return bell;
   }
 
+  /// Ratis 3.3.0 replaces an appender that has failed only if its follower votes, and would wait
+  /// for any other for ever. So the failure is kept back until the follower has its vote, or has
+  /// been given up for its silence.
+  @Override
+  public void run() throws IOException {
+    try {
+      super.run();
+    } catch (IOException | RuntimeException e) {
+      while (isRunning() && isJoining()) {
+        LockSupport.parkNanos(LOST_AFTER_NANOS);
+      }
+      if (isRunning() || !isJoining()) {
+        throw e;
+      }
+      LOG.debug("{} has ended", this, e);
+    }
+  }
+
   /// Ratis calls this five times for each entry. Only one of the calls has something to send.
   @Override
   public void notifyLogAppender() {
+    if (isJoining() && isSilent()) {
+      // Makes Ratis look whether to give the follower up. By itself 3.3.0 does that only when the
+      // shard is idle, and meanwhile refuses handovers and other changes of the voters.
+      getLeaderState().onFollowerSuccessAppendEntries(getFollower());
+    }
     if (getHeartbeatWaitTimeMs() <= 0 || isJoining() || needsEntriesNow()) {
       bell.signal();
     }
+  }
+
+  private boolean isSilent() {
+    return getFollower().getLastRpcResponseTime().elapsedTimeMs()
+        > getServer().properties().maxRpcTimeoutMs();
   }
 
   private boolean needsEntriesNow() {
