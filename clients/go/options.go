@@ -64,8 +64,7 @@ func IfVersion(version uint64) Option {
 }
 
 // A Fence is an [Option] that refuses a write with [Fenced] unless a lock is still held. It can
-// be passed to another process. With Attach, and in a write that is no plain put or delete, the
-// written key needs the {tag} of the lock's key.
+// be passed to another process. With Attach, the written key needs the {tag} of the lock's key.
 type Fence struct {
 	Key    string // of the lock, with its prefix
 	Token  uint64

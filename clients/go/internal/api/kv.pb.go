@@ -322,7 +322,7 @@ func (*Condition_IfAbsent) isCondition_Kind() {}
 
 func (*Condition_IfVersion) isCondition_Kind() {}
 
-// Names a lease in the same keyspace. It protects puts and deletes of any key. An edit, and a put that attaches, need the {tag} of the
+// Names a lease in the same keyspace. It protects puts, edits and deletes of any key. A write that attaches needs the {tag} of the
 // lease: the lease `jobs` has the tag of `{jobs}/1`.
 type Fence struct {
 	state protoimpl.MessageState `protogen:"open.v1"`

@@ -109,8 +109,7 @@ public final class Lease implements AutoCloseable {
     return fence;
   }
 
-  /// A client whose writes fail with `FENCED` once the lease has ended. Puts, deletes, batches and
-  /// transactions may write any key. Edits need the lease's name as their `{tag}`.
+  /// A client whose writes fail with `FENCED` once the lease has ended. It may write any key.
   public KvClient fenced() {
     return client.fenced(fence, false);
   }

@@ -241,9 +241,8 @@ public final class Store<V> {
         "tryLock", kv -> kv.tryAcquire(keyspace, layout.fullKey(key), new byte[0], ttl, wait));
   }
 
-  /// This store, with writes that throw [FencedException] once the lock has ended. `put`, `delete`,
-  /// `deleteMany`, `batch` and a [Transaction] may write any key. Other writes, and `keepTtl`, need
-  /// the `{tag}` of the lock.
+  /// This store, with writes that throw [FencedException] once the lock has ended. It may write any
+  /// key of the lock's keyspace.
   public Store<V> fenced(Fence fence) {
     return new Store<>(calls.with(kv -> kv.fenced(fence, false)), keyspace, layout, level);
   }

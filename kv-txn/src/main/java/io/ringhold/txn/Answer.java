@@ -28,11 +28,14 @@ public sealed interface Answer {
 
   /// Nothing was written, because of this key. Others may have failed, too.
   ///
-  /// @param place of the condition among those of the key, or [#ENDS_A_LEASE]
+  /// @param place of the condition among those of the key, or one of the constants
   /// @param version of the key's value, 0 when it had none
   record Failed(Bytes key, int place, long version) implements Answer {
     /// The write of the key would delete the keys that are attached to it, which it has not locked.
     public static final int ENDS_A_LEASE = -1;
+
+    /// The edit of the key is [Write.Impossible]. The cause stands in place of the version.
+    public static final int CANNOT_EDIT = -2;
   }
 
   default Fate fate() {

@@ -129,6 +129,10 @@ final class Decoder {
     return switch (in.get()) {
       case 1 -> new Write.Put(key, bytes(), in.getLong());
       case 2 -> new Write.Delete(key);
+      case 3 -> new Write.Increment(key, in.getLong(), in.getLong());
+      case 4 -> new Write.SetTtl(key, in.getLong());
+      case 5 -> new Write.SetValue(key, bytes());
+      case 6 -> new Write.Edited(key, bytes(), in.getLong(), in.getLong(), in.getLong());
       default -> throw bad("an unknown write");
     };
   }
@@ -150,7 +154,7 @@ final class Decoder {
   }
 
   private Written written() {
-    return new Written(in.getLong(), flag(), in.getLong());
+    return new Written(in.getLong(), flag(), in.getLong(), in.getLong());
   }
 
   private <V> Map<Bytes, V> map(Supplier<V> value) {

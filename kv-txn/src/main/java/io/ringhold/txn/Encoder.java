@@ -106,6 +106,11 @@ final class Encoder {
     return switch (write) {
       case Write.Put(var _, var value, var ttlMs) -> u8(1).bytes(value).i64(ttlMs);
       case Write.Delete _ -> u8(2);
+      case Write.Increment(var _, var by, var ttlMs) -> u8(3).i64(by).i64(ttlMs);
+      case Write.SetTtl(var _, var ttlMs) -> u8(4).i64(ttlMs);
+      case Write.SetValue(var _, var value) -> u8(5).bytes(value);
+      case Write.Edited(var _, var value, var ttlMs, var expiresAtMs, var number) ->
+          u8(6).bytes(value).i64(ttlMs).i64(expiresAtMs).i64(number);
     };
   }
 
@@ -129,7 +134,10 @@ final class Encoder {
   }
 
   private Encoder written(Written written) {
-    return i64(written.version()).flag(written.existed()).i64(written.expiresAtMs());
+    return i64(written.version())
+        .flag(written.existed())
+        .i64(written.expiresAtMs())
+        .i64(written.number());
   }
 
   private <V> Encoder map(Map<Bytes, V> map, Consumer<V> value) {

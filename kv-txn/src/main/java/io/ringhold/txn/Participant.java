@@ -127,7 +127,7 @@ public final class Participant {
       return vote;
     }
     var written =
-        write(answer instanceof Answer.Committed ? txn.writes() : List.of(), attempt, timeMs);
+        write(answer instanceof Answer.Committed ? effects(txn) : List.of(), attempt, timeMs);
     rows.put(new Row.Decision(attempt, answer.recorded(limits), written, List.of(), elapsedMs));
     return new Reply.Decided(new Row.Decision(attempt, answer, written, List.of(), elapsedMs));
   }
@@ -141,13 +141,21 @@ public final class Participant {
     if (!(vote instanceof Reply.Voted(Answer.Committed _))) {
       return vote;
     }
-    Map<Bytes, Write> writes = part.writesByKey();
+    Map<Bytes, Write> writes =
+        effects(part).stream().collect(Collectors.toMap(Write::key, write -> write));
     List<Row.Intent> intents =
         keys.stream()
             .map(key ->
                 new Row.Intent(attempt, key, writes.get(key), elapsedMs, timeMs, expiry(key)))
             .toList();
     return locks.take(intents) ? vote : new Reply.Refused(Reason.FULL);
+  }
+
+  /// Its writes, after a vote has found them possible.
+  private List<Write> effects(Txn txn) {
+    return txn.writes().stream()
+        .map(write -> write instanceof Write.Edit edit ? (Write.Edited) rows.effect(edit) : write)
+        .toList();
   }
 
   private long expiry(Bytes key) {
@@ -170,6 +178,10 @@ public final class Participant {
       }
     }
     for (Write write : txn.writes()) {
+      if (write instanceof Write.Edit edit
+          && rows.effect(edit) instanceof Write.Impossible(var cause)) {
+        return new Reply.Voted(new Answer.Failed(edit.key(), Answer.Failed.CANNOT_EDIT, cause));
+      }
       if (rows.hasAttachedKeys(write.key())) {
         return failed(write.key(), Answer.Failed.ENDS_A_LEASE);
       }

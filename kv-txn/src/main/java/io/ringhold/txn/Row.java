@@ -108,7 +108,9 @@ public sealed interface Row {
   default long bytes() {
     long content =
         switch (this) {
-          case Intent intent when intent.write() instanceof Write.Put put -> put.value().length();
+          case Intent intent
+              when intent.write() instanceof Write write && write.value() instanceof Bytes value ->
+              value.length();
           case Lock _, Ended _ -> 0;
           case Decision(var _, var answer, var written, var unresolved, var _) ->
               answer.bytes()

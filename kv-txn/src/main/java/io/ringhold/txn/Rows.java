@@ -24,7 +24,12 @@ public interface Rows {
   /// none of its keys has an intent.
   boolean isDue(Bytes key);
 
+  /// What the edit would make of its key now. It changes nothing.
+  Write.Effect effect(Write.Edit edit);
+
   /// Changes the keys for all to see at once, and gives them higher versions.
+  ///
+  /// @param writes with each edit replaced by its effect
   List<Written> write(List<Write> writes, TxnId txn, long timeMs);
 
   /// A finished row may be gone once [Limits#keepMs] have passed since it was issued.

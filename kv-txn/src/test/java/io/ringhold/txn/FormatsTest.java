@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class FormatsTest {
   private static final Attempt ATTEMPT = new Attempt(new TxnId(5, C, 6), A, 7, 8);
   private static final Bytes X = Bytes.utf8("x");
-  private static final Written WRITTEN = new Written(9, true, Value.NEVER);
+  private static final Written WRITTEN = new Written(9, true, Value.NEVER, 12);
   private static final Answer LOST = new Answer.Committed(10, null);
   private static final Row.Decision DECISION =
       new Row.Decision(ATTEMPT, LOST, Map.of(A, WRITTEN), List.of(B), 11);
@@ -29,7 +29,7 @@ class FormatsTest {
   private static final String ID = "8000000000000005 00000001 63 0000000000000006";
   private static final String CALL = "0000000000000007 00000008";
   private static final String HEAD = ID + CALL + "00000000 00000001 61";
-  private static final String WROTE = "0000000000000009 01 7fffffffffffffff";
+  private static final String WROTE = "0000000000000009 01 7fffffffffffffff 000000000000000c";
   private static final String DECIDED =
       "01 000000000000000a 00  00000001 00000000"
           + WROTE
@@ -66,6 +66,20 @@ class FormatsTest {
         new Command.Resolve(ATTEMPT, List.of(A), new Fate.Committed(10)),
         "06 00000001 00000000 000000000000000a");
     assertStored(new Command.Settle(ATTEMPT), "07");
+  }
+
+  @Test
+  void edits() {
+    Map.<Write, String>of(
+            new Write.Increment(A, -1, 3), "03 ffffffffffffffff 0000000000000003",
+            new Write.SetTtl(A, 3), "04 0000000000000003",
+            new Write.SetValue(A, X), "05 00000001 78",
+            new Write.Edited(A, X, 1, 2, 3),
+                "06 00000001 78 0000000000000001 0000000000000002 0000000000000003")
+        .forEach((write, golden) ->
+            assertStored(
+                new Command.Prepare(ATTEMPT, new Txn(List.of(), List.of(), List.of(write))),
+                "02 00000000 00000000 00000001 00000000" + golden));
   }
 
   @Test
@@ -162,7 +176,7 @@ class FormatsTest {
     assertBad(Formats::command, hex(HEAD + "08"));
     assertBad(Formats::command, hex(HEAD + "01 00000000 00000000 00000000"));
     assertBad(Formats::command, hex(HEAD + "01 00000001 00000000 05 00000000 00000000"));
-    assertBad(Formats::command, hex(HEAD + "01 00000000 00000000 00000001 00000000 03"));
+    assertBad(Formats::command, hex(HEAD + "01 00000000 00000000 00000001 00000000 07"));
     assertBad(Formats::command, hex(HEAD + "05 00000001 00000002 00000001 62"));
     assertBad(Formats::reply, hex("09"));
     assertBad(Formats::reply, hex("01 03"));

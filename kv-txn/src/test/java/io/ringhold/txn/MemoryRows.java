@@ -95,6 +95,11 @@ final class MemoryRows implements Rows {
   }
 
   @Override
+  public Write.Effect effect(Write.Edit edit) {
+    throw new UnsupportedOperationException("the rules of edits are the server's");
+  }
+
+  @Override
   public List<Written> write(List<Write> writes, TxnId txn, long timeMs) {
     List<Written> written = new ArrayList<>();
     for (Write write : writes) {

@@ -55,7 +55,7 @@ record Commit(Requests requests, Txn txn, @Nullable RequestIdentity identity) {
                 written.stream().map(Written::version).toList(),
                 answered.receipts(),
                 written.stream().map(Written::existed).toList(),
-                0));
+                written.stream().mapToLong(Written::number).findFirst().orElse(0)));
       }
     };
   }
@@ -110,7 +110,7 @@ record Commit(Requests requests, Txn txn, @Nullable RequestIdentity identity) {
 
   private Failure failure(
       Answer.Failed failed, Receipt receipt, IntUnaryOperator ofCheck, IntUnaryOperator ofWrite) {
-    boolean isWrite = failed.place() == Answer.Failed.ENDS_A_LEASE;
+    boolean isWrite = failed.place() < 0;
     List<Bytes> keys =
         isWrite
             ? Lists.transform(txn.writes(), write -> write.key())
@@ -124,6 +124,10 @@ record Commit(Requests requests, Txn txn, @Nullable RequestIdentity identity) {
                 Errors.invalid(
                     "INVALID_IDENTITY",
                     "another transaction had this identity; nothing was changed. Give each request its own"));
+    if (failed.place() == Answer.Failed.CANNOT_EDIT) {
+      return Errors.conditionFailed(
+          new Outcome.ConditionFailed(receipt, ofWrite.applyAsInt(place), failed.version()));
+    }
     if (isWrite) {
       return Errors.endsLease(receipt, ofWrite.applyAsInt(place));
     }

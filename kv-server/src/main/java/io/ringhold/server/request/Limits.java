@@ -101,12 +101,12 @@ public final class Limits {
     }
     Bytes lease = storageKey(keyspace, fence.lease());
     boolean attaches = fence.attach() && !(asked instanceof Operation.Delete);
-    if ((attaches || asked instanceof Operation.Edit)
+    if (attaches
         && StorageKeys.hash(lease) != StorageKeys.hash(storageKey(keyspace, asked.key()))) {
       throw Errors.invalid(
           "INVALID_LEASE",
-          "the lease '%s' cannot %s the key '%s', which can be in another shard. Use one {tag}: the lease jobs has that of {jobs}/1"
-              .formatted(fence.lease(), attaches ? "attach" : "protect an edit of", asked.key()));
+          "the lease '%s' cannot attach the key '%s', which can be in another shard. Use one {tag}: the lease jobs has that of {jobs}/1"
+              .formatted(fence.lease(), asked.key()));
     }
     return new Condition.IfHeld(lease, fence.token(), fence.attach(), fence.also());
   }

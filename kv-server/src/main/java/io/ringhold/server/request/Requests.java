@@ -116,7 +116,7 @@ public record Requests(
     enter(caller, keyspace, List.of(command));
     keyspaces.requireTransactions();
     charge(caller, command);
-    return gate.logged(caller.who(), Use.of(command), () -> wide.commit(this, caller)).orThrow();
+    return conclude(caller, command, () -> wide.commit(this, caller)).orThrow();
   }
 
   public Result<Transaction.Done> transact(Caller caller, Transaction transaction) {
@@ -210,8 +210,12 @@ public record Requests(
   /// For what was charged.
   private Result<Write.Done> settle(
       Caller caller, Command.Write command, Attempt<Outcome.Written> work) {
-    Result<Write.Done> result =
-        gate.logged(caller.who(), Use.of(command), () -> Write.Done.of(work.make()));
+    return conclude(caller, command, () -> Write.Done.of(work.make()));
+  }
+
+  private Result<Write.Done> conclude(
+      Caller caller, Command.Write command, Attempt<Write.Done> work) {
+    Result<Write.Done> result = gate.logged(caller.who(), Use.of(command), work);
     // Only the shard knows how long the value is that it has written again.
     if (command.operations().getFirst() instanceof Operation.Edit(var _, Rewrite.Ttl _, var _)
         && result instanceof Result.Done<Write.Done>(var done)) {

@@ -7,13 +7,17 @@ import io.ringhold.server.failure.Errors;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.Operation;
+import io.ringhold.server.shard.Rewrite;
 import io.ringhold.server.shard.StorageKeys;
 import io.ringhold.txn.Condition.IfAbsent;
 import io.ringhold.txn.Condition.IfHeld;
 import io.ringhold.txn.Condition.IfVersion;
 import io.ringhold.txn.Txn;
 import io.ringhold.txn.Write.Delete;
+import io.ringhold.txn.Write.Increment;
 import io.ringhold.txn.Write.Put;
+import io.ringhold.txn.Write.SetTtl;
+import io.ringhold.txn.Write.SetValue;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -100,14 +104,17 @@ final class WideWrite {
             .sorted(Comparator.comparing(receipt -> receipt.shard() != shard))
             .toList(),
         writes.stream().map(done.eachExisted()::get).toList(),
-        0);
+        done.number());
   }
 
   private io.ringhold.txn.Write write(int place) {
     return switch (command.operations().get(place)) {
       case Operation.Put(var key, var value, var _, var ttlMs) -> new Put(key, value, ttlMs);
       case Operation.Delete(var key, var _) -> new Delete(key);
-      case Operation.Edit edit -> throw new IllegalArgumentException("Limits refuses " + edit);
+      case Operation.Edit(var key, Rewrite.Increment(var by, var ttlMs), var _) ->
+          new Increment(key, by, ttlMs);
+      case Operation.Edit(var key, Rewrite.Ttl(var ttlMs), var _) -> new SetTtl(key, ttlMs);
+      case Operation.Edit(var key, Rewrite.Value(var value), var _) -> new SetValue(key, value);
     };
   }
 }

@@ -14,6 +14,15 @@ public sealed interface Rewrite {
   /// @param current null when the key does not exist
   Effect applyTo(@Nullable Versioned current, long nowMs);
 
+  /// The time to live that it begins; 0 if it keeps or clears the expiry.
+  default long beginsTtlMs(@Nullable Versioned current) {
+    return switch (this) {
+      case Increment increment -> current == null ? increment.ttlMs() : 0;
+      case Ttl ttl -> ttl.ttlMs();
+      case Value _ -> 0;
+    };
+  }
+
   sealed interface Effect {}
 
   /// @param number the result of an increment, or the length of the value that [Ttl] has copied;

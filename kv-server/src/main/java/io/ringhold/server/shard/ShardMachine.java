@@ -378,12 +378,7 @@ public final class ShardMachine {
         switch (operation) {
           case Operation.Put put -> put.ttlMs();
           case Operation.Delete _ -> 0;
-          case Operation.Edit edit ->
-              switch (edit.rewrite()) {
-                case Rewrite.Increment increment -> current == null ? increment.ttlMs() : 0;
-                case Rewrite.Ttl ttl -> ttl.ttlMs();
-                case Rewrite.Value _ -> 0;
-              };
+          case Operation.Edit edit -> edit.rewrite().beginsTtlMs(current);
         };
     return ttlMs != 0 || (current != null && current.isExpired(moment.latestMs()));
   }

@@ -52,13 +52,13 @@ public final class ShardView implements AutoCloseable {
 
   /// Adds a write that had committed at the view's moment, and was applied later.
   public void amend(Write write, Written written) {
-    amendedBytes.addAndGet(write instanceof Write.Put put ? put.value().length() : 0);
+    Optional<Bytes> shown =
+        Optional.ofNullable(write.value()).filter(_ -> written.expiresAtMs() > nowMs());
+    amendedBytes.addAndGet(shown.map(Bytes::length).orElse(0));
     amended.put(
         write.key(),
-        write instanceof Write.Put(var key, var value, var _)
-            ? Optional.of(
-                new Answer.Row(key, value, written.version(), written.expiresAtMs(), false))
-            : Optional.empty());
+        shown.map(value ->
+            new Answer.Row(write.key(), value, written.version(), written.expiresAtMs(), false)));
   }
 
   Answer.Value get(Bytes key) {

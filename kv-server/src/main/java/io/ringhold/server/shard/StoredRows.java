@@ -32,6 +32,8 @@ final class StoredRows implements Rows {
 
     long nowMs();
 
+    Write.Effect effect(Write.Edit edit);
+
     List<Written> write(List<Write> writes, TxnId txn, long timeMs);
   }
 
@@ -88,6 +90,11 @@ final class StoredRows implements Rows {
   @Override
   public boolean isDue(Bytes key) {
     return leases.isDue(key, keys.nowMs());
+  }
+
+  @Override
+  public Write.Effect effect(Write.Edit edit) {
+    return keys.effect(edit);
   }
 
   @Override

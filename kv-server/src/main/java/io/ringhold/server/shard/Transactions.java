@@ -185,7 +185,7 @@ public final class Transactions implements StoredRows.Keys {
       if (moment.doubtMs() > 0 && dependsOnTheTime(work)) {
         return new Outcome.Refused(Refusal.clocksDiffer(shard, moment.doubtMs()));
       }
-      if (readBytesInEntry >= READ_BYTES_PER_ENTRY && !work.reads().isEmpty()) {
+      if (readBytesInEntry >= READ_BYTES_PER_ENTRY && reads(work)) {
         return new Outcome.Refused(
             Refusal.of(
                 Refusal.Reason.OVERLOADED,
@@ -207,8 +207,21 @@ public final class Transactions implements StoredRows.Keys {
     return new Outcome.Replied(receipt, reply);
   }
 
+  private static boolean reads(Txn work) {
+    return !work.reads().isEmpty() || work.writes().stream().anyMatch(Write.Edit.class::isInstance);
+  }
+
+  private long beginsTtlMs(Write write) {
+    return switch (write) {
+      case Write.Put put -> put.ttlMs();
+      case Write.Delete _ -> 0;
+      case Write.Edit edit -> rewrite(edit).beginsTtlMs(current(edit));
+      case Write.Edited edited -> edited.ttlMs();
+    };
+  }
+
   private boolean dependsOnTheTime(Txn work) {
-    return work.writes().stream().anyMatch(one -> one instanceof Write.Put put && put.ttlMs() != 0)
+    return work.writes().stream().anyMatch(write -> beginsTtlMs(write) != 0)
         || work.keys().stream()
             .anyMatch(key ->
                 rows.owns(key)
@@ -227,6 +240,33 @@ public final class Transactions implements StoredRows.Keys {
   }
 
   @Override
+  public Write.Effect effect(Write.Edit edit) {
+    if (leases.contains(edit.key())) {
+      return new Write.Impossible(Outcome.ConditionFailed.LEASED);
+    }
+    Rewrite rewrite = rewrite(edit);
+    Versioned current = current(edit);
+    readBytesInEntry += current == null ? 0 : current.value().length();
+    return switch (rewrite.applyTo(current, moment.nowMs())) {
+      case Rewrite.Impossible(var cause) -> new Write.Impossible(cause);
+      case Rewrite.Stored(var value, var expiresAtMs, var number) ->
+          new Write.Edited(edit.key(), value, rewrite.beginsTtlMs(current), expiresAtMs, number);
+    };
+  }
+
+  private @Nullable Versioned current(Write.Edit edit) {
+    return Versioned.living(store.get(edit.key()), moment.nowMs());
+  }
+
+  private static Rewrite rewrite(Write.Edit edit) {
+    return switch (edit) {
+      case Write.Increment(var _, var by, var ttlMs) -> new Rewrite.Increment(by, ttlMs);
+      case Write.SetTtl(var _, var ttlMs) -> new Rewrite.Ttl(ttlMs);
+      case Write.SetValue(var _, var value) -> new Rewrite.Value(value);
+    };
+  }
+
+  @Override
   public List<Written> write(List<Write> writes, TxnId txn, long timeMs) {
     long nowMs = moment.nowMs();
     var batch = new WriteBatch();
@@ -239,6 +279,12 @@ public final class Transactions implements StoredRows.Keys {
           batch.put(key, value, expiresAtMs);
           written.add(new Written(version, false, expiresAtMs));
         }
+        case Write.Edited(var key, var value, var ttlMs, var keptMs, var number) -> {
+          long expiresAtMs = ttlMs == 0 ? keptMs : nowMs + ttlMs;
+          batch.put(key, value, expiresAtMs);
+          written.add(new Written(version, false, expiresAtMs, number));
+        }
+        case Write.Edit edit -> throw new IllegalArgumentException("not its effect: " + edit);
         case Write.Delete(var key) -> {
           Value old = rows.value(key);
           batch.delete(key);

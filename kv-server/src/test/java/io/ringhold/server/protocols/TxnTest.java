@@ -17,6 +17,8 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Transactions and snapshots over gRPC and HTTP, on keys of two shards.
 @QuarkusTest
@@ -71,9 +73,7 @@ class TxnTest extends OnSecureNode {
   void aRetryIsAppliedOnceAndAKeyThatCannotEnsureThatIsRefused() throws Exception {
     var keys = new Pair("retried-txn/");
     long token = lease(keys);
-    String time = HexFormat.of().toHexDigits(System.currentTimeMillis());
-    String timed =
-        "%s-%s-7000-8000-000000000000".formatted(time.substring(4, 12), time.substring(12));
+    String timed = timedKey();
 
     for (String line :
         List.of(
@@ -93,19 +93,56 @@ class TxnTest extends OnSecureNode {
   }
 
   @Test
-  void aFenceProtectsAPutOfAnyKeyButNoEdit() throws Exception {
+  void aFenceProtectsAPutOfAnyKeyButAttachesNone() throws Exception {
     var keys = new Pair("fenced-txn/");
     long token = lease(keys);
     String fence = "?fence=$P-lock:" + token;
 
     expect(200, keys, "PUT kv/$A" + fence + " 1");
-    assertThat(expect(400, keys, "POST counters/$A" + fence + "&increment=1"))
-        .contains("INVALID_LEASE");
     assertThat(expect(400, keys, "PUT kv/$A" + fence + "&attach=true 2")).contains("INVALID_LEASE");
     expect(200, keys, "DELETE leases/$P-lock?token=" + token);
 
     assertThat(expect(412, keys, "DELETE kv/$A" + fence)).contains("FENCED");
     assertThat(expect(200, keys, "GET kv/$A")).isEqualTo("1");
+  }
+
+  /// One of the two keys is in the shard of the lease.
+  @ParameterizedTest
+  @ValueSource(strings = {"$A", "$B"})
+  void aFencedIncrementOfAnyKeyCountsOnceAndOnlyWhileTheLeaseIsHeld(String key) throws Exception {
+    var keys = new Pair("fenced-counter-" + key.substring(1) + "/");
+    long token = lease(keys);
+    String increment = "POST counters/%s?fence=$P-lock:%d&increment=5".formatted(key, token);
+    String timed = timedKey();
+
+    var first = new JsonObject(expect(200, keys, increment, KEY, timed));
+    assertThat(first.getLong("number")).isEqualTo(5);
+    assertThat(new JsonObject(expect(200, keys, increment)).getLong("number")).isEqualTo(10);
+    expect(200, keys, "DELETE leases/$P-lock?token=" + token);
+
+    var again = new JsonObject(expect(200, keys, increment, KEY, timed));
+    assertThat(again.getLong("number")).isEqualTo(5);
+    assertThat(again.getValue("version")).isEqualTo(first.getValue("version"));
+    assertThat(expect(412, keys, increment)).contains("FENCED");
+    assertThat(expect(200, keys, "GET kv/" + key)).isEqualTo("10");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"$A", "$B"})
+  void aFencedEditOfAnyKeyHasTheRulesOfAPlainOne(String key) throws Exception {
+    var keys = new Pair("fenced-edit-" + key.substring(1) + "/");
+    String fenced =
+        "key: '%s' condition {fence {lease: '$P-lock' token: %d}} ".formatted(key, lease(keys));
+
+    assertThat(edit(keys, fenced + "ttl_ms: 3600000")).isEqualTo("NO_SUCH_KEY");
+    expect(200, keys, "PUT kv/" + key + " old");
+    assertThat(edit(keys, fenced + "increment {by: 1}")).isEqualTo("NOT_A_NUMBER");
+    assertThat(edit(keys, fenced + "ttl_ms: 3600000")).isEqualTo(Requests.OK);
+    assertThat(edit(keys, fenced + "value: 'new'")).isEqualTo(Requests.OK);
+
+    var entry = txn(keys, "reads {key: '" + key + "'}").getReads(0).getEntry();
+    assertThat(entry.getValue().toStringUtf8()).isEqualTo("new");
+    assertThat(entry.getExpiresAtMs()).isPositive();
   }
 
   @Test
@@ -159,6 +196,15 @@ class TxnTest extends OnSecureNode {
     assertThat(node.send("observer", "GET stats?transactions=true").body())
         .contains("\"intents\":", "\"oldest_intent_ms\":", "\"conflicts\":");
     assertThat(node.send("observer", "GET stats").body()).doesNotContain("\"intents\":");
+  }
+
+  private static String timedKey() {
+    String time = HexFormat.of().toHexDigits(System.currentTimeMillis());
+    return "%s-%s-7000-8000-000000000000".formatted(time.substring(4, 12), time.substring(12));
+  }
+
+  private String edit(Pair keys, String request) throws Exception {
+    return Requests.call(node, "boss", "Edit", keys.fill(request));
   }
 
   private long lease(Pair keys) throws Exception {

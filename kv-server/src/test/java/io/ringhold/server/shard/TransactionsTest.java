@@ -30,12 +30,16 @@ import io.ringhold.txn.Txn;
 import io.ringhold.txn.TxnId;
 import io.ringhold.txn.Write;
 import io.ringhold.txn.Write.Delete;
+import io.ringhold.txn.Write.Increment;
 import io.ringhold.txn.Write.Put;
+import io.ringhold.txn.Write.SetTtl;
+import io.ringhold.txn.Write.SetValue;
 import io.ringhold.txn.Written;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -117,6 +121,10 @@ class TransactionsTest {
         Stream.of(keys).<Write>map(key -> new Put(key, Bytes.utf8("new"), 0)).toList());
   }
 
+  private static Txn writing(Write write) {
+    return new Txn(List.of(), List.of(), List.of(write));
+  }
+
   private static Txn reading(Bytes key) {
     return new Txn(List.of(), List.of(key), List.of());
   }
@@ -186,6 +194,63 @@ class TransactionsTest {
     commit(attempt, nowMs, A);
     assertThat(get(A)).isEqualTo("new");
     assertThat(apply(put(A))).isInstanceOf(Outcome.Written.class);
+  }
+
+  @Test
+  void anIncrementCountsOnceWhateverIsRepeated() {
+    long expiresAtMs = nowMs + 100;
+    step(new Commit(attempt(A), writing(new Increment(A, 40, 100))));
+    nowMs += 10;
+    var prepare = new Prepare(attempt(B), writing(new Increment(A, 2, 5_000)));
+    step(prepare);
+    step(prepare);
+    restart();
+    assertThat(get(A)).isEqualTo("Locked");
+
+    var resolve = new Resolve(prepare.attempt(), List.of(A), new Fate.Committed(nowMs));
+    var done =
+        new Reply.Done(Map.of(A, new Written(store.lastSequence() + 1, false, expiresAtMs, 42)));
+    assertThat(step(resolve)).isEqualTo(done);
+    assertThat(step(prepare)).isEqualTo(new Reply.Aborted());
+    assertThat(step(resolve)).isEqualTo(done);
+    assertThat(get(A)).isEqualTo("42");
+  }
+
+  @Test
+  void anEditComesBeforeAnExpiryUnderItsIntent() {
+    List.of(A, B).forEach(key -> apply(put(key, new Condition.None(), 100)));
+    long commitMs = nowMs;
+    Attempt persists = prepared(writing(new SetTtl(A, 0)));
+    Attempt keeps = prepared(writing(new SetValue(B, A)));
+    nowMs += 100;
+
+    commit(persists, commitMs, A);
+    commit(keeps, commitMs, B);
+    assertThat(get(A)).isEqualTo("plain");
+    assertThat(get(B)).isEqualTo("absent");
+  }
+
+  @Test
+  void anEditTakesNoKeyFromItsLease() {
+    apply(put(ATTACHED, new Condition.IfHeld(LEASE, acquire(), true, new Condition.None()), 0));
+    for (Bytes key : List.of(LEASE, ATTACHED)) {
+      assertThat(step(new Prepare(attempt(A), writing(new SetTtl(key, 0)))))
+          .isEqualTo(
+              new Reply.Voted(new Failed(key, Failed.CANNOT_EDIT, Outcome.ConditionFailed.LEASED)));
+    }
+    assertThat(locked(machine)).isEmpty();
+  }
+
+  @Test
+  void oneEntryEditsOnlySoMuch() {
+    Operation large = new Operation.Put(A, Bytes.wrap(new byte[1 << 20]), new Condition.None());
+    apply(new Command.Write(null, List.of(large)));
+    List<Command> edits =
+        Stream.<Command>generate(
+                () -> new Command.Transact(new Commit(attempt(A), writing(new SetTtl(A, 0)))))
+            .limit(20)
+            .toList();
+    assertThat(applyAll(edits)).filteredOn(Outcome.Replied.class::isInstance).hasSize(4);
   }
 
   @Test
@@ -349,6 +414,8 @@ class TransactionsTest {
     doubtMs = 5_000;
     assertThat(apply(new Command.Transact(new Commit(attempt(A), reading(A)))))
         .isEqualTo(new Outcome.Refused(Refusal.clocksDiffer(0, doubtMs)));
+    assertThat(apply(new Command.Transact(new Commit(attempt(B), writing(new Increment(B, 1, 1))))))
+        .isEqualTo(new Outcome.Refused(Refusal.clocksDiffer(0, doubtMs)));
     assertThat(step(new Commit(attempt(B), putting(B)))).isInstanceOf(Reply.Decided.class);
   }
 
@@ -372,6 +439,7 @@ class TransactionsTest {
       var written = new Written(99, false, Versioned.NEVER);
       List.of("b", "e", "f").forEach(name -> view.amend(new Put(key(name), A, 0), written));
       view.amend(new Delete(key("c")), written);
+      view.amend(new Put(key("expired"), A, 0), new Written(99, false, nowMs));
 
       assertThat(page(view, Direction.FORWARD, 10)).isEqualTo("a1 b99 e99 f99");
       assertThat(page(view, Direction.REVERSE, 10)).isEqualTo("f99 e99 b99 a1");
