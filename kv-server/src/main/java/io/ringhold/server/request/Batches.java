@@ -31,7 +31,7 @@ record Batches(ShardCalls shards, BiFunction<Command.Write, Caller, Result<Write
 
   private record Lost(List<Integer> positions, Failure why) {}
 
-  /// For a write that is no [WideWrite].
+  /// For a write that is no [WideWrite], so the keys of an atomic one share a tag.
   ///
   /// @throws Failure when it names no scope, and its keys belong to different shards
   static boolean mayBeDivided(
@@ -42,10 +42,10 @@ record Batches(ShardCalls shards, BiFunction<Command.Write, Caller, Result<Write
       return false;
     }
     // Keys with different hashes may be in one shard today, and in two as soon as that is split.
-    if (scope == Write.Scope.PER_SHARD || shareTag(write)) {
+    if (scope == Write.Scope.PER_SHARD || scope == Write.Scope.ATOMIC || shareTag(write)) {
       return true;
     }
-    if (scope == Write.Scope.DIVIDED && shards.isOfOneShard(write)) {
+    if (shards.isOfOneShard(write)) {
       return false;
     }
     throw Errors.invalid(

@@ -61,6 +61,7 @@ public final class Scan {
   private final Use use;
   private final Memory memory;
   private final @Nullable Cut cut;
+  private final String cutText;
   private final ScatterScan scan;
   private long rowsLeft;
   private long lastPageBytes;
@@ -81,6 +82,7 @@ public final class Scan {
     memory = caller.line().memory();
     Direction direction = options.reverse() ? Direction.REVERSE : Direction.FORWARD;
     cut = options.snapshot() instanceof String snapshot ? cut(snapshot) : null;
+    cutText = cut == null ? "" : cut.text();
     isCutKnown = !"".equals(options.snapshot());
     scan = new ScatterScan(cut == null ? sharding() : cut.sharding(), range, direction, this::read);
     rowsLeft = options.limit() <= 0 ? Long.MAX_VALUE : options.limit();
@@ -178,7 +180,7 @@ public final class Scan {
         entries,
         keyspace.mode() == Mode.STRONG ? page.receipts() : List.of(),
         last == null || options.reverse() ? last : last.next(),
-        cut == null ? "" : cut.text());
+        cutText);
   }
 
   private Answer.Page readStrong(int shard, Query.Scan query) throws InterruptedException {
