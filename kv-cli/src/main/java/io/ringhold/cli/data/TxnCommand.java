@@ -33,6 +33,7 @@ import picocli.CommandLine.Parameters;
       "   \"reads\":[{\"key\":\"c\"}],",
       "   \"writes\":[{\"put\":{\"key\":\"a\",\"value\":\"1\",\"ttl_ms\":5000}},{\"delete\":{\"key\":\"b\"}}]}",
       "A check has one of \"if_version\":N, \"if_absent\":true, \"if_value\":\"text\" and \"if_held\":TOKEN.",
+      "With \"if_held\", the key is a lease, and TOKEN is the number that its holder got: the key's version.",
       "Each key may have a \"keyspace\" beside it. Reads see the state before the writes.",
       "Nothing is applied when the file is malformed or a check does not hold."
     })
