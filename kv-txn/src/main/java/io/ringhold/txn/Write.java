@@ -12,7 +12,8 @@ public sealed interface Write {
     return null;
   }
 
-  /// @param ttlMs counted from when its shard applies it; 0 = for ever
+  /// @param ttlMs counted from the commit time, or from its shard's own if that is earlier; 0 = for
+  ///   ever
   record Put(Bytes key, Bytes value, long ttlMs) implements Write {}
 
   record Delete(Bytes key) implements Write {}

@@ -76,7 +76,9 @@ final class MemoryRows implements Rows {
 
   @Override
   public @Nullable Value value(Bytes key) {
-    return latest.get(key) instanceof Change change ? change.value() : null;
+    return latest.get(key) instanceof Change change && change.expiresAtMs() > nowMs
+        ? change.value()
+        : null;
   }
 
   @Override
@@ -104,7 +106,9 @@ final class MemoryRows implements Rows {
     List<Written> written = new ArrayList<>();
     for (Write write : writes) {
       long expiresAtMs =
-          write instanceof Write.Put put && put.ttlMs() != 0 ? nowMs + put.ttlMs() : Value.NEVER;
+          write instanceof Write.Put put && put.ttlMs() != 0
+              ? Math.min(timeMs, nowMs) + put.ttlMs()
+              : Value.NEVER;
       boolean existed = write instanceof Write.Delete && value(write.key()) != null;
       var change = new Change(write, ++version, expiresAtMs, txn, timeMs);
       latest.put(write.key(), change);

@@ -151,6 +151,8 @@ final class Shard {
   }
 
   private void endEntry(Marks marks) {
+    // A late resolve can write a value that has already expired.
+    rows.advance(participant.marks().nowMs()).forEach(stage.ledger::expired);
     if (stage.flaw != Flaw.NONE) {
       // As a compaction would, this also drops what a split has left behind.
       Limits limits = stage.weather.limits();

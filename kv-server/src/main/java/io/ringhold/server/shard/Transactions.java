@@ -269,18 +269,20 @@ public final class Transactions implements StoredRows.Keys {
   @Override
   public List<Written> write(List<Write> writes, TxnId txn, long timeMs) {
     long nowMs = moment.nowMs();
+    // A clock that once ran ahead stays in the commit times, and must not prolong values here.
+    long bornMs = Math.min(timeMs, nowMs);
     var batch = new WriteBatch();
     List<Written> written = new ArrayList<>();
     for (Write write : writes) {
       long version = store.lastSequence() + 1 + batch.size();
       switch (write) {
         case Write.Put(var key, var value, var ttlMs) -> {
-          long expiresAtMs = ttlMs == 0 ? Versioned.NEVER : nowMs + ttlMs;
+          long expiresAtMs = ttlMs == 0 ? Versioned.NEVER : bornMs + ttlMs;
           batch.put(key, value, expiresAtMs);
           written.add(new Written(version, false, expiresAtMs));
         }
         case Write.Edited(var key, var value, var ttlMs, var keptMs, var number) -> {
-          long expiresAtMs = ttlMs == 0 ? keptMs : nowMs + ttlMs;
+          long expiresAtMs = ttlMs == 0 ? keptMs : bornMs + ttlMs;
           batch.put(key, value, expiresAtMs);
           written.add(new Written(version, false, expiresAtMs, number));
         }

@@ -327,6 +327,50 @@ class TransactionsTest {
   }
 
   @Test
+  void aTimeToLiveCountsFromTheCommitHoweverLateItIsResolved() {
+    Attempt put = prepared(writing(new Put(A, Bytes.utf8("new"), 1_000)));
+    Attempt edit = prepared(writing(new Increment(B, 1, 1_000)));
+    long commitMs = nowMs + 20;
+    nowMs += 100;
+    commit(put, commitMs, A);
+    nowMs = commitMs + 999;
+    commit(edit, commitMs, B);
+    assertThat(List.of(get(A), get(B))).containsExactly("new", "1");
+
+    nowMs++;
+    apply(Command.Write.NOTHING);
+    assertThat(List.of(get(A), get(B))).containsOnly("absent");
+  }
+
+  @Test
+  void aValueThatIsResolvedAfterItsTimeReplacesTheOldOneAndIsInTheHistory() {
+    apply(put(A));
+    record();
+    long before = store.lastSequence();
+    long commitMs = nowMs;
+    Attempt attempt = prepared(writing(new Put(A, B, 1_000)));
+    nowMs += 5_000;
+    commit(attempt, commitMs, A);
+
+    assertThat(get(A)).isEqualTo("absent");
+    restart();
+    assertThat(get(A)).isEqualTo("absent");
+    assertThat(history(before).changes())
+        .extracting(Change::key, Change::writtenAtMs, Change::expiresAtMs)
+        .containsExactly(tuple(A, commitMs, commitMs + 1_000));
+  }
+
+  @Test
+  void aClockThatIsAheadInAnotherShardProlongsNoValue() {
+    commit(prepared(writing(new Put(A, B, 1_000))), nowMs + 86_400_000, A);
+    step(new Commit(attempt(B), writing(new Put(B, A, 1_000))));
+
+    nowMs += 1_000;
+    apply(Command.Write.NOTHING);
+    assertThat(List.of(get(A), get(B))).containsOnly("absent");
+  }
+
+  @Test
   void aLeaseEndsOnlyAfterTheTransactionThatItFences() {
     long token = acquire();
     var fenced = new Txn(List.of(new IfHeld(LEASE, token)), List.of(), List.of());
