@@ -85,7 +85,7 @@ public sealed interface NextStep {
           !state.moves().paused() && Rebuilding.isHeldUp(state, move, silent)
               ? new Write(Rebuilding.insteadOf(state, move, nowMs))
               : copy(state, move, observed);
-      case SWAPPING -> swap(state, move, observed, nowMs);
+      case SWAPPING -> swap(state, move, observed, silent, nowMs);
       case CLEANING -> clean(state, move, observed, nowMs);
       case DONE, CANCELLED -> new Wait("it has ended");
     };
@@ -209,12 +209,16 @@ public sealed interface NextStep {
   /// The voters shall be those of the document, with the move's disks exchanged: whatever else they
   /// are by then is mended on the way. A current replica keeps its vote until the new one is
   /// current too.
-  private static NextStep swap(ClusterState state, Move move, Observed observed, long nowMs) {
+  private static NextStep swap(
+      ClusterState state, Move move, Observed observed, Set<String> silent, long nowMs) {
     return switch (observed.group()) {
       case Group.Unknown(var why) -> new Wait(why);
       case Group.Led led when led.changing() -> new Wait("the voters are being changed");
       case Group.Led led when isGone(state, move.to()) && !led.voters().contains(move.to()) ->
           calledOff(state, move, nowMs);
+      // While a leader waits for a new replica, it cannot hand the shard over.
+      case Group.Led led when isTo(silent, move) && !led.voters().contains(move.to()) ->
+          new Wait("node %s does not answer".formatted(name(state, move.to())));
       case Group.Led led when led.lags(move.to()) && observed.to() instanceof Replica.Open ->
           new Wait("the new replica on node %s catches up".formatted(name(state, move.to())));
       // A silent voter weakens the majority, and a damaged one cannot be copied again.

@@ -3,10 +3,10 @@ package io.ringhold.server.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.ringhold.server.raft.group.Seat;
 import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.transfer.Checkpoints;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -19,13 +19,10 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.CodeInjectionForTesting;
+import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Something goes wrong while a new replica catches up for its vote, which Ratis calls staging.
 @SideBySide
@@ -38,18 +35,35 @@ class JoiningReplicaTest {
 
   @Test
   void aReplicaWhoseTablesEndBeforeTheLeadersLogGoesOnFromWhatItHasApplied() throws Exception {
-    try (TestCluster cluster =
-        new TestCluster(root, TestCluster.Weakness.shortLogs(Checkpoints.Maker.HONEST))) {
-      String leader = withACopy(cluster);
-      long copied = cluster.replica(NEW).appliedIndex();
-      CatchUpTest.fillAll(cluster, leader, "after", 2);
-      await().atMost(TestCluster.TIMEOUT).until(() -> cutsBehind(cluster, copied + 1));
+    try (TestCluster cluster = withShortLogs()) {
+      leaveTablesBehind(cluster);
       long received = cluster.raft(NEW).transfers().bytesReceived();
 
-      assertThat(giveVote(cluster)).isNull();
+      await().atMost(TestCluster.TIMEOUT).until(() -> giveVote(cluster) == null);
 
       JoinTest.assertEqual(cluster, FOUR);
       assertThat(cluster.raft(NEW).transfers().bytesReceived()).isEqualTo(received);
+    }
+  }
+
+  @Test
+  void aLeaderThatIsStuckDoesNotWaitForAReplicaWithoutRoom() throws Exception {
+    try (TestCluster cluster = withShortLogs()) {
+      leaveTablesBehind(cluster);
+      cluster.fullDisks.add(NEW);
+      String leader =
+          await()
+              .atMost(TestCluster.TIMEOUT)
+              .until(
+                  () -> {
+                    var _ = giveVote(cluster, Duration.ofSeconds(1));
+                    return cluster.awaitLeader();
+                  },
+                  node -> cluster.replica(node).seat().followers().size() == 3);
+
+      cluster.stuck.add(leader);
+
+      assertThat(cluster.awaitLeader(TestCluster.othersThan(leader))).isNotEqualTo(leader);
     }
   }
 
@@ -59,20 +73,16 @@ class JoiningReplicaTest {
       withACopy(cluster);
       cluster.stop(NEW);
 
-      assertThat(giveVoteWhileBusy(cluster)).contains("NOPROGRESS");
+      await()
+          .atMost(TestCluster.TIMEOUT)
+          .untilAsserted(() -> assertThat(giveVoteWhileBusy(cluster)).contains("NOPROGRESS"));
     }
   }
 
-  /// A replica that is near may get its vote without the sender. Any other is given up first.
-  @ParameterizedTest
-  @Execution(ExecutionMode.SAME_THREAD) // Ratis keeps one hook for the whole JVM
-  @ValueSource(longs = {0, Seat.NEAR})
-  void aBusyShardGoesOnWhenTheSenderOfEntriesHasFailed(long behind) throws Exception {
+  @Test
+  void aLeaderWhoseAppenderFailsMakesWayForANewTerm() throws Exception {
     try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
-      String leader = withACopy(cluster);
-      for (int i = 0; i < behind; i++) {
-        var _ = cluster.put(leader, "missed", "", TestCluster.TIMEOUT);
-      }
+      long term = cluster.replica(withACopy(cluster)).term();
       var group = cluster.replica(NEW).seat().groupId().toByteString();
       var joining = cluster.server(NEW).getId().toByteString();
       var failed = new AtomicBoolean();
@@ -93,8 +103,22 @@ class JoiningReplicaTest {
       } finally {
         CodeInjectionForTesting.remove(GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST);
       }
-      assertThat(failed).isTrue();
+      assertThat(cluster.replica(NEW).term()).isGreaterThan(term);
+      assertThat(cluster.replica(NEW).seat().division().getInfo().getLifeCycleState())
+          .isEqualTo(LifeCycle.State.RUNNING);
     }
+  }
+
+  private TestCluster withShortLogs() throws IOException {
+    return new TestCluster(root, TestCluster.Weakness.shortLogs(Checkpoints.Maker.HONEST));
+  }
+
+  /// The leader's log then begins behind the new replica's tables, and before what it has applied.
+  private static void leaveTablesBehind(TestCluster cluster) throws Exception {
+    String leader = withACopy(cluster);
+    long copied = cluster.replica(NEW).appliedIndex();
+    CatchUpTest.fillAll(cluster, leader, "after", 2);
+    await().atMost(TestCluster.TIMEOUT).until(() -> cutsBehind(cluster, copied + 1));
   }
 
   private static String withACopy(TestCluster cluster) throws Exception {
@@ -142,6 +166,10 @@ class JoiningReplicaTest {
 
   /// @return what was in the way
   private static String giveVote(TestCluster cluster) throws InterruptedException {
+    return giveVote(cluster, TestCluster.TIMEOUT);
+  }
+
+  private static String giveVote(TestCluster cluster, Duration within) throws InterruptedException {
     String leader = cluster.awaitLeader();
     return cluster
         .raft(leader)
@@ -150,7 +178,7 @@ class JoiningReplicaTest {
             1,
             cluster.replica(leader).seat().voters(),
             FOUR.stream().map(node -> cluster.member("", node)).toList(),
-            Deadline.in(TestCluster.TIMEOUT));
+            Deadline.in(within));
   }
 
   private static String giveVoteWhileBusy(TestCluster cluster) throws Exception {

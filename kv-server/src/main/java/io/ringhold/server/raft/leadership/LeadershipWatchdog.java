@@ -15,8 +15,8 @@ import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 
-/// Forces a leader down whose majority has fallen silent, or that takes no writes. Makes one that
-/// is stuck hand over, see [Fitness].
+/// Forces a leader down whose majority has fallen silent, that takes no writes, or that can no
+/// longer send its log to a follower. Makes one that is stuck hand over, see [Fitness].
 ///
 /// Ratis 3.3.0 looks at its followers only while nothing else happens in the group, so a cut-off
 /// leader that still receives writes would never step down by itself. And it may refuse them for
@@ -84,6 +84,12 @@ public final class LeadershipWatchdog {
             replica.shard(),
             refusingMax.toMillis());
         leaderships.stepDown(replica);
+      } else if (replica.seat().stillLeads(replica.stateMachine().termOfFailedAppender())) {
+        LOG.log(
+            Level.WARNING,
+            "shard={0} this node leads it but sending the log to a follower has failed: stepping down",
+            replica.shard());
+        leaderships.stepDown(replica);
       } else if (replica.seat().division().getInfo().isLeader()) {
         fitness
             .whyStuck(replica)
@@ -97,13 +103,13 @@ public final class LeadershipWatchdog {
   private void handOver(Replica replica, String why) {
     leaderships
         .handOverToFit(replica)
-        .ifPresent(to ->
+        .ifPresent(how ->
             LOG.log(
                 Level.WARNING,
-                "shard={0} this node led it but {1}: handed over to node {2}",
+                "shard={0} this node led it but {1}: {2}",
                 replica.shard(),
                 why,
-                to));
+                how));
   }
 
   private boolean majorityIsSilent(RaftServer.Division division) {

@@ -57,11 +57,23 @@ public record Leaderships(RaftServer server, Peers peers, Timing timing) {
         .ifPresent(to -> give(replica, to));
   }
 
-  /// Only to a follower that is fit.
+  /// Only to a follower that is fit. Ratis hands nothing over while a new replica catches up, which
+  /// can take hours: then this node steps down, and leaves the election to the others.
   ///
-  /// @return the node that took over
+  /// @return what was done, if anything
   Optional<String> handOverToFit(Replica replica) {
-    return fit(replica).findFirst().filter(to -> give(replica, to)).map(ShardGroup::nodeOf);
+    Optional<String> successor = fit(replica).findFirst();
+    return waitsForNewReplica(replica)
+        ? successor.filter(_ -> give(replica, null)).map(_ -> "stepped down")
+        : successor
+            .filter(to -> give(replica, to))
+            .map(to -> "handed over to node " + ShardGroup.nodeOf(to));
+  }
+
+  private static boolean waitsForNewReplica(Replica replica) {
+    List<String> voters = replica.seat().voters();
+    return replica.seat().followers().stream()
+        .anyMatch(follower -> !voters.contains(follower.getId().getId().toStringUtf8()));
   }
 
   /// To this follower, or to another one if only that is fit.
@@ -108,11 +120,12 @@ public record Leaderships(RaftServer server, Peers peers, Timing timing) {
         .map(PeerProgress::peerId);
   }
 
-  private boolean give(Replica replica, String peerId) {
+  /// @param peerId null for nobody
+  private boolean give(Replica replica, @Nullable String peerId) {
     try {
       RaftServer.Division division = replica.seat().division();
-      RaftPeerId successor = RaftPeerId.valueOf(peerId);
-      if (!division.getInfo().isLeaderReady()) {
+      RaftPeerId successor = peerId == null ? null : RaftPeerId.valueOf(peerId);
+      if (successor != null && !division.getInfo().isLeaderReady()) {
         // Ratis would refuse. Such a leader takes no writes, so there are none to hold back.
         return division.getRaftLog().getLastEntryTermIndex() instanceof TermIndex last
             && Transport.orderElection(division, successor, replica.seat().peerId(), last);

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
@@ -85,6 +86,7 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
   private volatile long flushedDeletedBytes;
   private volatile long appliedAtNanos = System.nanoTime();
   private final Map<RaftPeerId, Appender> appenders = new ConcurrentHashMap<>();
+  private final AtomicLong termOfFailedAppender = new AtomicLong(-1);
 
   /// Where Ratis was last told to cut its log; it must not hear of an earlier place.
   private long cutAt;
@@ -274,6 +276,16 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
   @Override
   public Collection<Appender> appenders() {
     return appenders.values();
+  }
+
+  @Override
+  public void appenderFailedIn(long term) {
+    termOfFailedAppender.accumulateAndGet(term, Math::max);
+  }
+
+  /// The last one in which this replica led and could not send its log to a follower, or -1.
+  public long termOfFailedAppender() {
+    return termOfFailedAppender.get();
   }
 
   /// Makes the next [#takeSnapshot] or [#publishAside] flush first.

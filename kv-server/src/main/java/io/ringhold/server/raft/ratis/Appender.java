@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
@@ -50,6 +49,8 @@ public final class Appender extends GrpcLogAppender {
     void appendsBy(Appender appender);
 
     Collection<Appender> appenders();
+
+    void appenderFailedIn(long term);
   }
 
   /// The first entry of a new leader ends a change of the voters, though that may not be committed.
@@ -77,21 +78,19 @@ public final class Appender extends GrpcLogAppender {
     return bell;
   }
 
-  /// Ratis 3.3.0 replaces an appender that has failed only if its follower votes, and would wait
-  /// for any other for ever. So the failure is kept back until the follower has its vote, or has
-  /// been given up for its silence.
+  /// Ratis 3.3.0 does not replace an appender that has failed if its follower joins, or its leader
+  /// is not ready. Otherwise it takes the follower for one that joins, and does not count what that
+  /// confirms. Only a new term mends that.
   @Override
   public void run() throws IOException {
+    long term = getServer().getInfo().getCurrentTerm();
     try {
       super.run();
     } catch (IOException | RuntimeException e) {
-      while (isRunning() && isJoining()) {
-        LockSupport.parkNanos(LOST_AFTER_NANOS);
+      if (isRunning()) {
+        registry().appenderFailedIn(term);
       }
-      if (isRunning() || !isJoining()) {
-        throw e;
-      }
-      LOG.debug("{} has ended", this, e);
+      throw e;
     }
   }
 
@@ -256,7 +255,11 @@ public final class Appender extends GrpcLogAppender {
   }
 
   private Stream<Appender> all() {
-    return ((Registry) getServer().getStateMachine()).appenders().stream();
+    return registry().appenders().stream();
+  }
+
+  private Registry registry() {
+    return (Registry) getServer().getStateMachine();
   }
 
   private boolean isJoining() {
