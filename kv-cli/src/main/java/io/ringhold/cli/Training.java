@@ -6,6 +6,7 @@ import io.ringhold.client.KvClient;
 import io.ringhold.client.KvClientOptions;
 import io.ringhold.client.ReadLevel;
 import io.ringhold.client.TlsFiles;
+import io.ringhold.client.Txn;
 import io.ringhold.tooling.console.Utf8;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -69,6 +70,7 @@ final class Training {
     repeat(32, 10, () -> put(KEYS));
     repeat(32, 15, () -> put(led));
     repeat(32, 30, () -> get(led));
+    repeat(16, 10, () -> transact(KEYS));
   }
 
   private static void repeat(int callers, int times, Runnable request)
@@ -88,6 +90,14 @@ final class Training {
 
   private void get(List<byte[]> keys) {
     client.get("", anyOf(keys), ReadLevel.LINEARIZABLE);
+  }
+
+  /// Of two keys, which most often are in two shards.
+  private void transact(List<byte[]> keys) {
+    int first = ThreadLocalRandom.current().nextInt(keys.size() - 1);
+    var txn = new Txn().ifAbsent("", Utf8.bytes("absent" + first));
+    keys.subList(first, first + 2).forEach(key -> txn.put("", key, key));
+    var _ = client.txn(txn);
   }
 
   private static byte[] anyOf(List<byte[]> keys) {
