@@ -322,7 +322,7 @@ final class NodeBoot {
               strong.coordinators().sweep(raft.replicas());
               pins.sweep();
             });
-    started(new TransactionMeters(Metrics.globalRegistry, raft::replicas, pins::count));
+    started(new TransactionMeters(Metrics.globalRegistry, raft, pins::count));
     // Through the holder, so that open watches end when the node stops.
     var keyspaces =
         new Keyspaces(

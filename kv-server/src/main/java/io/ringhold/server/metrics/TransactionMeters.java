@@ -4,10 +4,10 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.ringhold.server.raft.RaftNode;
 import io.ringhold.server.raft.replica.LockReport;
 import io.ringhold.server.raft.replica.Replica;
 import java.util.List;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -17,11 +17,10 @@ public final class TransactionMeters implements AutoCloseable {
   private final MeterRegistry registry;
   private final List<Meter> meters;
 
-  public TransactionMeters(
-      MeterRegistry registry, Supplier<List<Replica>> replicas, IntSupplier pins) {
+  public TransactionMeters(MeterRegistry registry, RaftNode raft, IntSupplier pins) {
     this.registry = registry;
     Supplier<Stream<LockReport>> led =
-        () -> replicas.get().stream().filter(Replica::leads).map(Replica::locks);
+        () -> raft.replicas().stream().filter(Replica::leads).map(Replica::locks);
     meters =
         List.of(
             Gauge.builder(
@@ -35,10 +34,7 @@ public final class TransactionMeters implements AutoCloseable {
                 .baseUnit("seconds")
                 .description("For how long the oldest of those keys has been held.")
                 .register(registry),
-            FunctionCounter.builder(
-                    "ringhold.transaction.conflicts",
-                    LockReport.CONFLICTS_OF_THE_NODE,
-                    LongAdder::sum)
+            FunctionCounter.builder("ringhold.transaction.conflicts", raft, RaftNode::conflicts)
                 .description("Writes and steps of transactions that had to wait for a key here.")
                 .register(registry),
             Gauge.builder("ringhold.snapshot.pins", pins::getAsInt)

@@ -55,6 +55,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -110,6 +111,7 @@ public final class RaftNode implements AutoCloseable {
       Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("replica-", 0).factory());
   private final ReplicaWork work;
   private final LocalReplicas locals;
+  private final LongAdder conflicts = new LongAdder();
   private volatile int featureLevel;
 
   public RaftNode(
@@ -211,7 +213,8 @@ public final class RaftNode implements AutoCloseable {
                 clocks,
                 this.transfers.checkpoints(),
                 feature -> feature.isOnAt(featureLevel),
-                this::splitOff));
+                this::splitOff,
+                conflicts));
     this.locals = new LocalReplicas(group -> new LocalReplica(group, work, aside));
     var supervisor = new ReplicaSupervisor(options.logs());
     server.start();
@@ -383,6 +386,11 @@ public final class RaftNode implements AutoCloseable {
   /// right.
   public Duration clockAhead() {
     return clocks.ahead();
+  }
+
+  /// Writes and steps of transactions that have had to wait for a key since this node started.
+  public long conflicts() {
+    return conflicts.sum();
   }
 
   /// Lets Ratis cut the log of a shard behind what is flushed.

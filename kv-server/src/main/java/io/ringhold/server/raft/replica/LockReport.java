@@ -3,7 +3,6 @@ package io.ringhold.server.raft.replica;
 import io.ringhold.bytes.KeyRange;
 import io.ringhold.txn.Participant;
 import io.ringhold.txn.Row;
-import java.util.concurrent.atomic.LongAdder;
 
 /// The transactions in one replica, for people and metrics.
 ///
@@ -11,9 +10,6 @@ import java.util.concurrent.atomic.LongAdder;
 /// @param oldestMs for how long the oldest intent has been there; 0 without any
 /// @param conflicts writes and steps that have had to wait here since the replica was opened
 public record LockReport(long intents, long oldestMs, long conflicts) {
-  /// A sum over the open replicas would fall when one moves away.
-  public static final LongAdder CONFLICTS_OF_THE_NODE = new LongAdder();
-
   static LockReport of(Participant shard, long conflicts) {
     var since = shard.intents(KeyRange.all()).mapToLong(Row.Intent::sinceMs).summaryStatistics();
     long nowMs = shard.marks().elapsedMs();

@@ -45,8 +45,10 @@ final class LockWaits {
   private final ShardMachine machine;
   private final Time time;
   private final LongAdder conflicts = new LongAdder();
+  private final LongAdder conflictsOfTheNode;
 
-  LockWaits(ShardMachine machine, Time time) {
+  LockWaits(ShardMachine machine, Time time, LongAdder conflictsOfTheNode) {
+    this.conflictsOfTheNode = conflictsOfTheNode;
     this.machine = machine;
     this.time = time;
   }
@@ -62,7 +64,7 @@ final class LockWaits {
       return outcome;
     }
     conflicts.increment();
-    LockReport.CONFLICTS_OF_THE_NODE.increment();
+    conflictsOfTheNode.increment();
     return switch (command) {
       case Command.Transact(var step) -> inTurn(leader, command, step.attempt(), outcome, deadline);
       case Command.Write write when time.until(deadline) > MARGIN.toNanos() ->

@@ -122,7 +122,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     this.freshness = new Freshness(seat, applied, confirmation, common.peers());
     this.proposer = new RatisProposer(shard(), seat.node(), refusedWrites);
     this.handover = new LeaseHandover(machine, common.proposers().apply(proposer), Time.SYSTEM);
-    this.waits = new LockWaits(machine, Time.SYSTEM);
+    this.waits = new LockWaits(machine, Time.SYSTEM, common.conflicts());
     this.lane =
         new CommandLane(
             shard(),

@@ -10,6 +10,7 @@ import io.ringhold.server.raft.log.ShardStateMachine;
 import io.ringhold.server.raft.reads.TermConfirmation;
 import io.ringhold.server.time.Timing;
 import io.ringhold.server.transfer.Checkpoints;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.apache.ratis.server.RaftServer;
@@ -17,6 +18,7 @@ import org.apache.ratis.server.RaftServer;
 /// What all replicas of a node have in common.
 ///
 /// @param allowed what all nodes of the cluster understand
+/// @param conflicts of them all: a sum over the open replicas would fall when one moves away
 public record ReplicaAssembly(
     ShardGroup.Member self,
     LogDirectories logs,
@@ -29,4 +31,5 @@ public record ReplicaAssembly(
     PeerClocks clocks,
     Checkpoints checkpoints,
     Predicate<Feature> allowed,
-    ShardStateMachine.Division division) {}
+    ShardStateMachine.Division division,
+    LongAdder conflicts) {}
