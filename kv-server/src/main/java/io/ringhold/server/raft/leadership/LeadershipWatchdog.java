@@ -103,13 +103,13 @@ public final class LeadershipWatchdog {
   private void handOver(Replica replica, String why) {
     leaderships
         .handOverToFit(replica)
-        .ifPresent(how ->
+        .ifPresent(to ->
             LOG.log(
                 Level.WARNING,
-                "shard={0} this node led it but {1}: {2}",
+                "shard={0} this node led it but {1}: handed over to node {2}",
                 replica.shard(),
                 why,
-                how));
+                to));
   }
 
   private boolean majorityIsSilent(RaftServer.Division division) {

@@ -57,23 +57,11 @@ public record Leaderships(RaftServer server, Peers peers, Timing timing) {
         .ifPresent(to -> give(replica, to));
   }
 
-  /// Only to a follower that is fit. Ratis hands nothing over while a new replica catches up, which
-  /// can take hours: then this node steps down, and leaves the election to the others.
+  /// Only to a follower that is fit.
   ///
-  /// @return what was done, if anything
+  /// @return the node that took over
   Optional<String> handOverToFit(Replica replica) {
-    Optional<String> successor = fit(replica).findFirst();
-    return waitsForNewReplica(replica)
-        ? successor.filter(_ -> give(replica, null)).map(_ -> "stepped down")
-        : successor
-            .filter(to -> give(replica, to))
-            .map(to -> "handed over to node " + ShardGroup.nodeOf(to));
-  }
-
-  private static boolean waitsForNewReplica(Replica replica) {
-    List<String> voters = replica.seat().voters();
-    return replica.seat().followers().stream()
-        .anyMatch(follower -> !voters.contains(follower.getId().getId().toStringUtf8()));
+    return fit(replica).findFirst().filter(to -> give(replica, to)).map(ShardGroup::nodeOf);
   }
 
   /// To this follower, or to another one if only that is fit.
@@ -120,18 +108,21 @@ public record Leaderships(RaftServer server, Peers peers, Timing timing) {
         .map(PeerProgress::peerId);
   }
 
-  /// @param peerId null for nobody
-  private boolean give(Replica replica, @Nullable String peerId) {
+  /// Ratis refuses the handover of a leader that is not ready, or that waits for a new replica,
+  /// which can take hours. The first takes no writes, and the second steps down, so there are none
+  /// to hold back.
+  private boolean give(Replica replica, String peerId) {
     try {
       RaftServer.Division division = replica.seat().division();
-      RaftPeerId successor = peerId == null ? null : RaftPeerId.valueOf(peerId);
-      if (successor != null && !division.getInfo().isLeaderReady()) {
-        // Ratis would refuse. Such a leader takes no writes, so there are none to hold back.
-        return division.getRaftLog().getLastEntryTermIndex() instanceof TermIndex last
-            && Transport.orderElection(division, successor, replica.seat().peerId(), last);
+      RaftPeerId successor = RaftPeerId.valueOf(peerId);
+      if (waitsForNewReplica(replica)) {
+        stepDown(replica);
+      } else if (division.getInfo().isLeaderReady()) {
+        transfer(replica, successor);
+        return true;
       }
-      transfer(replica, successor);
-      return true;
+      return division.getRaftLog().getLastEntryTermIndex() instanceof TermIndex last
+          && Transport.orderElection(division, successor, replica.seat().peerId(), last);
     } catch (IOException | RuntimeException e) {
       LOG.log(
           Level.WARNING,
@@ -142,7 +133,13 @@ public record Leaderships(RaftServer server, Peers peers, Timing timing) {
     }
   }
 
-  /// Makes this node stop leading a shard whose majority it cannot reach.
+  private static boolean waitsForNewReplica(Replica replica) {
+    List<String> voters = replica.seat().voters();
+    return replica.seat().followers().stream()
+        .anyMatch(follower -> !voters.contains(follower.getId().getId().toStringUtf8()));
+  }
+
+  /// Makes this node stop leading a shard, without a successor.
   void stepDown(Replica replica) throws IOException {
     transfer(replica, null);
   }

@@ -86,7 +86,7 @@ public final class Appender extends GrpcLogAppender {
     long term = getServer().getInfo().getCurrentTerm();
     try {
       super.run();
-    } catch (IOException | RuntimeException e) {
+    } catch (Throwable e) {
       if (isRunning()) {
         registry().appenderFailedIn(term);
       }
