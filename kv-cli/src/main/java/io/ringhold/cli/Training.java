@@ -1,5 +1,7 @@
 package io.ringhold.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.ringhold.client.ClusterMap;
 import io.ringhold.client.Condition;
 import io.ringhold.client.KvClient;
@@ -70,7 +72,8 @@ final class Training {
     repeat(32, 10, () -> put(KEYS));
     repeat(32, 15, () -> put(led));
     repeat(32, 30, () -> get(led));
-    repeat(16, 10, () -> transact(KEYS));
+    repeat(16, 5, () -> transact(KEYS));
+    repeat(32, 10, () -> transact(led));
   }
 
   private static void repeat(int callers, int times, Runnable request)
@@ -92,11 +95,12 @@ final class Training {
     client.get("", anyOf(keys), ReadLevel.LINEARIZABLE);
   }
 
-  /// Of two keys, which most often are in two shards.
   private void transact(List<byte[]> keys) {
     int first = ThreadLocalRandom.current().nextInt(keys.size() - 1);
-    var txn = new Txn().ifAbsent("", Utf8.bytes("absent" + first));
-    keys.subList(first, first + 2).forEach(key -> txn.put("", key, key));
+    var txn = new Txn();
+    for (byte[] key : keys.subList(first, first + 2)) {
+      txn.ifAbsent("", Utf8.bytes("{" + new String(key, UTF_8) + "}absent")).put("", key, key);
+    }
     var _ = client.txn(txn);
   }
 
