@@ -19,6 +19,10 @@ public record Txn(List<Condition> conditions, List<Bytes> reads, List<Write> wri
     if (writes.stream().map(Write::key).distinct().count() < writes.size()) {
       throw new IllegalArgumentException("a transaction that writes a key twice");
     }
+    // Each could stage a copy of the largest value.
+    if (writes.size() > 1 && writes.stream().anyMatch(Write.Edit.class::isInstance)) {
+      throw new IllegalArgumentException("an edit among other writes");
+    }
     conditions = List.copyOf(conditions);
     reads = List.copyOf(reads);
     writes = List.copyOf(writes);

@@ -220,8 +220,10 @@ public final class Transactions implements StoredRows.Keys {
     };
   }
 
+  /// What a split has left behind must not count: each replica drops it at another time.
   private boolean dependsOnTheTime(Txn work) {
-    return work.writes().stream().anyMatch(write -> beginsTtlMs(write) != 0)
+    return work.writes().stream()
+            .anyMatch(write -> rows.owns(write.key()) && beginsTtlMs(write) != 0)
         || work.keys().stream()
             .anyMatch(key ->
                 rows.owns(key)

@@ -441,6 +441,17 @@ class TransactionsTest {
     }
   }
 
+  /// One replica may still have the key's value, and another not.
+  @Test
+  void anEditOfAKeyThatWasSplitOffDoesNotLookAtItsValue() {
+    Bytes leaves = Long.compareUnsigned(StorageKeys.hash(A), StorageKeys.hash(B)) < 0 ? B : A;
+    apply(new Command.Split(1, 1, UUID.randomUUID(), StorageKeys.hash(leaves), List.of()));
+    doubtMs = 5_000;
+
+    assertThat(step(new Commit(attempt(leaves), writing(new Increment(leaves, 1, 100)))))
+        .isEqualTo(new Reply.Elsewhere());
+  }
+
   private static List<Bytes> locked(ShardMachine shard) {
     return shard.ask(one -> one.intents(KeyRange.all()).map(Row::key).toList(), List.of());
   }
