@@ -1,14 +1,11 @@
 package io.ringhold.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.ringhold.client.ClusterMap;
 import io.ringhold.client.Condition;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.KvClientOptions;
 import io.ringhold.client.ReadLevel;
 import io.ringhold.client.TlsFiles;
-import io.ringhold.client.Txn;
 import io.ringhold.tooling.console.Utf8;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -72,8 +69,6 @@ final class Training {
     repeat(32, 10, () -> put(KEYS));
     repeat(32, 15, () -> put(led));
     repeat(32, 30, () -> get(led));
-    repeat(16, 5, () -> transact(KEYS));
-    repeat(32, 10, () -> transact(led));
   }
 
   private static void repeat(int callers, int times, Runnable request)
@@ -93,15 +88,6 @@ final class Training {
 
   private void get(List<byte[]> keys) {
     client.get("", anyOf(keys), ReadLevel.LINEARIZABLE);
-  }
-
-  private void transact(List<byte[]> keys) {
-    int first = ThreadLocalRandom.current().nextInt(keys.size() - 1);
-    var txn = new Txn();
-    for (byte[] key : keys.subList(first, first + 2)) {
-      txn.ifAbsent("", Utf8.bytes("{" + new String(key, UTF_8) + "}absent")).put("", key, key);
-    }
-    var _ = client.txn(txn);
   }
 
   private static byte[] anyOf(List<byte[]> keys) {
