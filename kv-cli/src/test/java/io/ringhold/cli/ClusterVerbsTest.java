@@ -242,6 +242,14 @@ class ClusterVerbsTest {
   }
 
   @Test
+  void theMovesThatFollowTheSplitsOfARebalanceAreWatchedToo() {
+    server.meta.state.setSplits(2);
+    Run watched = kv("moves --watch");
+    assertThat(watched.err()).contains("a shard is being split");
+    assertThat(watched.out()).startsWith("move 1: ").endsWith("done\n");
+  }
+
+  @Test
   void theSpeedOfACopyIsSeenByLookingTwice() throws Json.SyntaxException {
     kv("shard move meta --from node-0 --to node-1");
     server.meta.move(1).setPhase(Move.Phase.COPYING).setBytesTotal(4096);

@@ -67,6 +67,9 @@ final class FakeMeta {
     requireMajority();
     var seen = state.build();
     state.getMovesBuilderList().forEach(this::step);
+    if (state.getSplits() > 0 && state.setSplits(state.getSplits() - 1).getSplits() == 0) {
+      plan(0, "node-0", "node-1");
+    }
     return seen;
   }
 

@@ -73,6 +73,15 @@ public final class KvAdmin {
             meta.read(AdminGrpc.getClusterMethod(), ClusterRequest.getDefaultInstance())));
   }
 
+  /// Whether no move is open and no shard is being split. A rebalance that splits shards plans its
+  /// moves only afterwards, so [ClusterState#unfinishedMoves] alone does not tell that it is over.
+  public Answer<Boolean> isSettled() {
+    return answer(() -> {
+      var wire = meta.read(AdminGrpc.getClusterMethod(), ClusterRequest.getDefaultInstance());
+      return wire.getSplits() == 0 && AdminWire.cluster(wire).unfinishedMoves().isEmpty();
+    });
+  }
+
   /// How the cluster is. Needs no meta group; nodes that do not answer are named.
   public Answer<ClusterHealth> health() {
     return answer(() ->

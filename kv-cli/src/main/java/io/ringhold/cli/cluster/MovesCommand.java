@@ -34,7 +34,9 @@ public final class MovesCommand implements Callable<Integer> {
   private final Console console;
   private final MoveSpeed speed = new MoveSpeed();
 
-  @Option(names = "--watch", description = "Show each change until all moves have ended.")
+  @Option(
+      names = "--watch",
+      description = "Show each change until all moves and splits have ended.")
   private boolean watch;
 
   @Mixin private final Connection connection;
@@ -72,6 +74,9 @@ public final class MovesCommand implements Callable<Integer> {
     var last = new HashMap<Long, String>();
     while (true) {
       switch (admin.cluster()) {
+        case Answer.Known<ClusterState>(var state)
+            when state.unfinishedMoves().isEmpty() && !isSettled(admin) ->
+            console.say("a shard is being split, and moves may follow; waiting");
         case Answer.Known<ClusterState>(var state) -> {
           speed.look(state, _ -> true, System.nanoTime());
           if (console.outIsTerminal() && !connection.json()) {
@@ -90,6 +95,10 @@ public final class MovesCommand implements Callable<Integer> {
       }
       Thread.sleep(LOOK_AGAIN);
     }
+  }
+
+  private static boolean isSettled(KvAdmin admin) {
+    return admin.isSettled() instanceof Answer.Known<Boolean>(var settled) && settled;
   }
 
   private void tellChanges(ClusterState state, Map<Long, String> last) {

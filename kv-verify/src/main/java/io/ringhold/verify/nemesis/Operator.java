@@ -103,9 +103,10 @@ final class Operator {
     return ask("the status of " + node.name(), POLL, () -> new Found<>(status(node)));
   }
 
-  /// No move goes on any more: every shard has all the replicas that it should have, caught up.
+  /// No move or split goes on any more: every shard has all the replicas that it should have,
+  /// caught up.
   void awaitSettled() throws InterruptedException {
-    until("the moves to end", state -> state.unfinishedMoves().isEmpty(), Obstacles::moves);
+    until("the moves to end", _ -> admin.isSettled().known(), Obstacles::moves);
   }
 
   /// @param why says what stands in the way while it does not hold
