@@ -21,6 +21,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.ProtoUtils;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -165,11 +166,12 @@ class JoiningReplicaTest {
   }
 
   /// @return what was in the way
-  private static String giveVote(TestCluster cluster) throws InterruptedException {
+  private static @Nullable String giveVote(TestCluster cluster) throws InterruptedException {
     return giveVote(cluster, TestCluster.TIMEOUT);
   }
 
-  private static String giveVote(TestCluster cluster, Duration within) throws InterruptedException {
+  private static @Nullable String giveVote(TestCluster cluster, Duration within)
+      throws InterruptedException {
     String leader = cluster.awaitLeader();
     return cluster
         .raft(leader)
@@ -181,7 +183,7 @@ class JoiningReplicaTest {
             Deadline.in(within));
   }
 
-  private static String giveVoteWhileBusy(TestCluster cluster) throws Exception {
+  private static @Nullable String giveVoteWhileBusy(TestCluster cluster) throws Exception {
     String leader = cluster.awaitLeader();
     var over = new CompletableFuture<Void>();
     Thread writer =
