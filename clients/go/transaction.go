@@ -60,8 +60,11 @@ func (tx *Transaction) run(work func(*Transaction) error) (stale bool, err error
 	panics := true
 	defer func() {
 		tx.err = errEnded
-		if panics && isRefused(tx.validate(), ConditionFailed) {
-			stale = recover() != nil
+		if !panics {
+			return
+		}
+		if err = tx.validate(); err != nil {
+			stale = recover() != nil && isRefused(err, ConditionFailed)
 		}
 	}()
 	failure := work(tx)

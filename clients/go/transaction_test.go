@@ -89,6 +89,11 @@ func TestATransactionRunsOnce(t *testing.T) {
 			same(t, []any{runs, f.value("k")}, []any{1, c.value})
 		})
 	}
+	onFake(t, "if it panics with reads that cannot be checked", func(t *testing.T, ctx context.Context, f *fake) {
+		f.plan("Txn", always(hangs)...)
+		_, err := exclaimIn(ctx, f, func(run int) error { panic(run) })
+		is(t, err, ErrUnavailable)
+	})
 	onFake(t, "if it panics with reads that hold", func(t *testing.T, ctx context.Context, f *fake) {
 		defer func() { same(t, []any{recover(), f.value("k")}, []any{1, ""}) }()
 		exclaimIn(ctx, f, func(run int) error { panic(run) })
@@ -111,6 +116,14 @@ func TestATransaction(t *testing.T) {
 			return err
 		}), nil)
 		same(t, []any{f.value("k"), f.value("gone"), len(f.last.(*api.TxnRequest).Checks)}, []any{"last", "", 0})
+	})
+	onFake(t, "knows the default keyspace by both of its names", func(t *testing.T, ctx context.Context, f *fake) {
+		is(t, f.client.Transact(ctx, func(tx *Transaction) error {
+			f.client.Keyspace("").Bytes().In(tx).Put("k", []byte("own"))
+			read, _, err := f.client.Keyspace("default").Bytes().In(tx).Get("k")
+			same(t, string(read), "own")
+			return err
+		}), nil)
 	})
 	onFake(t, "obeys a fence and a time to live", func(t *testing.T, ctx context.Context, f *fake) {
 		fence := Fence{Key: "p/lock", Token: Must(f.store.Put(ctx, "lock", "holder"))}

@@ -78,5 +78,5 @@ func (v View[V]) place(key string) (place, error) {
 	if v.store.keys.client != v.tx.client {
 		return place{}, cmp.Or(v.tx.err, refusal(Usage, "the store is of another client than the transaction; take both from one client"))
 	}
-	return place{v.store.keys.name, string(v.store.keys.absolute(key))}, v.tx.err
+	return place{cmp.Or(v.store.keys.name, "default"), string(v.store.keys.absolute(key))}, v.tx.err
 }

@@ -34,6 +34,14 @@ def test_a_conflict_runs_it_again(
     assert assert_type(client.transact(work), str) == store.get("k") == value
 
 
+def test_the_default_keyspace_is_known_by_both_of_its_names(client: Client, store: Store[str]) -> None:
+    def work(tx: Transaction) -> str | None:
+        tx.put(client.keyspace("").strings(), "k", "own")
+        return tx.get(store, "k")
+
+    assert client.transact(work) == "own"
+
+
 def test_conflicts_end_at_the_deadline(client: Client, store: Store[str]) -> None:
     with pytest.raises(Unavailable, match="NOT_APPLIED"):
         client.transact(Exclaim(store, *[lambda: store.put("k", "theirs")] * 100))

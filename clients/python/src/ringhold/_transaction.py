@@ -53,7 +53,7 @@ class Transaction:
             raise ValueError("nothing was sent: this run of the transaction has ended; use it only inside its function")
         if not isinstance(store, Store) or store._calls.nodes is not self._calls.nodes:
             raise ValueError("nothing was sent: a transaction takes only the stores of STRONG keyspaces of its client")
-        return store._view.keyspace, store._view.key(key)
+        return store._view.keyspace or "default", store._view.key(key)
 
     def _write(self, place: Place, write: wire.TxnRequest.Write, fence: Fence | None) -> None:
         write.keyspace, write.key = place

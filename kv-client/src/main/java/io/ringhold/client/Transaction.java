@@ -46,7 +46,7 @@ public final class Transaction {
         result = body.apply(transaction);
       } catch (UnavailableException | IndeterminateException e) {
         throw e; // no mix of old and new values is the cause of these
-      } catch (RuntimeException e) {
+      } catch (RuntimeException | AssertionError e) {
         if (transaction.readsHoldAfter(e)) {
           throw e;
         }
@@ -144,7 +144,7 @@ public final class Transaction {
   }
 
   /// The function may have thrown only because it saw one key before a change and another after.
-  private boolean readsHoldAfter(RuntimeException thrown) {
+  private boolean readsHoldAfter(Throwable thrown) {
     writes.clear();
     leases.clear();
     try {

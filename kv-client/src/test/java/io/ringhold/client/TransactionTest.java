@@ -91,6 +91,20 @@ class TransactionTest {
   }
 
   @Test
+  void anAssertionThatFailsOnTornReadsRunsItAgain() {
+    transact(tx -> {
+      var a = tx.get(store, "a");
+      if (a.isEmpty()) {
+        store.put("a", "1");
+        store.put("b", "1");
+      }
+      assertThat(tx.get(store, "b")).isEqualTo(a);
+    });
+
+    assertThat(runs).isEqualTo(2);
+  }
+
+  @Test
   void conflictsEndAtTheDeadline() {
     store.put("a", "1");
     var hasty = ringhold.withDeadline(Duration.ofMillis(300));
