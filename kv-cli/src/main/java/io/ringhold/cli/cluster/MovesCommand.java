@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -75,8 +76,8 @@ public final class MovesCommand implements Callable<Integer> {
     while (true) {
       switch (admin.cluster()) {
         case Answer.Known<ClusterState>(var state)
-            when state.unfinishedMoves().isEmpty() && !isSettled(admin) ->
-            console.say("a shard is being split, and moves may follow; waiting");
+            when state.unfinishedMoves().isEmpty() && whyUnsettled(admin) instanceof String why ->
+            console.say(why);
         case Answer.Known<ClusterState>(var state) -> {
           speed.look(state, _ -> true, System.nanoTime());
           if (console.outIsTerminal() && !connection.json()) {
@@ -90,15 +91,22 @@ public final class MovesCommand implements Callable<Integer> {
             return;
           }
         }
-        case Answer.Unknown<ClusterState>(_, var why) ->
-            console.say("the progress of the moves is unknown (" + why + "); waiting");
+        case Answer.Unknown<ClusterState>(_, var why) -> console.say(unknown(why));
       }
       Thread.sleep(LOOK_AGAIN);
     }
   }
 
-  private static boolean isSettled(KvAdmin admin) {
-    return admin.isSettled() instanceof Answer.Known<Boolean>(var settled) && settled;
+  private static @Nullable String whyUnsettled(KvAdmin admin) {
+    return switch (admin.isSettled()) {
+      case Answer.Known<Boolean>(var settled) ->
+          settled ? null : "a shard is being split, and moves may follow; waiting";
+      case Answer.Unknown<Boolean>(_, var why) -> unknown(why);
+    };
+  }
+
+  private static String unknown(String why) {
+    return "the progress of the moves is unknown (" + why + "); waiting";
   }
 
   private void tellChanges(ClusterState state, Map<Long, String> last) {

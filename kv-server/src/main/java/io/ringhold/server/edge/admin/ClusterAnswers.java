@@ -22,7 +22,7 @@ public final class ClusterAnswers {
   /// How many new shards are still to be made by splitting.
   static int splits(ClusterState state) {
     Split split = state.split();
-    return split == null ? 0 : split.spreads() ? Split.missing(state) : 1;
+    return split == null ? 0 : split.spreads() ? Math.max(1, Split.missing(state)) : 1;
   }
 
   static ClusterState confirmed(ServingNode node) throws InterruptedException {
