@@ -122,12 +122,11 @@ public final class Participant {
   }
 
   private Reply commit(Attempt attempt, Txn txn, List<Bytes> keys) {
-    Reply vote = vote(attempt, txn, keys);
-    if (!(vote instanceof Reply.Voted(var answer))) {
-      return vote;
+    Vote vote = vote(attempt, txn, keys);
+    if (!(vote.reply() instanceof Reply.Voted(var answer))) {
+      return vote.reply();
     }
-    var written =
-        write(answer instanceof Answer.Committed ? effects(txn) : List.of(), attempt, timeMs);
+    var written = write(vote.effects(), attempt, timeMs);
     rows.put(new Row.Decision(attempt, answer.recorded(limits), written, List.of(), elapsedMs));
     return new Reply.Decided(new Row.Decision(attempt, answer, written, List.of(), elapsedMs));
   }
@@ -137,25 +136,25 @@ public final class Participant {
     if (locks.hasOutlivedAValue(attempt, nowMs)) {
       return new Reply.Aborted();
     }
-    Reply vote = vote(attempt, part, keys);
-    if (!(vote instanceof Reply.Voted(Answer.Committed _))) {
-      return vote;
+    Vote vote = vote(attempt, part, keys);
+    if (!(vote.reply() instanceof Reply.Voted(Answer.Committed _))) {
+      return vote.reply();
     }
     Map<Bytes, Write> writes =
-        effects(part).stream().collect(Collectors.toMap(Write::key, write -> write));
+        vote.effects().stream().collect(Collectors.toMap(Write::key, write -> write));
     List<Row.Intent> intents =
         keys.stream()
             .map(key ->
                 new Row.Intent(attempt, key, writes.get(key), elapsedMs, timeMs, expiry(key)))
             .toList();
-    return locks.take(intents) ? vote : new Reply.Refused(Reason.FULL);
+    return locks.take(intents) ? vote.reply() : new Reply.Refused(Reason.FULL);
   }
 
-  /// Its writes, after a vote has found them possible.
-  private List<Write> effects(Txn txn) {
-    return txn.writes().stream()
-        .map(write -> write instanceof Write.Edit edit ? (Write.Edited) rows.effect(edit) : write)
-        .toList();
+  /// @param effects the writes, with each edit replaced by what it comes to
+  private record Vote(Reply reply, List<Write> effects) {
+    static Vote against(Reply reply) {
+      return new Vote(reply, List.of());
+    }
   }
 
   private long expiry(Bytes key) {
@@ -163,11 +162,11 @@ public final class Participant {
   }
 
   /// Locks come first: behind an intent, even a condition that fails may have seen an old value.
-  private Reply vote(Attempt attempt, Txn txn, List<Bytes> keys) {
+  private Vote vote(Attempt attempt, Txn txn, List<Bytes> keys) {
     if (hasLocks()
         && locks.queue(attempt, claims(attempt, keys, txn.writesByKey().keySet()), nowMs)
             instanceof Reply blocked) {
-      return blocked;
+      return Vote.against(blocked);
     }
     Map<Bytes, Integer> checked = new HashMap<>();
     for (Condition condition : txn.conditions()) {
@@ -177,21 +176,26 @@ public final class Participant {
         return failed(key, place);
       }
     }
+    List<Write> effects = new ArrayList<>();
     for (Write write : txn.writes()) {
-      if (write instanceof Write.Edit edit
-          && rows.effect(edit) instanceof Write.Impossible(var cause)) {
-        return new Reply.Voted(new Answer.Failed(edit.key(), Answer.Failed.CANNOT_EDIT, cause));
+      switch (write instanceof Write.Edit edit ? rows.effect(edit) : null) {
+        case null -> effects.add(write);
+        case Write.Edited edited -> effects.add(edited);
+        case Write.Impossible(var cause) -> {
+          return Vote.against(
+              new Reply.Voted(new Answer.Failed(write.key(), Answer.Failed.CANNOT_EDIT, cause)));
+        }
       }
       if (rows.hasAttachedKeys(write.key())) {
         return failed(write.key(), Answer.Failed.ENDS_A_LEASE);
       }
     }
-    return read(txn.reads());
+    return new Vote(read(txn.reads()), effects);
   }
 
-  private Reply failed(Bytes key, int place) {
+  private Vote failed(Bytes key, int place) {
     long version = rows.value(key) instanceof Value value ? value.version() : 0;
-    return new Reply.Voted(new Answer.Failed(key, place, version));
+    return Vote.against(new Reply.Voted(new Answer.Failed(key, place, version)));
   }
 
   private Reply read(List<Bytes> keys) {

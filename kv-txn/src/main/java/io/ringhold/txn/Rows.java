@@ -24,7 +24,7 @@ public interface Rows {
   /// none of its keys has an intent.
   boolean isDue(Bytes key);
 
-  /// What the edit would make of its key now. It changes nothing.
+  /// What the edit would make of its key now. It changes no key and no row.
   Write.Effect effect(Write.Edit edit);
 
   /// Changes the keys for all to see at once, and gives them higher versions.

@@ -105,7 +105,7 @@ public final class Limits {
         && StorageKeys.hash(lease) != StorageKeys.hash(storageKey(keyspace, asked.key()))) {
       throw Errors.invalid(
           "INVALID_LEASE",
-          "the lease '%s' cannot attach the key '%s', which can be in another shard. Use one {tag}: the lease jobs has that of {jobs}/1"
+          "the lease '%s' cannot attach the key '%s', which can be in another shard. Give both the same {tag}. For example, the lease 'jobs' can attach the key '{jobs}/1'"
               .formatted(fence.lease(), asked.key()));
     }
     return new Condition.IfHeld(lease, fence.token(), fence.attach(), fence.also());

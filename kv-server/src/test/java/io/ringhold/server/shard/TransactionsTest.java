@@ -250,7 +250,7 @@ class TransactionsTest {
                 () -> new Command.Transact(new Commit(attempt(A), writing(new SetTtl(A, 0)))))
             .limit(20)
             .toList();
-    assertThat(applyAll(edits)).filteredOn(Outcome.Replied.class::isInstance).hasSize(4);
+    assertThat(applyAll(edits)).filteredOn(Outcome.Replied.class::isInstance).hasSize(8);
   }
 
   @Test
