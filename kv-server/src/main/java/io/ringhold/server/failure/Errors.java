@@ -85,6 +85,14 @@ public final class Errors {
             .formatted(node));
   }
 
+  public static Failure newerThanSnapshot(String keyspace) {
+    return error(
+        Kind.OUT_OF_RANGE,
+        SNAPSHOT_ENDED,
+        "keyspace %s was created after the snapshot was taken, so the snapshot has none of its keys. Discard what you have read, and start again"
+            .formatted(keyspace));
+  }
+
   public static Failure keyspaceFull(String message) {
     return error(Kind.RESOURCE_EXHAUSTED, "KEYSPACE_FULL", message);
   }

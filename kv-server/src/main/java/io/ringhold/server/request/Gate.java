@@ -38,6 +38,11 @@ public final class Gate {
   <T> T pass(Identity who, Use use, long bytes, Attempt<T> work, ToLongFunction<T> answerBytes) {
     enter(who, use);
     charge(who, 1, () -> bytes);
+    return finish(who, use, work, answerBytes);
+  }
+
+  /// The rest of [#pass], for a request that was permitted, admitted and charged.
+  <T> T finish(Identity who, Use use, Attempt<T> work, ToLongFunction<T> answerBytes) {
     T answer = logged(who, List.of(use), work).orThrow();
     charge(who, 0, () -> answerBytes.applyAsLong(answer));
     return answer;
@@ -156,7 +161,7 @@ public final class Gate {
     return state.get().access().audits(who);
   }
 
-  private void log(Identity who, List<Use> uses, @Nullable Result<?> result) {
+  void log(Identity who, List<Use> uses, @Nullable Result<?> result) {
     if (!audits(who)) {
       return;
     }

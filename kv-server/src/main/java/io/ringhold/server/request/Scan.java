@@ -66,7 +66,7 @@ public final class Scan {
   private long rowsLeft;
   private long lastPageBytes;
 
-  /// Whether the caller has the text of the snapshot.
+  /// False until the first page of a new snapshot has told the caller its text.
   private boolean isCutKnown;
 
   Scan(Requests requests, Caller caller, Options options) throws InterruptedException {
@@ -88,20 +88,33 @@ public final class Scan {
     rowsLeft = options.limit() <= 0 ? Long.MAX_VALUE : options.limit();
   }
 
-  /// A new one holds up all writes for a moment, so it is taken only for whoever may read.
-  private Cut cut(String snapshot) throws InterruptedException {
+  private Cut cut(String snapshot) {
     if (options.level() != null && !(options.level() instanceof ReadLevel.Linearizable)) {
       throw Errors.invalid(
           "INVALID_RANGE",
           "a snapshot is linearizable; ask for it or for a weaker level, not both");
     }
-    if (!snapshot.isEmpty()) {
-      return Cut.of(snapshot);
+    Cut found = snapshot.isEmpty() ? newCut() : Cut.of(snapshot);
+    if (keyspace.id() >= found.nextKeyspace()) {
+      throw Errors.newerThanSnapshot(keyspace.name());
     }
-    requests.gate().permit(caller.who(), List.of(use));
+    return found;
+  }
+
+  /// It holds up all writes for a moment, so its first page is permitted and charged in advance.
+  private Cut newCut() {
+    Gate gate = requests.gate();
+    gate.permit(caller.who(), List.of(use));
     requests.keyspaces().requireTransactions();
-    requests.gate().admit(caller.who());
-    return requests.strong().snapshots().take(caller.trip());
+    gate.admit(caller.who());
+    gate.charge(caller.who(), 1, () -> 0);
+    long nextKeyspace = requests.keyspaces().state().get().nextId();
+    Result<Cut> taken =
+        Result.of(() -> requests.strong().snapshots().take(nextKeyspace, caller.trip()));
+    if (taken instanceof Result.Failed<Cut>) {
+      gate.log(caller.who(), List.of(use), taken);
+    }
+    return taken.orThrow();
   }
 
   private Sharding sharding() {
@@ -120,17 +133,17 @@ public final class Scan {
   public Result<Page> next() {
     Gate gate = requests.gate();
     Result<Page> page =
-        Result.of(() -> page(gate.pass(caller.who(), use, 0, this::withinMemory, Scan::bytes)));
+        Result.of(() ->
+            page(
+                isCutKnown
+                    ? gate.pass(caller.who(), use, 0, this::withinMemory, Scan::bytes)
+                    : gate.finish(caller.who(), use, this::withinMemory, Scan::bytes)));
     if (page instanceof Result.Done<Page>) {
       isCutKnown = true;
-    } else if (cut != null && !isCutKnown && !isOverQuota(page)) {
+    } else if (cut != null && !isCutKnown) {
       requests.strong().snapshots().end(cut); // nobody else could
     }
     return page;
-  }
-
-  private static boolean isOverQuota(Result<Page> page) {
-    return page instanceof Result.Failed<Page>(var why) && why.is(Errors.QUOTA_EXCEEDED);
   }
 
   private static long bytes(ScatterScan.Page page) {

@@ -15,7 +15,8 @@ import java.util.StringJoiner;
 /// @param pin random, so that nobody ends another's snapshot
 /// @param sharding when it was taken. Later splits do not matter
 /// @param nodes by shard
-public record Cut(String pin, Sharding sharding, List<String> nodes) {
+/// @param nextKeyspace keyspaces with this id or a higher one were created later
+public record Cut(String pin, Sharding sharding, List<String> nodes, long nextKeyspace) {
   /// Far more than a cluster has. The text comes from a client, and each shard costs a thread.
   private static final int SHARDS_MAX = 4_096;
 
@@ -25,6 +26,7 @@ public record Cut(String pin, Sharding sharding, List<String> nodes) {
     for (int shard = 0; shard < nodes.size(); shard++) {
       text.add(Long.toHexString(starts.get(shard))).add(nodes.get(shard));
     }
+    text.add(Long.toString(nextKeyspace));
     return Base64.getUrlEncoder().withoutPadding().encodeToString(text.toString().getBytes(UTF_8));
   }
 
@@ -46,7 +48,8 @@ public record Cut(String pin, Sharding sharding, List<String> nodes) {
           new Cut(
               words.getFirst(),
               words.get(1).equals("split") ? Sharding.of(starts) : Sharding.equal(shards),
-              nodes);
+              nodes,
+              Long.parseLong(words.getLast()));
       if (cut.text().equals(text)) {
         return cut;
       }

@@ -38,13 +38,14 @@ public record Snapshots(PinCalls calls) {
     T run(int shard) throws InterruptedException;
   }
 
-  public Cut take(Trip trip) throws InterruptedException {
+  /// @param nextKeyspace see [Cut]
+  public Cut take(long nextKeyspace, Trip trip) throws InterruptedException {
     Time time = calls.shards().time();
     long nanos = Math.min(TRYING_MAX.toNanos(), time.until(trip.deadline()) / 2);
     Deadline lastTry = time.after(Duration.ofNanos(nanos));
     while (true) {
       try {
-        return takeOnce(trip.deadline());
+        return takeOnce(nextKeyspace, trip.deadline());
       } catch (Failure why) {
         if (time.until(lastTry) == 0 || trip.isAbandoned().getAsBoolean()) {
           throw why.facts().retryAfter() == null ? notTaken(why) : why;
@@ -62,11 +63,12 @@ public record Snapshots(PinCalls calls) {
                 + Errors.asCause(why)));
   }
 
-  private Cut takeOnce(Deadline deadline) throws InterruptedException {
+  private Cut takeOnce(long nextKeyspace, Deadline deadline) throws InterruptedException {
     Sharding sharding = calls.shards().sharding();
     String pin = UUID.randomUUID().toString();
     // First, so that no shard is held while another one has no leader.
-    var cut = new Cut(pin, sharding, onAll(sharding, shard -> calls.ready(pin, shard, deadline)));
+    List<String> nodes = onAll(sharding, shard -> calls.ready(pin, shard, deadline));
+    var cut = new Cut(pin, sharding, nodes, nextKeyspace);
     boolean holds = sharding.shards() > 1;
     try {
       IntFunction<PinStep> take =

@@ -192,6 +192,20 @@ class TxnTest extends OnSecureNode {
   }
 
   @Test
+  void aSnapshotEndsWhenItsKeyspaceIsMadeAnew() throws Exception {
+    var keys = new Pair("anew/");
+    node.keyspace("anew");
+    expect(200, keys, "POST kv/batch?keyspace=anew {'operations': " + PUT_BOTH + "}");
+    String range = "GET kv/range?keyspace=anew&snapshot=true&limit=1";
+    String cursor = new JsonObject(expect(200, keys, range)).getString("cursor");
+
+    node.change(epoch -> node.admin.admin().dropKeyspace("anew", epoch));
+    node.keyspace("anew");
+
+    assertThat(expect(410, keys, range + "&cursor=" + cursor)).contains("SNAPSHOT_ENDED");
+  }
+
+  @Test
   void theStatusHasIntentsAndConflictsOnlyOnRequest() throws Exception {
     assertThat(node.send("observer", "GET stats?transactions=true").body())
         .contains("\"intents\":", "\"oldest_intent_ms\":", "\"conflicts\":");

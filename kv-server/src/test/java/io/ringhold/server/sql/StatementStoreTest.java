@@ -5,35 +5,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringhold.server.access.Identity;
 import io.ringhold.server.edge.NodeWithoutShards;
-import io.ringhold.server.failure.Attempt;
 import io.ringhold.server.failure.Failure;
 import io.ringhold.server.request.Caller;
-import io.ringhold.server.request.Line;
-import io.ringhold.server.request.Memory;
-import io.ringhold.server.request.PatientLine;
-import io.ringhold.server.time.Deadline;
+import io.ringhold.server.request.HastyLine;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class StatementStoreTest {
-  private record HastyLine(Deadline deadline, Memory memory) implements Line {
-    @Override
-    public boolean hasGone() {
-      return false;
-    }
-
-    @Override
-    public <T> T within(Attempt<T> work) throws InterruptedException {
-      return work.make();
-    }
-  }
-
   @Test
   void conflictsThatGoOnEndInARefusalThatCanBeRetried(@TempDir Path root) throws Exception {
     try (var node = new NodeWithoutShards(root)) {
-      var line = new HastyLine(Deadline.in(Duration.ofMillis(100)), new PatientLine().memory());
+      var line = new HastyLine();
       var store =
           new StatementStore(node.serving().requests(), new Caller(Identity.NODE, false, line), "");
 

@@ -12,14 +12,14 @@ class CutTest {
   @Test
   void itsTextNamesTheSameCut() {
     for (Sharding sharding : List.of(Sharding.equal(2), Sharding.equal(1).split(0, -7))) {
-      var cut = new Cut("pin", sharding, List.of("node-0", "node-1"));
+      var cut = new Cut("pin", sharding, List.of("node-0", "node-1"), 2);
       assertThat(Cut.of(cut.text())).isEqualTo(cut);
     }
   }
 
   @Test
   void aDamagedTextIsRefused() {
-    String text = new Cut("pin", Sharding.equal(2), List.of("a", "b")).text();
+    String text = new Cut("pin", Sharding.equal(2), List.of("a", "b"), 2).text();
     for (String damaged : List.of("?", "cGlu", text.substring(0, text.length() - 4), text + "IA")) {
       assertThatExceptionOfType(Failure.class)
           .isThrownBy(() -> Cut.of(damaged))

@@ -48,7 +48,7 @@ class SnapshotsTest {
     var shards = new TwoShards(confirms);
     var calls = new ShardCalls("a", shards, shards, new DiskGuard(root, 0), Time.SYSTEM);
     var trip = new Trip(Deadline.in(Duration.ofMinutes(1)), false);
-    Cut cut = new Snapshots(new PinCalls(calls, shards)).take(trip);
+    Cut cut = new Snapshots(new PinCalls(calls, shards)).take(2, trip);
     return List.copyOf(shards.pins.getOrDefault(cut.pin(), Map.of()).values());
   }
 

@@ -80,6 +80,7 @@ class ErrorsTest {
     }
     errors.add(Errors.historyGone(0, 1));
     errors.add(Errors.snapshotEnded("a"));
+    errors.add(Errors.newerThanSnapshot("a"));
     errors.add(Errors.invalid("DUPLICATE_KEY", "twice"));
     errors.add(Errors.invalid("INVALID_POSITION", "damaged"));
     errors.add(Errors.invalid("INVALID_LEASE", "another tag"));
