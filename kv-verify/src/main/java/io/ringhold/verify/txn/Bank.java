@@ -12,6 +12,7 @@ final class Bank {
   private static final long BALANCE = 1_000;
   static final long TOTAL = BALANCE * ACCOUNTS.size();
   private static final int AMOUNT_MAX = 100;
+  private static final int PAGE_SIZE = 12;
 
   private Bank() {}
 
@@ -58,6 +59,10 @@ final class Bank {
   }
 
   static Step snapshot(Caller caller) {
-    return caller.step(Kind.SNAPSHOT, draft -> caller.snapshot(draft, PREFIX));
+    return caller.step(
+        Kind.SNAPSHOT,
+        caller.random.nextBoolean()
+            ? draft -> caller.snapshot(draft, PREFIX)
+            : draft -> caller.snapshotInPages(draft, PREFIX, PAGE_SIZE));
   }
 }

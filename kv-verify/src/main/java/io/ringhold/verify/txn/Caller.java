@@ -6,6 +6,8 @@ import com.google.protobuf.ByteString;
 import io.ringhold.api.v1.GetResponse;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.api.v1.RequestIdentity;
+import io.ringhold.api.v1.ScanPage;
+import io.ringhold.api.v1.ScanRequest;
 import io.ringhold.api.v1.TxnRequest;
 import io.ringhold.api.v1.TxnResponse;
 import io.ringhold.client.ClusterMap;
@@ -99,6 +101,28 @@ final class Caller {
         draft.reads.put(new String(entry.key(), UTF_8), Step.numbers(entry.value()));
       }
     }
+  }
+
+  /// Asks another node for each page, so that writes and faults come between the pages.
+  void snapshotInPages(Draft draft, String prefix, int pageSize) {
+    var range = ScanRange.prefix(prefix.getBytes(UTF_8));
+    var request =
+        ScanRequest.newBuilder()
+            .setKeyspace(keyspace)
+            .setStart(ByteString.copyFrom(range.from()))
+            .setEnd(ByteString.copyFrom(range.to()))
+            .setLimit(pageSize)
+            .setSnapshot("");
+    ScanPage page;
+    do {
+      page = nodes.ask(KvGrpc.getScanMethod(), request.build(), random);
+      for (var entry : page.getEntriesList()) {
+        draft.reads.put(
+            entry.getKey().toStringUtf8(), Step.numbers(entry.getValue().toByteArray()));
+      }
+      request.setStart(page.getResume()).setSnapshot(page.getSnapshot());
+    } while (page.hasResume());
+    draft.note = "in pages";
   }
 
   void commit(Draft draft) {

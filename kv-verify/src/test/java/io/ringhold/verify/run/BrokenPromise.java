@@ -26,6 +26,10 @@ record BrokenPromise(
     return number + ": " + how;
   }
 
+  boolean needsTransactions() {
+    return number >= 13;
+  }
+
   /// @param numbers such as `2,3`, or `all`
   static List<BrokenPromise> chosen(String numbers) {
     return numbers.equals("all")
@@ -39,7 +43,7 @@ record BrokenPromise(
         .findFirst()
         .orElseThrow(() ->
             new IllegalArgumentException(
-                "ringhold.promises takes all, or numbers from 2 to 12, not '%s'"
+                "ringhold.promises takes all, or numbers from 2 to 14, not '%s'"
                     .formatted(number)));
   }
 
@@ -199,6 +203,27 @@ record BrokenPromise(
             Set.of(),
             5,
             "linearizability",
-            "ttl/"));
+            "ttl/"),
+        new BrokenPromise(
+            13,
+            "a transaction commits without its checks",
+            new Defect(
+                "request/TransactionCall.java",
+                "new Txn(checks, reads, writes)",
+                "new Txn(writes.isEmpty() ? checks : List.of(), reads, writes)"),
+            2,
+            Set.of(),
+            15,
+            "lists",
+            ""),
+        new BrokenPromise(
+            14,
+            "each page of a snapshot shows the newest state",
+            new Defect("request/Scan.java", "return cut == null", "return true"),
+            2,
+            Set.of(),
+            15,
+            "totals",
+            "snapshot"));
   }
 }

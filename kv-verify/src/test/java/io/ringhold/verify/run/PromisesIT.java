@@ -71,7 +71,7 @@ class PromisesIT {
         CLIENTS,
         0,
         ReadLevel.LINEARIZABLE,
-        false,
+        broken.needsTransactions(),
         0,
         directory.resolve(seconds + " s"));
   }
