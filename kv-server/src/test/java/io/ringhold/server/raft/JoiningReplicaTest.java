@@ -3,7 +3,12 @@ package io.ringhold.server.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ringhold.bytes.Bytes;
+import io.ringhold.server.raft.group.ReplicaReport;
 import io.ringhold.server.raft.replica.Replica;
+import io.ringhold.server.shard.Command;
+import io.ringhold.server.shard.Condition;
+import io.ringhold.server.shard.Operation;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.transfer.Checkpoints;
 import java.io.IOException;
@@ -50,21 +55,34 @@ class JoiningReplicaTest {
   @Test
   void aLeaderThatIsStuckDoesNotWaitForAReplicaWithoutRoom() throws Exception {
     try (TestCluster cluster = withShortLogs()) {
-      leaveTablesBehind(cluster);
-      cluster.fullDisks.add(NEW);
-      String leader =
-          await()
-              .atMost(TestCluster.TIMEOUT)
-              .until(
-                  () -> {
-                    var _ = giveVote(cluster, Duration.ofSeconds(1));
-                    return cluster.awaitLeader();
-                  },
-                  node -> cluster.replica(node).seat().followers().size() == 3);
+      String leader = waitingForAReplicaWithoutRoom(cluster);
 
       cluster.stuck.add(leader);
 
       assertThat(cluster.awaitLeader(TestCluster.othersThan(leader))).isNotEqualTo(leader);
+    }
+  }
+
+  @Test
+  void aBusyLeaderHandsOverWithoutAnElectionTimeout() throws Exception {
+    try (TestCluster cluster = withShortLogs()) {
+      String name = waitingForAReplicaWithoutRoom(cluster);
+      Replica leader = cluster.replica(name);
+      long term = leader.term();
+      // Two of them do not fit into an entry, so one is always under way.
+      var put =
+          new Operation.Put(
+              Bytes.utf8("busy"), Bytes.wrap(new byte[300_000]), new Condition.None());
+      for (int i = 0; i < 50; i++) {
+        var _ =
+            leader.offer(new Command.Write(null, List.of(put)), Deadline.in(TestCluster.TIMEOUT));
+      }
+
+      cluster.raft(name).giveLeadershipsAway();
+
+      assertThat(TestCluster.othersThan(name))
+          .map(other -> cluster.replica(other).report())
+          .anyMatch(other -> other.role() == ReplicaReport.Role.CANDIDATE || other.term() > term);
     }
   }
 
@@ -108,6 +126,19 @@ class JoiningReplicaTest {
       assertThat(cluster.replica(NEW).seat().division().getInfo().getLifeCycleState())
           .isEqualTo(LifeCycle.State.RUNNING);
     }
+  }
+
+  private static String waitingForAReplicaWithoutRoom(TestCluster cluster) throws Exception {
+    leaveTablesBehind(cluster);
+    cluster.fullDisks.add(NEW);
+    return await()
+        .atMost(TestCluster.TIMEOUT)
+        .until(
+            () -> {
+              var _ = giveVote(cluster, Duration.ofSeconds(1));
+              return cluster.awaitLeader();
+            },
+            node -> cluster.replica(node).seat().followers().size() == 3);
   }
 
   private TestCluster withShortLogs() throws IOException {

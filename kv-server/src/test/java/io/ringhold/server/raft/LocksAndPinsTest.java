@@ -36,6 +36,7 @@ import io.ringhold.server.transaction.Pins;
 import io.ringhold.storage.Direction;
 import io.ringhold.txn.Answer.Committed;
 import io.ringhold.txn.Attempt;
+import io.ringhold.txn.Command.Abort;
 import io.ringhold.txn.Command.Decide;
 import io.ringhold.txn.Command.Prepare;
 import io.ringhold.txn.Command.Resolve;
@@ -50,8 +51,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -149,6 +152,39 @@ class LocksAndPinsTest {
     }
   }
 
+  @Test
+  void aPinDoesNotWaitForTheVersionOfAnIntentThatHasGoneWithoutOne() throws Exception {
+    try (var cluster = new TestCluster(root, TestCluster.Weakness.none())) {
+      Replica leader = cluster.replica(cluster.awaitLeader());
+      Attempt attempt = prepare(leader, "staged");
+      try (PinnedShard pinned = PinnedShard.take(leader, Arc.ALL, false)) {
+        var confirmed =
+            awaitingState(() -> {
+              pinned.confirm(Set.of(attempt.call()), Deadline.in(Duration.ofHours(1)));
+              return pinned;
+            });
+
+        step(leader, new Abort(attempt));
+
+        assertThat(confirmed)
+            .failsWithin(TestCluster.TIMEOUT)
+            .withThrowableOfType(ExecutionException.class)
+            .withCauseInstanceOf(Failure.class);
+      }
+    }
+  }
+
+  /// Returns when the work waits for its replica to change.
+  private static <T> Future<T> awaitingState(Callable<T> work) {
+    Caller<T> caller = Caller.of(work);
+    await()
+        .atMost(TestCluster.TIMEOUT)
+        .until(() ->
+            Stream.of(caller.thread().getStackTrace())
+                .anyMatch(frame -> frame.getMethodName().equals("awaitState")));
+    return caller.answer();
+  }
+
   private record OneShard(Replica leader) implements Routes {
     @Override
     public Sharding sharding() {
@@ -211,8 +247,7 @@ class LocksAndPinsTest {
           @Override
           public void pass(Duration pause) {}
         };
-    try (var cluster = new TestCluster(root, TestCluster.Weakness.none());
-        var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+    try (var cluster = new TestCluster(root, TestCluster.Weakness.none())) {
       Replica leader = cluster.replica(cluster.awaitLeader());
       var pins = new Pins("node", _ -> leader, time, Long.MAX_VALUE);
       Attempt attempt = prepare(leader, "staged");
@@ -225,17 +260,7 @@ class LocksAndPinsTest {
           .as("the version is not known before the resolve")
           .isThrownBy(() -> pins.step("decided", 0, decided, Deadline.in(Duration.ofMillis(200))));
 
-      var confirming = new CompletableFuture<Thread>();
-      var confirmed =
-          threads.submit(() -> {
-            confirming.complete(Thread.currentThread());
-            return pins.step("decided", 0, decided, soon());
-          });
-      await()
-          .atMost(TestCluster.TIMEOUT)
-          .until(() ->
-              Stream.of(confirming.get().getStackTrace())
-                  .anyMatch(frame -> frame.getMethodName().equals("awaitState")));
+      var confirmed = awaitingState(() -> pins.step("decided", 0, decided, soon()));
       commit(leader, attempt);
       confirmed.get();
       assertThat(pins.page("undecided", 0, ALL).rows()).isEmpty();

@@ -84,7 +84,7 @@ public final class LeadershipWatchdog {
             replica.shard(),
             refusingMax.toMillis());
         leaderships.stepDown(replica);
-      } else if (replica.seat().stillLeads(replica.stateMachine().termOfFailedAppender())) {
+      } else if (replica.seat().stillLeads(replica.stateMachine().appenders().termOfFailure())) {
         LOG.log(
             Level.WARNING,
             "shard={0} this node leads it but sending the log to a follower has failed: stepping down",

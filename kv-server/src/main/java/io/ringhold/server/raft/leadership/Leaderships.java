@@ -7,6 +7,7 @@ import io.ringhold.server.raft.group.Seat;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.raft.ratis.Transport;
 import io.ringhold.server.raft.replica.Replica;
+import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Timing;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -32,6 +33,7 @@ public record Leaderships(RaftServer server, Peers peers, Timing timing) {
 
   private static final ClientId CLIENT = ClientId.randomId();
   private static final AtomicLong CALL_IDS = new AtomicLong();
+  private static final Duration LOOK_AGAIN = Duration.ofMillis(2);
 
   /// All that this node leads, in parallel; over when all are done.
   public void handOverAll(Collection<Replica> replicas) {
@@ -109,14 +111,13 @@ public record Leaderships(RaftServer server, Peers peers, Timing timing) {
   }
 
   /// Ratis refuses the handover of a leader that is not ready, or that waits for a new replica,
-  /// which can take hours. The first takes no writes, and the second steps down, so there are none
-  /// to hold back.
+  /// which can take hours. The first takes no writes, so it needs only to order the election.
   private boolean give(Replica replica, String peerId) {
     try {
       RaftServer.Division division = replica.seat().division();
       RaftPeerId successor = RaftPeerId.valueOf(peerId);
       if (waitsForNewReplica(replica)) {
-        stepDown(replica);
+        stepDownFor(replica, peerId);
       } else if (division.getInfo().isLeaderReady()) {
         transfer(replica, successor);
         return true;
@@ -131,6 +132,30 @@ public record Leaderships(RaftServer server, Peers peers, Timing timing) {
           e.getMessage());
       return false;
     }
+  }
+
+  /// Holds the writes back until the successor has the whole log, or it would refuse to stand.
+  /// Waiting longer than an election takes would gain nothing.
+  private void stepDownFor(Replica replica, String successor) throws IOException {
+    Deadline end = Deadline.in(timing.electionMin());
+    try {
+      replica.lane().hold(this, timing.electionMin());
+      while (lacksEntries(replica.seat().division(), successor) && !end.isOver()) {
+        Thread.sleep(LOOK_AGAIN);
+      }
+      stepDown(replica);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted", e);
+    } finally {
+      replica.lane().release(this);
+    }
+  }
+
+  private static boolean lacksEntries(RaftServer.Division leader, String peerId) {
+    long last = leader.getRaftLog().getNextIndex() - 1;
+    return PeerProgress.of(leader.getInfo()).stream()
+        .anyMatch(follower -> follower.peerId().equals(peerId) && follower.matchIndex() < last);
   }
 
   private static boolean waitsForNewReplica(Replica replica) {

@@ -8,6 +8,7 @@ import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.time.Burst;
 import io.ringhold.server.time.Deadline;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -346,11 +347,11 @@ public final class CommandLane implements AutoCloseable {
 
   /// Proposes nothing until [#release], or until the [Hold] ends by itself. Returns when no entry
   /// is under way, or it has ended.
-  public void hold(Object holder) throws InterruptedException {
+  public void hold(Object holder, Duration longest) throws InterruptedException {
     lock.lock();
     try {
       awaitRest();
-      hold.join(holder, System.nanoTime());
+      hold.join(holder, longest, System.nanoTime());
       for (long nanos; isBusy && (nanos = hold.left(System.nanoTime())) > 0; ) {
         idle.awaitNanos(nanos);
       }

@@ -4,11 +4,10 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 
-/// The time in which a lane proposes nothing, so that snapshots can pin all shards at one moment.
-/// Each hold is short, and is followed by as much time without one. Times are in nanoseconds.
+/// The time in which a lane proposes nothing, so that snapshots can pin all shards at one moment,
+/// or the next leader can catch up. Each hold is short, and is followed by as much time without
+/// one. Times are in nanoseconds.
 final class Hold {
-  static final Duration LONGEST = Duration.ofMillis(300);
-
   private final Set<Object> holders = new HashSet<>();
   private long since;
   private long until;
@@ -29,11 +28,11 @@ final class Hold {
   }
 
   /// Begins one, or joins the running one, which that does not prolong.
-  void join(Object holder, long now) {
+  void join(Object holder, Duration longest, long now) {
     if (left(now) == 0) {
       holders.clear();
       since = now;
-      until = now + LONGEST.toNanos();
+      until = now + longest.toNanos();
     }
     holders.add(holder);
   }

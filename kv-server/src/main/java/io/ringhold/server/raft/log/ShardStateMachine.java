@@ -2,7 +2,7 @@ package io.ringhold.server.raft.log;
 
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.raft.group.ShardGroup;
-import io.ringhold.server.raft.ratis.Appender;
+import io.ringhold.server.raft.ratis.Appenders;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.LogEntry;
 import io.ringhold.server.shard.LogEntryCodec;
@@ -17,10 +17,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
@@ -47,12 +44,8 @@ import org.jspecify.annotations.Nullable;
 /// What Ratis calls a snapshot is the durable state of the shard's store: [#takeSnapshot] does no
 /// I/O, it tells Ratis how far the flushed tables reach, so that it may cut its log there and
 /// replays from there after a restart.
-public final class ShardStateMachine extends BaseStateMachine implements Appender.Registry {
+public final class ShardStateMachine extends BaseStateMachine implements Appenders.Owner {
   private static final Logger LOG = System.getLogger(ShardStateMachine.class.getName());
-
-  /// A flush is due at the latest when this much of the log has been applied since the last one, so
-  /// that the log stays short.
-  private static final long APPLIED_LOG_BYTES_MAX = 24L * 1024 * 1024;
 
   /// Deletes take little memory, so on a quiet shard they would wait for ever for the flush that
   /// frees the disk.
@@ -80,13 +73,12 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
   private final ReentrantLock writing = new ReentrantLock();
 
   private volatile @Nullable SnapshotInfo published;
-  private long appliedLogBytes;
+  private Unflushed unflushed = new Unflushed();
   private volatile boolean flushRequested;
   private volatile boolean rotationRequested;
   private volatile long flushedDeletedBytes;
   private volatile long appliedAtNanos = System.nanoTime();
-  private final Map<RaftPeerId, Appender> appenders = new ConcurrentHashMap<>();
-  private final AtomicLong termOfFailedAppender = new AtomicLong(-1);
+  private final Appenders appenders = new Appenders();
 
   /// Where Ratis was last told to cut its log; it must not hear of an earlier place.
   private long cutAt;
@@ -178,11 +170,11 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
         haltAt(install, logEntry);
         return CompletableFuture.completedFuture(WITHOUT_OUTCOME);
       }
+      boolean isDivided = false;
       if (entry.commands().getFirst() instanceof Command.Split split
           && machine.isDividedBy(split)) {
         onSplit.make(split, logEntry.getTerm(), store, machine.attachment(split));
-        // Flushed right behind this entry: only then may merges leave out what is given away.
-        appliedLogBytes = APPLIED_LOG_BYTES_MAX;
+        isDivided = true;
       }
       appliedAtNanos = System.nanoTime();
       List<Outcome> outcomes = machine.apply(entry, logEntry.getTerm(), logEntry.getIndex());
@@ -195,8 +187,11 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
             machine.attachment(),
             this::unreadable);
       }
-      appliedLogBytes += logEntry.getSerializedSize();
-      rotateWhenDue();
+      unflushed.add(logEntry.getSerializedSize(), store.applied().timestampMs());
+      // Only after a flush may merges leave out what a split has given away.
+      if (isDivided || isFlushDue()) {
+        rotate();
+      }
       applied.advanceTo(logEntry.getIndex());
       return CompletableFuture.completedFuture(new OutcomesMessage(outcomes));
     } catch (IOException | RuntimeException e) {
@@ -212,7 +207,7 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
         new LogPosition(entry.getTerm(), entry.getIndex(), store.applied().timestampMs());
     halt = new Halt(install.version(), position, machine.attachment());
     // Else they would hear it from the next leader, and need another election.
-    appenders().forEach(appender -> appender.tell(entry.getIndex()));
+    appenders.tell(entry.getIndex());
     onInstall.run();
   }
 
@@ -243,10 +238,10 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
         logEntry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
   }
 
-  private void rotateWhenDue() {
-    if (store.wantsRotation() || appliedLogBytes >= APPLIED_LOG_BYTES_MAX) {
-      rotate();
-    }
+  private boolean isFlushDue() {
+    return store.wantsRotation()
+        || unflushed.isTooLarge()
+        || (unflushed.isSlowToReplay() && store.pressure() == 0); // else it could block
   }
 
   private void rotate() {
@@ -255,7 +250,7 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
   }
 
   private void noteFlush() {
-    appliedLogBytes = 0;
+    unflushed = new Unflushed();
     flushedDeletedBytes = machine.deletedBytes();
   }
 
@@ -269,23 +264,8 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
   }
 
   @Override
-  public void appendsBy(Appender appender) {
-    appenders.put(appender.getFollowerId(), appender);
-  }
-
-  @Override
-  public Collection<Appender> appenders() {
-    return appenders.values();
-  }
-
-  @Override
-  public void appenderFailedIn(long term) {
-    termOfFailedAppender.accumulateAndGet(term, Math::max);
-  }
-
-  /// The last one in which this replica led and could not send its log to a follower, or -1.
-  public long termOfFailedAppender() {
-    return termOfFailedAppender.get();
+  public Appenders appenders() {
+    return appenders;
   }
 
   /// Makes the next [#takeSnapshot] or [#publishAside] flush first.

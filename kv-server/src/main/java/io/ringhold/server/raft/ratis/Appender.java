@@ -3,7 +3,6 @@ package io.ringhold.server.raft.ratis;
 import io.ringhold.server.raft.group.VotersOf;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -43,16 +42,6 @@ public final class Appender extends GrpcLogAppender {
   /// client tries a follower a few times a second even if it reads from the leader.
   private static final long READING_NANOS = Duration.ofMillis(50).toNanos();
 
-  /// Implemented by the state machine, the only thing of ours that Ratis keeps with a group.
-  public interface Registry {
-    /// Who sends the log to a follower, since this replica leads.
-    void appendsBy(Appender appender);
-
-    Collection<Appender> appenders();
-
-    void appenderFailedIn(long term);
-  }
-
   /// The first entry of a new leader ends a change of the voters, though that may not be committed.
   private final RaftConfiguration whenElected = getServer().getRaftConf();
 
@@ -88,7 +77,7 @@ public final class Appender extends GrpcLogAppender {
       super.run();
     } catch (Throwable e) {
       if (isRunning()) {
-        registry().appenderFailedIn(term);
+        Appenders.of(getServer()).failedIn(term);
       }
       throw e;
     }
@@ -163,7 +152,7 @@ public final class Appender extends GrpcLogAppender {
   /// Tells the follower how much is committed, if it does not know yet: reads wait for that there.
   /// Ratis would say it with the next entry or heartbeat, up to half a second later. Entries then
   /// do not gather for a while.
-  public void tell(long committed) {
+  void tell(long committed) {
     readAtNanos = System.nanoTime();
     if (getFollower().getCommitIndex() < committed) {
       triggerHeartbeat();
@@ -255,11 +244,7 @@ public final class Appender extends GrpcLogAppender {
   }
 
   private Stream<Appender> all() {
-    return registry().appenders().stream();
-  }
-
-  private Registry registry() {
-    return (Registry) getServer().getStateMachine();
+    return Appenders.of(getServer()).all();
   }
 
   private boolean isJoining() {

@@ -98,7 +98,7 @@ public final class Transport implements RpcType {
       public LogAppender newLogAppender(
           RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
         Appender appender = new Appender(server, leader, follower);
-        ((Appender.Registry) server.getStateMachine()).appendsBy(appender);
+        Appenders.of(server).add(appender);
         return appender;
       }
 

@@ -14,12 +14,15 @@ import io.ringhold.txn.Attempt;
 import io.ringhold.txn.Row;
 import io.ringhold.txn.Write;
 import io.ringhold.txn.Written;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
 /// One shard's part of a snapshot (ADR 37).
 public final class PinnedShard implements AutoCloseable {
+  private static final Duration HOLD_MAX = Duration.ofMillis(300);
+
   private final Replica replica;
   private final Arc arc;
   private final ShardView view;
@@ -52,7 +55,7 @@ public final class PinnedShard implements AutoCloseable {
       throws InterruptedException {
     var holder = new Object();
     if (holds) {
-      replica.lane().hold(holder);
+      replica.lane().hold(holder, HOLD_MAX);
     }
     ShardMachine machine = replica.machine();
     PinnedShard pinned;
@@ -104,7 +107,7 @@ public final class PinnedShard implements AutoCloseable {
     for (Row.Intent intent : open.intents()) {
       if (intent.write() instanceof Write write
           && committed.contains(fingerprint(intent.attempt()))) {
-        replica.awaitState(() -> written(intent).isPresent(), deadline);
+        replica.awaitState(() -> !isStaged(intent), deadline);
         view.amend(
             write,
             written(intent).orElseThrow(() -> Errors.refused(Refusal.locked(replica.shard()))));
@@ -124,6 +127,13 @@ public final class PinnedShard implements AutoCloseable {
           "the shards could not be held still at one moment: shard %d was written meanwhile. Nothing was read; try again"
               .formatted(replica.shard()));
     }
+  }
+
+  /// An intent can go without leaving its version here: with a split, or when its transaction is
+  /// too old to be remembered.
+  private boolean isStaged(Row.Intent intent) {
+    var key = new KeyRange(intent.key(), intent.key().next());
+    return replica.machine().ask(shard -> shard.intents(key).anyMatch(intent::equals), false);
   }
 
   private Optional<Written> written(Row.Intent intent) {

@@ -284,7 +284,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
         .ask(seat)
         .thenApply(answer -> {
           if (answer instanceof Confirmation.Confirmed(var readIndex)) {
-            stateMachine.appenders().forEach(appender -> appender.tell(readIndex));
+            stateMachine.appenders().tell(readIndex);
           }
           return answer;
         });
@@ -512,7 +512,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     return machine.writtenAtMs();
   }
 
-  CommandLane lane() {
+  public CommandLane lane() {
     return lane;
   }
 

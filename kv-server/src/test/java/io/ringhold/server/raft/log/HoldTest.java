@@ -2,17 +2,18 @@ package io.ringhold.server.raft.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class HoldTest {
-  private static final long LONGEST = Hold.LONGEST.toNanos();
+  private static final long LONGEST = 300_000_000;
 
   private final Hold hold = new Hold(0);
 
   @Test
   void itLastsUntilTheLastHolderHasLeftAndRestsAsLong() {
-    hold.join("a", 10);
-    hold.join("b", 20);
+    hold.join("a", Duration.ofNanos(LONGEST), 10);
+    hold.join("b", Duration.ofNanos(LONGEST), 20);
     hold.leave("a", 30);
     assertThat(hold.left(30)).isPositive();
     hold.leave("b", 40);
@@ -23,12 +24,12 @@ class HoldTest {
 
   @Test
   void holdersThatNeverLeaveDoNotProlongIt() {
-    hold.join("a", 0);
-    hold.join("b", LONGEST - 1);
+    hold.join("a", Duration.ofNanos(LONGEST), 0);
+    hold.join("b", Duration.ofNanos(LONGEST), LONGEST - 1);
     assertThat(hold.left(LONGEST)).isZero();
     assertThat(hold.rest(LONGEST)).isEqualTo(LONGEST);
 
-    hold.join("c", 2 * LONGEST);
+    hold.join("c", Duration.ofNanos(LONGEST), 2 * LONGEST);
     hold.leave("a", 2 * LONGEST + 1);
     assertThat(hold.left(2 * LONGEST + 1)).isPositive();
     hold.leave("c", 2 * LONGEST + 2);

@@ -1,0 +1,45 @@
+package io.ringhold.server.raft.ratis;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+
+/// Who sends a replica's log to each follower, since it leads.
+public final class Appenders {
+  /// Implemented by the state machine, the only thing of ours that Ratis keeps with a group.
+  public interface Owner {
+    Appenders appenders();
+  }
+
+  private final Map<RaftPeerId, Appender> byFollower = new ConcurrentHashMap<>();
+  private final AtomicLong termOfFailure = new AtomicLong(-1);
+
+  static Appenders of(RaftServer.Division replica) {
+    return ((Owner) replica.getStateMachine()).appenders();
+  }
+
+  void add(Appender appender) {
+    byFollower.put(appender.getFollowerId(), appender);
+  }
+
+  Stream<Appender> all() {
+    return byFollower.values().stream();
+  }
+
+  /// See [Appender#tell].
+  public void tell(long committed) {
+    byFollower.values().forEach(appender -> appender.tell(committed));
+  }
+
+  void failedIn(long term) {
+    termOfFailure.accumulateAndGet(term, Math::max);
+  }
+
+  /// The last one in which this replica led and could not send its log to a follower, or -1.
+  public long termOfFailure() {
+    return termOfFailure.get();
+  }
+}

@@ -1,0 +1,26 @@
+package io.ringhold.server.raft.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class UnflushedTest {
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
+    "a steady trickle,      1600,     300,    20, false, true",
+    "a short burst,        20000,     300,     1, false, false",
+    "a few writes a day,     999,     300, 60000, false, false",
+    "large values,            24, 1048576,     1, true,  false"
+  })
+  void aFlushIsDueAfter(
+      String load, int entries, int bytes, long apartMs, boolean large, boolean slow) {
+    var unflushed = new Unflushed();
+    for (int i = 0; i < entries; i++) {
+      unflushed.add(bytes, 1_700_000_000_000L + i * apartMs);
+    }
+
+    assertThat(unflushed.isTooLarge()).as(load).isEqualTo(large);
+    assertThat(unflushed.isSlowToReplay()).as(load).isEqualTo(slow);
+  }
+}
