@@ -19,7 +19,6 @@ import io.ringhold.txn.TxnId;
 import io.ringhold.txn.Value;
 import io.ringhold.txn.Written;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -64,9 +63,7 @@ record Commit(Requests requests, Txn txn, @Nullable RequestIdentity identity) {
   private TxnId id() {
     long nowMs = requests.nowMs().getAsLong();
     if (identity == null || txn.writes().isEmpty()) {
-      byte[] client = new byte[RequestIdentity.CLIENT_ID_BYTES];
-      ThreadLocalRandom.current().nextBytes(client);
-      return new TxnId(nowMs, Bytes.wrap(client), 0);
+      return requests.strong().coordinators().newId(nowMs);
     }
     // The time is part of a transaction's name, so with another one a retry would be applied again.
     if (!identity.isTimed()) {

@@ -13,6 +13,7 @@ import io.ringhold.server.shard.Command.Transact;
 import io.ringhold.server.shard.Outcome.Refused;
 import io.ringhold.server.shard.Receipt;
 import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.shard.RequestIdentity;
 import io.ringhold.server.shard.Transactions;
 import io.ringhold.server.time.Time;
 import io.ringhold.txn.Answer;
@@ -43,6 +44,9 @@ public final class Coordinators {
   private final Time time;
   private final Resolvers resolvers;
 
+  /// The latest time of a shard on this node, as of the last [#sweep].
+  private volatile long shardTimeMs;
+
   public Coordinators(ShardCalls shards, LeaderCalls leaders) {
     this.shards = shards;
     this.leaders = leaders;
@@ -57,6 +61,14 @@ public final class Coordinators {
             shards.shardOfStored(command.target().getFirst()),
             new Transact(command),
             new Trip(deadline, endsHere && command instanceof Command.Commit));
+  }
+
+  /// For a transaction that nobody retries. A shard's time stays ahead after a clock was set back,
+  /// and the shard would take an id from that clock for one that it has forgotten.
+  public TxnId newId(long nowMs) {
+    byte[] client = new byte[RequestIdentity.CLIENT_ID_BYTES];
+    ThreadLocalRandom.current().nextBytes(client);
+    return new TxnId(Math.max(nowMs, shardTimeMs), Bytes.wrap(client), 0);
   }
 
   /// @param txn with storage keys
@@ -114,6 +126,7 @@ public final class Coordinators {
 
   /// Ends what is overdue in the shards that this node leads. Does not wait for that.
   public void sweep(List<Replica> replicas) {
+    shardTimeMs = replicas.stream().mapToLong(Replica::appliedAtMs).max().orElse(0);
     for (Replica replica : replicas) {
       if (!replica.isAtRest() && replica.leads()) {
         Thread.startVirtualThread(() -> sweep(replica));

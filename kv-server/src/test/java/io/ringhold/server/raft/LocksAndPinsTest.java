@@ -20,6 +20,7 @@ import io.ringhold.server.routing.PinStep;
 import io.ringhold.server.routing.Route;
 import io.ringhold.server.routing.Routes;
 import io.ringhold.server.routing.ShardCalls;
+import io.ringhold.server.routing.Trip;
 import io.ringhold.server.routing.UnreachableNodes;
 import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
@@ -131,14 +132,7 @@ class LocksAndPinsTest {
       Replica leader = cluster.replica(name);
       cluster.raft(name).use(Feature.TRANSACTIONS.level());
       Attempt attempt = prepare(leader, "abandoned");
-      var shards =
-          new ShardCalls(
-              name,
-              new OneShard(leader),
-              new GrpcForwarding(new PeerClients(new UnreachableNodes(), Optional.empty())),
-              new DiskGuard(root, 0),
-              Time.SYSTEM);
-      var coordinators = new Coordinators(shards, new LeaderCalls(shards, Time.SYSTEM));
+      Coordinators coordinators = coordinatorsBeside(leader);
       await()
           .atMost(TestCluster.TIMEOUT)
           .until(() -> {
@@ -183,6 +177,39 @@ class LocksAndPinsTest {
             Stream.of(caller.thread().getStackTrace())
                 .anyMatch(frame -> frame.getMethodName().equals("awaitState")));
     return caller.answer();
+  }
+
+  @Test
+  void aNodeWhoseClockWasSetBackNamesItsTransactionsByTheTimeOfItsShards() throws Exception {
+    try (var cluster = new TestCluster(root, TestCluster.Weakness.none())) {
+      Replica leader = cluster.replica(cluster.awaitLeader());
+      Coordinators coordinators = coordinatorsBeside(leader);
+      long behindMs = System.currentTimeMillis() - Duration.ofHours(1).toMillis();
+      var txn = new Txn(List.of(), List.of(KEY), List.of());
+      Callable<Coordinators.Answered> commit =
+          () ->
+              coordinators.commit(
+                  coordinators.newId(behindMs), txn, new Trip(soon(), false), _ -> true);
+      assertThatExceptionOfType(Failure.class)
+          .as("before it has looked at them")
+          .isThrownBy(commit::call)
+          .matches(why -> why.is(Errors.SESSION_EXPIRED));
+
+      coordinators.sweep(List.of(leader));
+
+      assertThat(commit.call().answer()).isInstanceOf(Committed.class);
+    }
+  }
+
+  private Coordinators coordinatorsBeside(Replica leader) throws Exception {
+    var shards =
+        new ShardCalls(
+            leader.seat().node(),
+            new OneShard(leader),
+            new GrpcForwarding(new PeerClients(new UnreachableNodes(), Optional.empty())),
+            new DiskGuard(root, 0),
+            Time.SYSTEM);
+    return new Coordinators(shards, new LeaderCalls(shards, Time.SYSTEM));
   }
 
   private record OneShard(Replica leader) implements Routes {
