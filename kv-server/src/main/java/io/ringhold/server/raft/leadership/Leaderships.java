@@ -111,7 +111,7 @@ public record Leaderships(RaftServer server, Peers peers, Timing timing) {
   }
 
   /// Ratis refuses the handover of a leader that is not ready, or that waits for a new replica,
-  /// which can take hours. The first takes no writes, so it needs only to order the election.
+  /// which can take hours. So those two order the election themselves.
   private boolean give(Replica replica, String peerId) {
     try {
       RaftServer.Division division = replica.seat().division();
@@ -137,8 +137,9 @@ public record Leaderships(RaftServer server, Peers peers, Timing timing) {
   /// Holds the writes back until the successor has the whole log, or it would refuse to stand.
   /// Waiting longer than an election takes would gain nothing.
   private void stepDownFor(Replica replica, String successor) throws IOException {
-    Deadline end = Deadline.in(timing.electionMin());
     try {
+      replica.lane().awaitRest();
+      Deadline end = Deadline.in(timing.electionMin());
       replica.lane().hold(this, timing.electionMin());
       while (lacksEntries(replica.seat().division(), successor) && !end.isOver()) {
         Thread.sleep(LOOK_AGAIN);

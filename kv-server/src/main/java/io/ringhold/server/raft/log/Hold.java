@@ -27,13 +27,15 @@ final class Hold {
     return left(now) > 0 ? 0 : Math.max(0, until + (until - since) - now);
   }
 
-  /// Begins one, or joins the running one, which that does not prolong.
+  /// Begins one, or joins the running one. `longest` counts from its beginning, so that a stream of
+  /// holders cannot prolong it.
   void join(Object holder, Duration longest, long now) {
     if (left(now) == 0) {
       holders.clear();
       since = now;
-      until = now + longest.toNanos();
+      until = now;
     }
+    until = since + Math.max(until - since, longest.toNanos());
     holders.add(holder);
   }
 

@@ -35,4 +35,13 @@ class HoldTest {
     hold.leave("c", 2 * LONGEST + 2);
     assertThat(hold.left(2 * LONGEST + 2)).isZero();
   }
+
+  @Test
+  void aHolderThatNeedsLongerGetsItsTimeFromTheBeginning() {
+    hold.join("snapshot", Duration.ofNanos(300), 0);
+    hold.join("handover", Duration.ofNanos(1_000), 200);
+    hold.join("snapshot", Duration.ofNanos(300), 400);
+
+    assertThat(hold.left(400)).isEqualTo(600);
+  }
 }
