@@ -34,7 +34,8 @@ type heldLock struct {
 // conflicts last until the deadline, it gives [ErrUnavailable] with [NotApplied].
 //
 // Reads may contradict each other until they are checked. So an error or panic of work is passed
-// on only if they still hold; otherwise work runs again.
+// on only if they still hold. If they do not, work runs again. If they cannot be checked, you get
+// the error of that check.
 func (c *Client) Transact(ctx context.Context, work func(*Transaction) error) error {
 	ctx, cancel := withDeadline(ctx, c.timeout)
 	defer cancel()
@@ -64,7 +65,8 @@ func (tx *Transaction) run(work func(*Transaction) error) (stale bool, err error
 			return
 		}
 		if err = tx.validate(); err != nil {
-			stale = recover() != nil && isRefused(err, ConditionFailed)
+			stale = isRefused(err, ConditionFailed)
+			err = fmt.Errorf("%w; before that, the function panicked: %v", err, recover())
 		}
 	}()
 	failure := work(tx)

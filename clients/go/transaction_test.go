@@ -3,6 +3,7 @@ package ringhold
 import (
 	"context"
 	"errors"
+	"strings"
 	"testing"
 	"time"
 
@@ -93,6 +94,7 @@ func TestATransactionRunsOnce(t *testing.T) {
 		f.plan("Txn", always(hangs)...)
 		_, err := exclaimIn(ctx, f, func(run int) error { panic(run) })
 		is(t, err, ErrUnavailable)
+		same(t, strings.HasSuffix(err.Error(), "panicked: 1"), true)
 	})
 	onFake(t, "if it panics with reads that hold", func(t *testing.T, ctx context.Context, f *fake) {
 		defer func() { same(t, []any{recover(), f.value("k")}, []any{1, ""}) }()
