@@ -22,10 +22,12 @@ import io.ringhold.client.TxnResult;
 import io.ringhold.verify.txn.Step.Outcome;
 import io.ringhold.verify.workload.Nodes;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -35,6 +37,7 @@ final class Caller {
   private static final int TXNS_PER_ANY_NODE = 4;
 
   private static final int TRIES_MAX = 5;
+  private static final Duration BETWEEN_PAGES = Duration.ofMillis(200);
   private static final String CHECK_FAILED = "CONDITION_FAILED";
 
   final Random random;
@@ -103,7 +106,8 @@ final class Caller {
     }
   }
 
-  /// Asks another node for each page, so that writes and faults come between the pages.
+  /// Asks a random node for each page, and pauses, so that writes and faults come between the
+  /// pages.
   void snapshotInPages(Draft draft, String prefix, int pageSize) {
     var range = ScanRange.prefix(prefix.getBytes(UTF_8));
     var request =
@@ -121,6 +125,7 @@ final class Caller {
             entry.getKey().toStringUtf8(), Step.numbers(entry.getValue().toByteArray()));
       }
       request.setStart(page.getResume()).setSnapshot(page.getSnapshot());
+      LockSupport.parkNanos(BETWEEN_PAGES.toNanos());
     } while (page.hasResume());
     draft.note = "in pages";
   }

@@ -18,7 +18,7 @@ class BrokenPromiseTest {
   @Test
   void promisesAreChosenByNumberAndAnUnknownOneIsRefused() {
     assertThat(BrokenPromise.chosen("2,12")).map(BrokenPromise::number).containsExactly(2, 12);
-    assertThat(BrokenPromise.chosen("all")).hasSize(11);
-    assertThatThrownBy(() -> BrokenPromise.chosen("2,13")).hasMessageContaining("not '13'");
+    assertThat(BrokenPromise.chosen("all")).hasSize(13);
+    assertThatThrownBy(() -> BrokenPromise.chosen("2,15")).hasMessageContaining("not '15'");
   }
 }
