@@ -89,7 +89,7 @@ public final class Errors {
     return error(
         Kind.OUT_OF_RANGE,
         SNAPSHOT_ENDED,
-        "keyspace %s was created after the snapshot was taken, so the snapshot has none of its keys. Discard what you have read, and start again"
+        "keyspace %s is newer than the keyspaces that the snapshot knows; it may have been dropped and created again. Discard what you have read, and start again"
             .formatted(keyspace));
   }
 
