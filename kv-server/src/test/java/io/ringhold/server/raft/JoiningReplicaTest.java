@@ -3,12 +3,8 @@ package io.ringhold.server.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.ringhold.bytes.Bytes;
 import io.ringhold.server.raft.group.ReplicaReport;
 import io.ringhold.server.raft.replica.Replica;
-import io.ringhold.server.shard.Command;
-import io.ringhold.server.shard.Condition;
-import io.ringhold.server.shard.Operation;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.transfer.Checkpoints;
 import java.io.IOException;
@@ -16,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
@@ -29,11 +26,13 @@ import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /// Something goes wrong while a new replica catches up for its vote, which Ratis calls staging.
 @SideBySide
 class JoiningReplicaTest {
   private static final String NEW = JoinTest.NEW;
+  private static final String SENDING = "the code that Ratis runs before it sends";
   private static final List<String> FOUR =
       Stream.concat(TestCluster.NAMES.stream(), Stream.of(NEW)).toList();
 
@@ -64,21 +63,36 @@ class JoiningReplicaTest {
   }
 
   @Test
+  @ResourceLock(SENDING)
   void aBusyLeaderHandsOverWithoutAnElectionTimeout() throws Exception {
     try (TestCluster cluster = withShortLogs()) {
       String name = waitingForAReplicaWithoutRoom(cluster);
       Replica leader = cluster.replica(name);
       long term = leader.term();
-      // Two of them do not fit into an entry, so one is always under way.
-      var put =
-          new Operation.Put(
-              Bytes.utf8("busy"), Bytes.wrap(new byte[300_000]), new Condition.None());
-      for (int i = 0; i < 50; i++) {
-        var _ =
-            leader.offer(new Command.Write(null, List.of(put)), Deadline.in(TestCluster.TIMEOUT));
+      var group = leader.seat().groupId().toByteString();
+      var underWay = new CompletableFuture<Void>();
+      CodeInjectionForTesting.put(
+          GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST,
+          (_, _, arguments) -> {
+            if (arguments[0] instanceof AppendEntriesRequestProto request
+                && request.getServerRequest().getRaftGroupId().getId().equals(group)
+                && request.getEntriesCount() > 0) {
+              underWay.complete(null);
+              // A slow appender. Once its leader has stepped down, it sends nothing.
+              new CompletableFuture<>().completeOnTimeout(true, 200, TimeUnit.MILLISECONDS).join();
+              if (!leader.leads()) {
+                throw new IllegalStateException("stopped");
+              }
+            }
+            return true;
+          });
+      try {
+        var _ = Caller.of(() -> cluster.put(name, "busy", "", TestCluster.TIMEOUT));
+        underWay.get();
+        cluster.raft(name).giveLeadershipsAway();
+      } finally {
+        CodeInjectionForTesting.remove(GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST);
       }
-
-      cluster.raft(name).giveLeadershipsAway();
 
       assertThat(TestCluster.othersThan(name))
           .map(other -> cluster.replica(other).report())
@@ -99,6 +113,7 @@ class JoiningReplicaTest {
   }
 
   @Test
+  @ResourceLock(SENDING)
   void aLeaderWhoseAppenderFailsMakesWayForANewTerm() throws Exception {
     try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
       long term = cluster.replica(withACopy(cluster)).term();
