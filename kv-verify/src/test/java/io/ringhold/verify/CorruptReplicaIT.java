@@ -71,7 +71,7 @@ class CorruptReplicaIT {
 
       // The log is read at start, a block of a table when somebody asks for it.
       awaitUnavailable(client, node, Set.of(DAMAGED_LOG, DAMAGED_TABLE));
-      // The node tries to open them again now and then, and names no problem meanwhile.
+      // The node tries to open them again now and then, and their files move meanwhile.
       await()
           .atMost(REBUILD_TIMEOUT)
           .untilAsserted(() -> assertQuarantined(client, node, log, table));
@@ -82,7 +82,10 @@ class CorruptReplicaIT {
           .atMost(REBUILD_TIMEOUT)
           .until(() -> {
             var now = replicas(client, node).values();
-            return now.size() == SHARDS && now.stream().allMatch(r -> r.problem().isEmpty());
+            return now.size() == SHARDS
+                && now.stream()
+                    .allMatch(
+                        r -> r.problem().isEmpty() && r.role() != NodeStatus.Role.QUARANTINED);
           });
       assertThat(ReplicaComparison.of(cluster).differences()).isEmpty();
       assertServesEverything(client);

@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Judges every shard by what the nodes say of their replicas.
 public record Health(Level level, List<Shard> shards, List<String> advice) {
+  /// The problem of a replica that serves nothing yet, and needs no help.
+  public static final String OPENING = "is opening its replica";
+
   /// The entries that a healthy follower may be behind.
   private static final long LAG_MAX = 4_096;
 
@@ -165,7 +168,7 @@ public record Health(Level level, List<Shard> shards, List<String> advice) {
           if (shard.level() == Level.UNAVAILABLE) {
             needed.add(node);
           }
-        } else if (health.voter() && !health.problem().isEmpty()) {
+        } else if (health.voter() && !health.serves() && !health.problem().equals(OPENING)) {
           damaged.add("%s on node %s".formatted(Verbs.name(shard.shard()), node));
         }
       }

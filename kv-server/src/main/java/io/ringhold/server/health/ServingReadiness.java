@@ -8,6 +8,7 @@ import io.ringhold.server.raft.replica.Replica;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.eclipse.microprofile.health.HealthCheck;
 import org.eclipse.microprofile.health.HealthCheckResponse;
@@ -56,19 +57,23 @@ public class ServingReadiness implements HealthCheck {
       return response.down().withData("reason", "opens its AVAILABLE replicas").build();
     }
     RaftNode raft = node.raft();
-    List<Replica> served = raft.replicas().stream().filter(one -> one.problem() == null).toList();
+    Set<Integer> quarantined = raft.quarantined().keySet();
+    List<Replica> served =
+        raft.replicas().stream()
+            .filter(one -> one.problem() == null && !quarantined.contains(one.shard()))
+            .toList();
     List<Replica> voting = placed(served, node.view().state(), node.self().storeId());
     long leaderless = count(voting, replica -> replica.leader() == null);
     long behind = count(voting, replica -> replica.lag() > LAG_MAX);
     // A node without any replica is new, or has been drained: it can pass requests on.
-    boolean nothingIsServed = served.isEmpty() && !raft.quarantined().isEmpty();
+    boolean nothingIsServed = served.isEmpty() && !quarantined.isEmpty();
     return response
         .status(behind == 0 && hasLeaders(voting.size(), leaderless) && !nothingIsServed)
         .withData("shards", raft.replicas().size())
         .withData("leads", count(served, replica -> node.name().equals(replica.leader())))
         .withData("leaderless", leaderless)
         .withData("behind", behind)
-        .withData("quarantined", raft.quarantined().size())
+        .withData("quarantined", quarantined.size())
         .withData("damaged", raft.damaged().size())
         .withData("disk", node.disk().level().toString())
         .build();

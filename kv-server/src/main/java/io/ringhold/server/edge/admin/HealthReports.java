@@ -106,7 +106,7 @@ public final class HealthReports {
         .toList();
   }
 
-  private static List<Health.Replica> replicas(String store, StatusResponse status) {
+  static List<Health.Replica> replicas(String store, StatusResponse status) {
     return status.getReplicasList().stream()
         .map(replica ->
             new Health.Replica(
@@ -117,8 +117,13 @@ public final class HealthReports {
                 replica.getVotersList().stream().map(ShardGroup::storeIdOf).toList(),
                 replica.getCommittedIndex(),
                 replica.getAppliedIndex(),
-                replica.getProblem()))
+                problem(replica)))
         .toList();
+  }
+
+  private static String problem(ReplicaStatus replica) {
+    boolean isClosed = replica.getRole() == ReplicaStatus.Role.QUARANTINED;
+    return isClosed && replica.getProblem().isEmpty() ? Health.OPENING : replica.getProblem();
   }
 
   private static NodeHealth node(Survey survey, Member member) {

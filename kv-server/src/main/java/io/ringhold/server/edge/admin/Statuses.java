@@ -14,6 +14,8 @@ import io.ringhold.server.raft.group.ReplicaReport;
 import io.ringhold.server.raft.replica.LockReport;
 import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.storage.ShardStats;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
@@ -44,26 +46,39 @@ final class Statuses {
         .setArchivedAtMs(node.requests().histories().archivedAtMs())
         .addAllHeld(node.reconciler().held());
     addAvailable(node, status);
-    for (Replica replica : node.raft().replicas()) {
-      ReplicaStatus.Builder one = replica(replica.report());
-      replica.bytes().ifPresent(one::setOwnBytes);
-      LoadReports.add(replica.demand(), one);
-      // This waits for the entry that is being applied, which a check of the health must not.
-      if (asked.getTransactions()) {
-        one.setTransactions(transactions(replica.locks()));
-      }
-      status.addReplicas(one);
+    // First, or a replica that opens in between would be in neither.
+    Map<Integer, String> quarantined = node.raft().quarantined();
+    return status.addAllReplicas(
+        onePerShard(
+            node.raft().replicas().stream().map(replica -> measured(replica, asked)).toList(),
+            quarantined));
+  }
+
+  private static ReplicaStatus measured(Replica replica, StatusRequest asked) {
+    ReplicaStatus.Builder one = replica(replica.report());
+    replica.bytes().ifPresent(one::setOwnBytes);
+    LoadReports.add(replica.demand(), one);
+    // This waits for the entry that is being applied, which a check of the health must not.
+    if (asked.getTransactions()) {
+      one.setTransactions(transactions(replica.locks()));
     }
-    for (Map.Entry<Integer, String> shard : node.raft().quarantined().entrySet()) {
-      if (node.raft().replica(shard.getKey()) == null) {
-        status
-            .addReplicasBuilder()
-            .setShard(shard.getKey())
-            .setRole(ReplicaStatus.Role.QUARANTINED)
-            .setProblem(shard.getValue());
+    return one.build();
+  }
+
+  /// A quarantined replica is also among the reported ones while the node tries to open it again.
+  static List<ReplicaStatus> onePerShard(
+      List<ReplicaStatus> reported, Map<Integer, String> quarantined) {
+    Map<Integer, ReplicaStatus> byShard = new LinkedHashMap<>();
+    reported.forEach(one -> byShard.put(one.getShard(), one));
+    quarantined.forEach((shard, problem) -> {
+      var closed =
+          ReplicaStatus.newBuilder().setShard(shard).setRole(ReplicaStatus.Role.QUARANTINED);
+      ReplicaStatus one = byShard.getOrDefault(shard, closed.build());
+      if (one.getRole() == ReplicaStatus.Role.QUARANTINED) {
+        byShard.put(shard, one.toBuilder().setProblem(problem).build());
       }
-    }
-    return status;
+    });
+    return List.copyOf(byShard.values());
   }
 
   private static ReplicaStatus.Transactions.Builder transactions(LockReport locks) {

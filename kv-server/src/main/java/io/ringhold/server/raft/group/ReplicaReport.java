@@ -48,12 +48,13 @@ public record ReplicaReport(
 
     /// Of all followers, when the replica leads; else none.
     public static List<PeerProgress> of(DivisionInfo info) {
-      if (!info.isLeader()) {
+      // Null when it has just stepped down.
+      long[] matches = info.getFollowerMatchIndices();
+      if (matches == null || !info.isLeader()) {
         return List.of();
       }
       List<ServerRpcProto> followers =
           info.getRoleInfoProto().getLeaderInfo().getFollowerInfoList();
-      long[] matches = info.getFollowerMatchIndices();
       List<PeerProgress> progress = new ArrayList<>();
       for (int i = 0; i < followers.size(); i++) {
         ServerRpcProto follower = followers.get(i);
