@@ -23,9 +23,11 @@ import io.ringhold.api.peer.v1.AskReplicasResponse;
 import io.ringhold.api.peer.v1.CandidacyRequest;
 import io.ringhold.api.peer.v1.CandidacyResponse;
 import io.ringhold.api.peer.v1.ConfirmTermsRequest;
+import io.ringhold.api.peer.v1.ConfirmTermsResponse;
 import io.ringhold.api.peer.v1.PeerGrpc;
 import io.ringhold.api.peer.v1.ReadIndexRequest;
 import io.ringhold.api.peer.v1.ReadIndexResponse;
+import io.ringhold.api.peer.v1.TermsGrpc;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.server.raft.group.Candidate;
 import io.ringhold.server.raft.group.Peers;
@@ -52,6 +54,9 @@ public final class PeerClients implements Peers, AutoCloseable {
   private static final long CALL_TIMEOUT_MS = 1_000;
   private static final long READ_INDEX_TIMEOUT_MS = 3_000;
 
+  /// So long one call of a [QuestionStream] takes questions.
+  private static final long SHARING_MS = 100;
+
   /// Whom a call is meant for. Whoever answers at that address in its place, another node or
   /// another disk, refuses.
   public static final Metadata.Key<String> CLUSTER_ID =
@@ -71,6 +76,9 @@ public final class PeerClients implements Peers, AutoCloseable {
   /// to a node of an older build: one connection carries a limited number of calls, and writes to a
   /// shard that stands still may use up all of them.
   private final Map<String, PeerConnection> forQuestions = new ConcurrentHashMap<>();
+
+  private final Map<String, QuestionStream<ConfirmTermsRequest, ConfirmTermsResponse>> termStreams =
+      new ConcurrentHashMap<>();
 
   /// @param certificates without them it speaks in plain text
   public PeerClients(AddressBook book, Optional<Certificates> certificates) {
@@ -129,8 +137,24 @@ public final class PeerClients implements Peers, AutoCloseable {
   @Override
   public CompletableFuture<long[]> terms(String peerId, int[] shards) {
     var request = ConfirmTermsRequest.newBuilder().addAllShards(Ints.asList(shards)).build();
-    return ask(peerId, CALL_TIMEOUT_MS, peer -> peer.confirmTerms(request))
+    return unlessUnknown(
+            termStreams.computeIfAbsent(peerId, this::termStream).ask(request),
+            () -> ask(peerId, CALL_TIMEOUT_MS, peer -> peer.confirmTerms(request)))
         .thenApply(answer -> Longs.toArray(answer.getTermsList()));
+  }
+
+  private QuestionStream<ConfirmTermsRequest, ConfirmTermsResponse> termStream(String peerId) {
+    return new QuestionStream<>(
+        answers -> {
+          var terms =
+              questionStub(
+                  TermsGrpc::newStub,
+                  AddressBook.Entry::raftAddress,
+                  peerId,
+                  SHARING_MS + CALL_TIMEOUT_MS);
+          return detached(() -> terms.confirm(answers));
+        },
+        CompletableFuture.delayedExecutor(SHARING_MS, TimeUnit.MILLISECONDS, Runnable::run));
   }
 
   @Override
@@ -190,22 +214,34 @@ public final class PeerClients implements Peers, AutoCloseable {
       String peerId,
       long timeoutMs,
       Question<A> question) {
-    // Many wait for the answer, so it must not end with the request on whose thread it is asked.
-    Context request = Context.ROOT.attach();
     try {
-      AddressBook.Entry to = entry(peerId);
-      PeerConnection connection =
-          forQuestions.computeIfAbsent(port.apply(to), this::peerConnection);
-      // Questions are answered at once, so they are the first to show that the network was cut.
-      if (connection.isDeaf()) {
-        connections.computeIfAbsent(to.address(), this::peerConnection).renew();
-      }
-      return completable(
-          question.to(
-              addressed(PeerGrpc.newFutureStub(connection.channel()), to)
-                  .withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS)));
+      var peer = questionStub(PeerGrpc::newFutureStub, port, peerId, timeoutMs);
+      return completable(detached(() -> question.to(peer)));
     } catch (StatusRuntimeException e) {
       return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  private <S extends AbstractStub<S>> S questionStub(
+      Function<Channel, S> service,
+      Function<AddressBook.Entry, String> port,
+      String peerId,
+      long timeoutMs) {
+    AddressBook.Entry to = entry(peerId);
+    PeerConnection connection = forQuestions.computeIfAbsent(port.apply(to), this::peerConnection);
+    // Questions are answered at once, so they are the first to show that the network was cut.
+    if (connection.isDeaf()) {
+      connections.computeIfAbsent(to.address(), this::peerConnection).renew();
+    }
+    return addressed(service.apply(connection.channel()), to)
+        .withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS);
+  }
+
+  /// Many wait for the answer, so its call must not end with the request on whose thread it begins.
+  private static <T> T detached(Supplier<T> call) {
+    Context request = Context.ROOT.attach();
+    try {
+      return call.get();
     } finally {
       Context.ROOT.detach(request);
     }

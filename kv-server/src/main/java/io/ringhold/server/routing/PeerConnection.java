@@ -68,7 +68,7 @@ final class PeerConnection implements AutoCloseable {
     return ClientInterceptors.intercept(channel, watch);
   }
 
-  /// Whether nothing was heard since the last call that waited in vain had begun.
+  /// Whether nothing was heard since the last question that waited in vain was asked.
   synchronized boolean isDeaf() {
     return watch.waitedSince - watch.heardAt >= 0
         && nanoTime.getAsLong() - watch.madeAt >= silentNanos;
@@ -76,15 +76,13 @@ final class PeerConnection implements AutoCloseable {
 
   /// Calls under way go on, unless the last one found no connection.
   synchronized void renew() {
-    if (watch.failingSince == null) {
-      channel.shutdown();
-    } else {
-      channel.shutdownNow();
-    }
+    Runnable endOld = watch.failingSince == null ? channel::shutdown : channel::shutdownNow;
     boolean heard = watch.heardAt != watch.madeAt;
     silentNanos = heard ? SILENT_NANOS_MIN : Math.min(2 * silentNanos, SILENT_NANOS_MAX);
     channel = connecting.get();
     watch = new Watch();
+    // Last: the calls that it fails may be made again at once, on this thread.
+    endOld.run();
   }
 
   /// Sees whether the calls of one channel get a connection, and whether anything comes back.
@@ -100,9 +98,16 @@ final class PeerConnection implements AutoCloseable {
     public <Q, A> ClientCall<Q, A> interceptCall(
         MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
       return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+        private volatile long askedAt = nanoTime.getAsLong();
+
+        @Override
+        public void sendMessage(Q question) {
+          askedAt = nanoTime.getAsLong();
+          super.sendMessage(question);
+        }
+
         @Override
         public void start(Listener<A> listener, Metadata headers) {
-          long startedAt = nanoTime.getAsLong();
           boolean late = options.getDeadline() != null && options.getDeadline().isExpired();
           super.start(
               new SimpleForwardingClientCallListener<>(listener) {
@@ -113,13 +118,19 @@ final class PeerConnection implements AutoCloseable {
                 }
 
                 @Override
+                public void onMessage(A answer) {
+                  heardAt = nanoTime.getAsLong();
+                  super.onMessage(answer);
+                }
+
+                @Override
                 public void onClose(Status status, Metadata trailers) {
                   // One that began too late never asked for a connection.
                   if (!late) {
                     connected(getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) != null);
                     if (status.getCode() == Status.Code.DEADLINE_EXCEEDED
-                        && nanoTime.getAsLong() - startedAt >= SILENCE_MIN.toNanos()) {
-                      waitedSince = startedAt;
+                        && nanoTime.getAsLong() - askedAt >= SILENCE_MIN.toNanos()) {
+                      waitedSince = askedAt;
                     }
                   }
                   super.onClose(status, trailers);

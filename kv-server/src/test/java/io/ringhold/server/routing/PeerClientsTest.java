@@ -11,6 +11,7 @@ import io.grpc.stub.StreamObserver;
 import io.ringhold.api.peer.v1.ConfirmTermsRequest;
 import io.ringhold.api.peer.v1.ConfirmTermsResponse;
 import io.ringhold.api.peer.v1.PeerGrpc;
+import io.ringhold.api.peer.v1.TermsGrpc;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.api.v1.PutRequest;
 import io.ringhold.api.v1.PutResponse;
@@ -55,7 +56,8 @@ class PeerClientsTest {
   void aNodeOfAnOlderBuildIsAskedAtItsGrpcPort() throws Exception {
     var loopback = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     Server raft = NettyServerBuilder.forAddress(loopback).build().start();
-    Server grpc = NettyServerBuilder.forAddress(loopback).addService(new Voter()).build().start();
+    Server grpc =
+        NettyServerBuilder.forAddress(loopback).addService(new OlderVoter()).build().start();
     var node = new OneNode("127.0.0.1:" + grpc.getPort(), "127.0.0.1:" + raft.getPort());
     try (PeerClients clients = new PeerClients(node, Optional.empty())) {
       await()
@@ -109,7 +111,28 @@ class PeerClientsTest {
     }
   }
 
-  private static final class Voter extends PeerGrpc.PeerImplBase {
+  private static final class Voter extends TermsGrpc.TermsImplBase {
+    @Override
+    public StreamObserver<ConfirmTermsRequest> confirm(
+        StreamObserver<ConfirmTermsResponse> answers) {
+      return new StreamObserver<>() {
+        @Override
+        public void onNext(ConfirmTermsRequest question) {
+          answers.onNext(ConfirmTermsResponse.newBuilder().addTerms(7).build());
+        }
+
+        @Override
+        public void onError(Throwable cancelled) {}
+
+        @Override
+        public void onCompleted() {
+          answers.onCompleted();
+        }
+      };
+    }
+  }
+
+  private static final class OlderVoter extends PeerGrpc.PeerImplBase {
     @Override
     public void confirmTerms(
         ConfirmTermsRequest request, StreamObserver<ConfirmTermsResponse> answer) {

@@ -11,7 +11,9 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.ringhold.api.peer.v1.ConfirmTermsRequest;
 import io.ringhold.api.peer.v1.PeerGrpc;
+import io.ringhold.api.peer.v1.TermsGrpc;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,6 +21,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PeerConnectionTest {
   private final List<FakeChannel> made = new ArrayList<>();
@@ -64,6 +68,38 @@ class PeerConnectionTest {
     assertThat(made).hasSize(2);
     assertThat(made.getFirst().isShutdown()).isTrue();
     assertThat(connection.isDeaf()).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aStreamThatTimesOutCountsOnlyIfItsLastQuestionIsOpen(boolean isAnswered) {
+    var stream = connection.channel().newCall(TermsGrpc.getConfirmMethod(), CallOptions.DEFAULT);
+    stream.start(new ClientCall.Listener<>() {}, new Metadata());
+    ClientCall.Listener<?> network = made.getFirst().streams.getFirst();
+    now++;
+    network.onHeaders(new Metadata());
+    now++;
+
+    stream.sendMessage(ConfirmTermsRequest.getDefaultInstance());
+    now++;
+    if (isAnswered) {
+      network.onMessage(null);
+    }
+    now += Duration.ofSeconds(1).toNanos();
+    network.onClose(Status.DEADLINE_EXCEEDED, new Metadata());
+
+    assertThat(connection.isDeaf()).isEqualTo(!isAnswered);
+  }
+
+  @Test
+  void aCallThatARenewalFailsIsMadeAgainOnTheNewChannel() {
+    made.getFirst().connects = false;
+    made.getFirst().onShutdown = () -> callAfter(Duration.ZERO);
+    callAfter(Duration.ZERO);
+
+    callAfter(PeerConnection.FAILING_MAX);
+
+    assertThat(made).hasSize(2);
   }
 
   /// Two starved processors may need seconds for a new connection.
@@ -128,6 +164,8 @@ class PeerConnectionTest {
     /// For how long they wait for it otherwise.
     Duration callsLast = Duration.ofSeconds(1);
 
+    final List<ClientCall.Listener<?>> streams = new ArrayList<>();
+    Runnable onShutdown = () -> {};
     int tries;
     private boolean closed;
 
@@ -144,6 +182,7 @@ class PeerConnectionTest {
     @Override
     public ManagedChannel shutdown() {
       closed = true;
+      onShutdown.run();
       return this;
     }
 
@@ -172,7 +211,9 @@ class PeerConnectionTest {
       return new ClientCall<>() {
         @Override
         public void start(Listener<R> listener, Metadata headers) {
-          if (answers) {
+          if (!method.getType().clientSendsOneMessage()) {
+            streams.add(listener);
+          } else if (answers) {
             listener.onClose(Status.UNAVAILABLE, new Metadata());
           } else {
             now += callsLast.toNanos();

@@ -8,6 +8,7 @@ import io.ringhold.api.peer.v1.ConfirmTermsResponse;
 import io.ringhold.api.peer.v1.PeerGrpc;
 import io.ringhold.api.peer.v1.ReadIndexRequest;
 import io.ringhold.api.peer.v1.ReadIndexResponse;
+import io.ringhold.api.peer.v1.TermsGrpc;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.raft.RaftNode;
@@ -28,9 +29,10 @@ import org.jspecify.annotations.Nullable;
 /// to the Raft port; nodes of older builds ask [PeerService].
 public record PeerQuestions(NodeHolder nodes) implements NodeEdge {
   private static final String TERMS = PeerGrpc.getConfirmTermsMethod().getFullMethodName();
+  private static final String TERMS_STREAM = TermsGrpc.getConfirmMethod().getFullMethodName();
   private static final String READ_INDEX = PeerGrpc.getReadIndexMethod().getFullMethodName();
   private static final String CANDIDACY = PeerGrpc.getCandidacyMethod().getFullMethodName();
-  private static final Set<String> ALL = Set.of(TERMS, READ_INDEX, CANDIDACY);
+  private static final Set<String> ALL = Set.of(TERMS, TERMS_STREAM, READ_INDEX, CANDIDACY);
 
   @Override
   public boolean servesClients() {
@@ -45,7 +47,12 @@ public record PeerQuestions(NodeHolder nodes) implements NodeEdge {
   /// Not a candidacy: it reads the log, whose lock may be held while the disk hangs.
   @Override
   public boolean isInstant(String method) {
-    return method.equals(TERMS) || method.equals(READ_INDEX);
+    return ALL.contains(method) && !method.equals(CANDIDACY);
+  }
+
+  @Override
+  public boolean isStream(String method) {
+    return method.equals(TERMS_STREAM);
   }
 
   @Override
@@ -60,9 +67,9 @@ public record PeerQuestions(NodeHolder nodes) implements NodeEdge {
         return readIndex(ReadIndexRequest.parseFrom(request)).thenApply(MessageLite::toByteArray);
       }
       MessageLite answer =
-          method.equals(TERMS)
-              ? terms(ConfirmTermsRequest.parseFrom(request))
-              : candidacy(CandidacyRequest.parseFrom(request));
+          method.equals(CANDIDACY)
+              ? candidacy(CandidacyRequest.parseFrom(request))
+              : terms(ConfirmTermsRequest.parseFrom(request));
       return CompletableFuture.completedFuture(answer.toByteArray());
     } catch (IOException e) {
       return CompletableFuture.failedFuture(e);

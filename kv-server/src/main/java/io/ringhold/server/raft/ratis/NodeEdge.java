@@ -19,6 +19,11 @@ public interface NodeEdge {
     return false;
   }
 
+  /// Whether a call of this method carries many questions.
+  default boolean isStream(String method) {
+    return false;
+  }
+
   /// Must not block.
   ///
   /// @param headers gives the value of a header, or nothing

@@ -7,17 +7,21 @@ import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
+import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor.MethodType;
 import org.apache.ratis.thirdparty.io.grpc.ServerBuilder;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.stub.ServerCallStreamObserver;
 import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
+import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 
 /// Serves [NodeEdge#questions] on the Raft port. Ratis has its own copy of gRPC, which knows none
-/// of our messages, so they pass as bytes.
+/// of our messages, so they pass as bytes. On the wire, a unary call is a stream of one question.
 final class QuestionService {
   private QuestionService() {}
 
@@ -29,7 +33,8 @@ final class QuestionService {
               MethodDescriptor.extractFullServiceName(method), ServerServiceDefinition::builder)
           .addMethod(
               MethodDescriptor.newBuilder(new AsBytes(), new AsBytes())
-                  .setType(MethodDescriptor.MethodType.UNARY)
+                  // A stream flushes each message; a unary call only its end.
+                  .setType(edge.isStream(method) ? MethodType.BIDI_STREAMING : MethodType.UNARY)
                   .setFullMethodName(method)
                   .build(),
               (call, headers) -> start(edge, call, headers));
@@ -40,25 +45,52 @@ final class QuestionService {
   private static ServerCall.Listener<byte[]> start(
       NodeEdge edge, ServerCall<byte[], byte[]> call, Metadata headers) {
     String method = call.getMethodDescriptor().getFullMethodName();
-    return ServerCalls.<byte[], byte[]>asyncUnaryCall(
-            (request, asker) -> {
+    return ServerCalls.<byte[], byte[]>asyncBidiStreamingCall(
+            asker -> {
               // With a handler, answering a node that has given up is no error.
               ((ServerCallStreamObserver<byte[]>) asker).setOnCancelHandler(() -> {});
-              var _ =
-                  edge.answer(method, name -> header(headers, name), request)
-                      .whenComplete((answer, failure) -> {
-                        if (failure == null) {
-                          asker.onNext(answer);
-                          asker.onCompleted();
-                        } else {
-                          asker.onError(
-                              Status.UNAVAILABLE
-                                  .withDescription(RootCause.message(failure))
-                                  .asException());
-                        }
-                      });
+              return new InOrder(
+                  question -> edge.answer(method, name -> header(headers, name), question), asker);
             })
         .startCall(call, headers);
+  }
+
+  /// Only its place tells the asker which question an answer is for. So a failure ends the call.
+  static final class InOrder implements StreamObserver<byte[]> {
+    private final Function<byte[], CompletableFuture<byte[]>> answering;
+    private final StreamObserver<byte[]> asker;
+    private CompletableFuture<?> answered = CompletableFuture.completedFuture(true);
+
+    InOrder(Function<byte[], CompletableFuture<byte[]>> answering, StreamObserver<byte[]> asker) {
+      this.answering = answering;
+      this.asker = asker;
+    }
+
+    @Override
+    public void onNext(byte[] question) {
+      answered = answered.thenCompose(_ -> answer(question));
+    }
+
+    private CompletableFuture<byte[]> answer(byte[] question) {
+      return CompletableFuture.completedFuture(question)
+          .thenCompose(answering)
+          .whenComplete((answer, failure) -> {
+            if (failure == null) {
+              asker.onNext(answer);
+            } else {
+              asker.onError(
+                  Status.UNAVAILABLE.withDescription(RootCause.message(failure)).asException());
+            }
+          });
+    }
+
+    @Override
+    public void onError(Throwable cancelled) {}
+
+    @Override
+    public void onCompleted() {
+      var _ = answered.thenRun(asker::onCompleted);
+    }
   }
 
   private static String header(Metadata headers, String name) {

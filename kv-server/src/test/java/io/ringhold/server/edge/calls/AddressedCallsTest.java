@@ -15,6 +15,7 @@ import io.grpc.stub.StreamObserver;
 import io.ringhold.api.peer.v1.ConfirmTermsRequest;
 import io.ringhold.api.peer.v1.ConfirmTermsResponse;
 import io.ringhold.api.peer.v1.PeerGrpc;
+import io.ringhold.api.peer.v1.TermsGrpc;
 import io.ringhold.server.edge.NodeWithoutShards;
 import io.ringhold.server.edge.peer.PeerQuestions;
 import io.ringhold.server.membership.Founding;
@@ -142,7 +143,7 @@ class AddressedCallsTest {
   private CompletableFuture<byte[]> askAtTheRaftPort(String clusterId, String storeId) {
     return new PeerQuestions(holder)
         .answer(
-            PeerGrpc.getConfirmTermsMethod().getFullMethodName(),
+            TermsGrpc.getConfirmMethod().getFullMethodName(),
             name -> name.equals(PeerClients.STORE_ID.name()) ? storeId : clusterId,
             new byte[0]);
   }
