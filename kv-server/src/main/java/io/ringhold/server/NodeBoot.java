@@ -319,6 +319,7 @@ final class NodeBoot {
         .every(
             timing.clusterPeriod(),
             () -> {
+              strong.coordinators().noteTimes(raft.replicas());
               strong.coordinators().sweep(raft.replicas());
               pins.sweep();
             });

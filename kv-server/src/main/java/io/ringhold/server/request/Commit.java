@@ -63,7 +63,7 @@ record Commit(Requests requests, Txn txn, @Nullable RequestIdentity identity) {
   private TxnId id() {
     long nowMs = requests.nowMs().getAsLong();
     if (identity == null || txn.writes().isEmpty()) {
-      return requests.strong().coordinators().newId(nowMs);
+      return requests.strong().coordinators().newId(txn, nowMs);
     }
     // The time is part of a transaction's name, so with another one a retry would be applied again.
     if (!identity.isTimed()) {

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Carries out the transactions that this node is asked for, and ends those that others have left.
@@ -44,8 +45,7 @@ public final class Coordinators {
   private final Time time;
   private final Resolvers resolvers;
 
-  /// The latest time of a shard on this node, as of the last [#sweep].
-  private volatile long shardTimeMs;
+  private volatile ShardTimes shardTimes = new ShardTimes(Map.of());
 
   public Coordinators(ShardCalls shards, LeaderCalls leaders) {
     this.shards = shards;
@@ -63,12 +63,21 @@ public final class Coordinators {
             new Trip(deadline, endsHere && command instanceof Command.Commit));
   }
 
-  /// For a transaction that nobody retries. A shard's time stays ahead after a clock was set back,
-  /// and the shard would take an id from that clock for one that it has forgotten.
-  public TxnId newId(long nowMs) {
+  /// For a transaction that nobody retries.
+  public TxnId newId(Txn txn, long nowMs) {
     byte[] client = new byte[RequestIdentity.CLIENT_ID_BYTES];
     ThreadLocalRandom.current().nextBytes(client);
-    return new TxnId(Math.max(nowMs, shardTimeMs), Bytes.wrap(client), 0);
+    long atMs = shardTimes.dateOf(txn.keys().stream().mapToInt(shards::shardOfStored), nowMs);
+    return new TxnId(atMs, Bytes.wrap(client), 0);
+  }
+
+  /// For [#newId]. The time of a replica that is closed or cut off says nothing about its shard.
+  public void noteTimes(List<Replica> replicas) {
+    shardTimes =
+        new ShardTimes(
+            replicas.stream()
+                .filter(replica -> replica.problem() == null && replica.leader() != null)
+                .collect(Collectors.toMap(Replica::shard, Replica::appliedAtMs)));
   }
 
   /// @param txn with storage keys
@@ -126,7 +135,6 @@ public final class Coordinators {
 
   /// Ends what is overdue in the shards that this node leads. Does not wait for that.
   public void sweep(List<Replica> replicas) {
-    shardTimeMs = replicas.stream().mapToLong(Replica::appliedAtMs).max().orElse(0);
     for (Replica replica : replicas) {
       if (!replica.isAtRest() && replica.leads()) {
         Thread.startVirtualThread(() -> sweep(replica));

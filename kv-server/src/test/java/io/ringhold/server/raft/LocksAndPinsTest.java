@@ -189,13 +189,13 @@ class LocksAndPinsTest {
       Callable<Coordinators.Answered> commit =
           () ->
               coordinators.commit(
-                  coordinators.newId(behindMs), txn, new Trip(soon(), false), _ -> true);
+                  coordinators.newId(txn, behindMs), txn, new Trip(soon(), false), _ -> true);
       assertThatExceptionOfType(Failure.class)
           .as("before it has looked at them")
           .isThrownBy(commit::call)
           .matches(why -> why.is(Errors.SESSION_EXPIRED));
 
-      coordinators.sweep(List.of(leader));
+      coordinators.noteTimes(List.of(leader));
 
       assertThat(commit.call().answer()).isInstanceOf(Committed.class);
     }
