@@ -326,8 +326,9 @@ final class Main implements Callable<Integer> {
     }
     for (Workload workload : workloads) {
       for (int atOnce : outstanding) {
-        var row = cells.run(new Report.Cell(workload, atOnce));
-        System.out.println(json ? Report.json(row) : Report.line(row));
+        var measured = cells.run(new Report.Cell(workload, atOnce));
+        System.out.println(json ? Report.json(measured.row()) : Report.line(measured.row()));
+        measured.ratios().forEach(this::print);
       }
     }
     var idle = cells.idle(IDLE);

@@ -87,7 +87,9 @@ record Rounds(
     System.err.println("bench: the compilers are still busy; the first cells may be too slow");
   }
 
-  Report.Row run(Report.Cell cell) throws InterruptedException, ExecutionException {
+  record Measured(Report.Row row, List<PairedRatio> ratios) {}
+
+  Measured run(Report.Cell cell) throws InterruptedException, ExecutionException {
     Map<String, List<Figures>> runs = new LinkedHashMap<>();
     for (int round = 0; round < rounds; round++) {
       for (Subject subject : subjects) {
@@ -98,7 +100,18 @@ record Rounds(
     }
     Map<String, Figures> medians = new LinkedHashMap<>();
     runs.forEach((store, figures) -> medians.put(store, median(figures)));
-    return new Report.Row(cell, medians);
+    return new Measured(new Report.Row(cell, medians), ratios(cell, runs));
+  }
+
+  private List<PairedRatio> ratios(Report.Cell cell, Map<String, List<Figures>> runs) {
+    if (rounds < PairedRatio.ROUNDS_MIN) {
+      return List.of();
+    }
+    List<Figures> first = runs.values().iterator().next();
+    return runs.entrySet().stream()
+        .skip(1)
+        .map(other -> PairedRatio.of(cell, other.getKey(), first, other.getValue()))
+        .toList();
   }
 
   /// The processors that the servers of each store use together while nobody asks them; without
