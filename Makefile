@@ -1,7 +1,7 @@
 # Bare `make` prints the menu. Every target finds a JDK 25 or newer and Maven by itself, or fetches them, or says how to get them.
 MVN := tools/mvn -T 2
 .DEFAULT_GOAL := menu
-.PHONY: menu run test test-nodes test-rules test-processes soak quick verify check check-docs fmt bench bench-storage image manifests alerts crds e2e dist install test-dist sbom fuzz interfaces clients native native-sources
+.PHONY: menu run servers test test-nodes test-rules test-processes soak quick verify check check-docs fmt bench bench-storage image manifests alerts crds e2e dist install test-dist sbom fuzz interfaces clients native native-sources
 
 menu:
 	@echo "make run     3 nodes on this machine in the foreground, data in data/local, with commands to try"
@@ -38,26 +38,29 @@ run:
 test test-processes soak e2e interfaces: export KV_TRAINING ?= 1000
 FAILSAFE := failsafe:integration-test failsafe:verify $(FLAGS) $(if $(ITS),-Dit.test='$(ITS)' -Dfailsafe.failIfNoSpecifiedTests=false)
 
-test:
+# Failsafe adds its results to those of the run before, whose failures would fail this one.
+servers:
+	@rm -f kv-*/target/failsafe-reports/failsafe-summary.xml
 	@tools/build kv-verify
+
+test: servers
 	@$(MVN) -q test-compile
 	@$(MAKE) --no-print-directory -j2 test-nodes test-rules
 	@echo "test: all tests have passed"
 
 # The tests of nodes often wait, and the others compute in that time: with `nice`, or leaders would miss their heartbeats. It takes two
 # Mavens, because one begins with a module only when the tests below it have ended. Both only read the classes, and share no download.
+# ArchitectureTest belongs to `make check`.
 BESIDE := -Dmaven.main.skip -Dmaven.resources.skip -Dprotobuf.skip -Daether.connector.resumeDownloads=false -Dsurefire.failIfNoSpecifiedTests=false compile
 test-nodes:
-	@$(MVN) $(BESIDE) -pl kv-verify -am surefire:test@side-by-side surefire:test@default-test -Dtest='io/ringhold/server/**/*Test' $(FAILSAFE) -Dit.tags=main
+	@$(MVN) $(BESIDE) -pl kv-verify -am surefire:test@side-by-side surefire:test@default-test -Dtest='io/ringhold/server/**/*Test,!ArchitectureTest' $(FAILSAFE) -Dit.tags=main
 test-rules:
-	@nice $(MVN) $(BESIDE) surefire:test -Dtest='*Test,!io/ringhold/server/**/*' $(FLAGS)
+	@nice $(MVN) $(BESIDE) surefire:test -Dtest='*Test,!io/ringhold/server/**/*,!ArchitectureTest' $(FLAGS)
 
-test-processes:
-	@tools/build kv-verify
+test-processes: servers
 	@$(MVN) -pl kv-testing,kv-verify -am test-compile $(FAILSAFE) $(if $(ITS),,-Dit.excludedTags=main,soak)
 
-soak:
-	@tools/build kv-verify
+soak: servers
 	@$(MVN) test $(FAILSAFE) -Dringhold.soak=true $(if $(TESTS),-Dtest='$(TESTS)' -Dsurefire.failIfNoSpecifiedTests=false)
 
 # The packages whose tests need no nodes, no disk and no waiting, without the tests that are long for all that.

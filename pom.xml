@@ -43,7 +43,8 @@
     <!-- Flags for the test JVM; other plugins (coverage) may add theirs to @{argLine}. Short tests end before the full compiler pays.
          The number of compiler threads is explained in ServerProcess. -->
     <test.jvm>-XX:TieredStopAtLevel=1 -XX:CICompilerCount=6 -XX:-UseDynamicNumberOfCompilerThreads -XX:+UseSerialGC</test.jvm>
-    <argLine>${test.jvm}</argLine>
+    <!-- With less room, each growth of the loaded classes or the compiled code costs a full collection. The same is in .mvn/jvm.config. -->
+    <argLine>${test.jvm} -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=256m</argLine>
     <test.access>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED --add-opens=java.base/java.lang=ALL-UNNAMED -XX:+EnableDynamicAgentLoading</test.access>
     <!-- Of one test. A test that hangs fails by its name, with a dump of all threads. -->
     <test.timeout>5m</test.timeout>

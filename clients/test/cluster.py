@@ -63,7 +63,9 @@ class Cluster:
         self.kv(f"local {command} --data", self.data)
 
     def start(self) -> None:
-        self.local(f"up --nodes {len(NODES)} --detach --base-port {self.port}")
+        # The nodes end before the full compiler pays.
+        kv = Kv(**self.kv.variables, JAVA_TOOL_OPTIONS="-XX:TieredStopAtLevel=1")
+        kv(f"local up --nodes {len(NODES)} --detach --base-port {self.port} --data", self.data)
         for keyspace in ("carts", "likes --policy counter", "tags --policy add_wins_set"):
             self.kv.once_ready(f"keyspace create {keyspace} --mode available")
 

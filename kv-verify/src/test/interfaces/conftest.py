@@ -23,6 +23,8 @@ SOAK = os.environ.get("RINGHOLD_SOAK") == "true"
 # No process that a test starts reaches a cloud or its metadata address. Nobody can listen on port 0.
 os.environ.update(AWS_EC2_METADATA_DISABLED="true", AWS_ACCESS_KEY_ID="test", AWS_SECRET_ACCESS_KEY="test")
 os.environ.update({f"AWS_ENDPOINT_URL{service}": "http://127.0.0.1:0" for service in ("", "_S3", "_STS", "_SSO", "_SSO_OIDC")})
+# The nodes end before the full compiler pays.
+SHORT_LIFE = "JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1"
 TIMEOUT_SECONDS = 120
 expect.set_options(timeout=TIMEOUT_SECONDS * 1000)
 
@@ -68,7 +70,7 @@ def cluster(tmp_path_factory):
     directory = tmp_path_factory.mktemp("cluster")
     cluster = Cluster(directory)
     try:
-        cluster.run(f"kv local up --nodes 4 --detach --base-port {cluster.port} --data {directory}/data")
+        cluster.run(f"{SHORT_LIFE} kv local up --nodes 4 --detach --base-port {cluster.port} --data {directory}/data")
         until(lambda: cluster.attempt("kv rebalance && kv moves --watch").returncode == 0)
         few = (json.dumps({"key": f"pkg/python3-{i}", "value": {"Section": "libs", "Size": i}}) for i in range(2500))
         cluster.run('kv load "${DATA:--}"', "\n".join(few))

@@ -163,6 +163,9 @@ public final class Firewall implements AutoCloseable {
         near.close();
         throw e;
       }
+      // Else a small message may wait 40 ms for the acknowledgement of the one before.
+      near.setTcpNoDelay(true);
+      far.setTcpNoDelay(true);
       open.add(near);
       open.add(far);
       if (cut.contains(link)) {
