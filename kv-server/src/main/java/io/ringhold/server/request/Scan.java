@@ -66,8 +66,8 @@ public final class Scan {
   private long rowsLeft;
   private long lastPageBytes;
 
-  /// False until the first page of a new snapshot has told the caller its text.
-  private boolean isCutKnown;
+  /// The next page is the first of a new snapshot: it is paid, and the caller cannot end it yet.
+  private boolean opensSnapshot;
 
   Scan(Requests requests, Caller caller, Options options) throws InterruptedException {
     this.requests = requests;
@@ -83,7 +83,7 @@ public final class Scan {
     Direction direction = options.reverse() ? Direction.REVERSE : Direction.FORWARD;
     cut = options.snapshot() instanceof String snapshot ? cut(snapshot) : null;
     cutText = cut == null ? "" : cut.text();
-    isCutKnown = !"".equals(options.snapshot());
+    opensSnapshot = "".equals(options.snapshot());
     scan = new ScatterScan(cut == null ? sharding() : cut.sharding(), range, direction, this::read);
     rowsLeft = options.limit() <= 0 ? Long.MAX_VALUE : options.limit();
   }
@@ -135,12 +135,12 @@ public final class Scan {
     Result<Page> page =
         Result.of(() ->
             page(
-                isCutKnown
-                    ? gate.pass(caller.who(), use, 0, this::withinMemory, Scan::bytes)
-                    : gate.finish(caller.who(), use, this::withinMemory, Scan::bytes)));
+                opensSnapshot
+                    ? gate.finish(caller.who(), use, this::withinMemory, Scan::bytes)
+                    : gate.pass(caller.who(), use, 0, this::withinMemory, Scan::bytes)));
     if (page instanceof Result.Done<Page>) {
-      isCutKnown = true;
-    } else if (cut != null && !isCutKnown) {
+      opensSnapshot = false;
+    } else if (cut != null && opensSnapshot) {
       requests.strong().snapshots().end(cut); // nobody else could
     }
     return page;

@@ -124,6 +124,12 @@ public final class NodeWithoutShards implements AutoCloseable {
         available);
   }
 
+  public Requests requests(Keyspaces keyspaces, Gate gate) throws Exception {
+    Requests its = serving().requests();
+    return new Requests(
+        keyspaces, gate, its.strong(), its.available(), its.histories(), its.time(), its.nowMs());
+  }
+
   public Router router() throws Exception {
     return new Router("a", view(), raft);
   }

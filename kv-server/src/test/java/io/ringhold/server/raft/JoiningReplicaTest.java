@@ -7,6 +7,7 @@ import io.ringhold.server.raft.group.ReplicaReport;
 import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.transfer.Checkpoints;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
@@ -69,29 +71,23 @@ class JoiningReplicaTest {
       String name = waitingForAReplicaWithoutRoom(cluster);
       Replica leader = cluster.replica(name);
       long term = leader.term();
-      var group = leader.seat().groupId().toByteString();
       var underWay = new CompletableFuture<Void>();
-      CodeInjectionForTesting.put(
-          GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST,
-          (_, _, arguments) -> {
-            if (arguments[0] instanceof AppendEntriesRequestProto request
-                && request.getServerRequest().getRaftGroupId().getId().equals(group)
-                && request.getEntriesCount() > 0) {
+      Consumer<AppendEntriesRequestProto> slowly =
+          request -> {
+            if (request.getEntriesCount() > 0) {
               underWay.complete(null);
-              // A slow appender. Once its leader has stepped down, it sends nothing.
               new CompletableFuture<>().completeOnTimeout(true, 200, TimeUnit.MILLISECONDS).join();
+              // Once its leader has stepped down, an appender sends nothing.
               if (!leader.leads()) {
                 throw new IllegalStateException("stopped");
               }
             }
-            return true;
-          });
-      try {
+          };
+
+      try (var _ = beforeEachAppend(cluster, slowly)) {
         var _ = Caller.of(() -> cluster.put(name, "busy", "", TestCluster.TIMEOUT));
         underWay.get();
         cluster.raft(name).giveLeadershipsAway();
-      } finally {
-        CodeInjectionForTesting.remove(GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST);
       }
 
       assertThat(TestCluster.othersThan(name))
@@ -117,30 +113,39 @@ class JoiningReplicaTest {
   void aLeaderWhoseAppenderFailsMakesWayForANewTerm() throws Exception {
     try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
       long term = cluster.replica(withACopy(cluster)).term();
-      var group = cluster.replica(NEW).seat().groupId().toByteString();
       var joining = cluster.server(NEW).getId().toByteString();
       var failed = new AtomicBoolean();
-      CodeInjectionForTesting.put(
-          GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST,
-          (_, _, arguments) -> {
-            if (arguments[0] instanceof AppendEntriesRequestProto request
-                && request.getServerRequest().getRaftGroupId().getId().equals(group)
-                && request.getServerRequest().getReplyId().equals(joining)
+      Consumer<AppendEntriesRequestProto> failsOnce =
+          request -> {
+            if (request.getServerRequest().getReplyId().equals(joining)
                 && !failed.getAndSet(true)) {
               throw new IllegalStateException("the entry has been cut from the log");
             }
-            return true;
-          });
-      try {
+          };
+
+      try (var _ = beforeEachAppend(cluster, failsOnce)) {
         await().atMost(TestCluster.TIMEOUT).until(() -> giveVoteWhileBusy(cluster) == null);
         JoinTest.assertEqual(cluster, FOUR);
-      } finally {
-        CodeInjectionForTesting.remove(GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST);
       }
       assertThat(cluster.replica(NEW).term()).isGreaterThan(term);
       assertThat(cluster.replica(NEW).seat().division().getInfo().getLifeCycleState())
           .isEqualTo(LifeCycle.State.RUNNING);
     }
+  }
+
+  private static Closeable beforeEachAppend(
+      TestCluster cluster, Consumer<AppendEntriesRequestProto> action) {
+    var group = cluster.replica(NEW).seat().groupId().toByteString();
+    CodeInjectionForTesting.put(
+        GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST,
+        (_, _, arguments) -> {
+          if (arguments[0] instanceof AppendEntriesRequestProto request
+              && request.getServerRequest().getRaftGroupId().getId().equals(group)) {
+            action.accept(request);
+          }
+          return true;
+        });
+    return () -> CodeInjectionForTesting.remove(GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST);
   }
 
   private static String waitingForAReplicaWithoutRoom(TestCluster cluster) throws Exception {

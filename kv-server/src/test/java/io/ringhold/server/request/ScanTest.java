@@ -37,16 +37,10 @@ class ScanTest {
         States.with(States.of(1, List.of("a"), List.of(List.of("a"))), access)
             .withFeatureLevel(Feature.TRANSACTIONS.level());
     try (var node = new NodeWithoutShards(root)) {
-      Requests its = node.serving().requests();
-      var requests =
-          new Requests(
+      Requests requests =
+          node.requests(
               new Keyspaces("a", () -> state, _ -> true),
-              new Gate(() -> state, new AuditLog(() -> 0), new Frozen(0)),
-              its.strong(),
-              its.available(),
-              its.histories(),
-              its.time(),
-              its.nowMs());
+              new Gate(() -> state, new AuditLog(() -> 0), new Frozen(0)));
 
       assertThat(List.of(refusal(requests), refusal(requests)))
           .containsExactly("NO_LEADER", "QUOTA_EXCEEDED");

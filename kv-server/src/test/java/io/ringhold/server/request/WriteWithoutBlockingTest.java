@@ -55,16 +55,7 @@ class WriteWithoutBlockingTest {
         });
     var gate = new Gate(() -> STATE, audit, Time.SYSTEM);
     try (var node = new NodeWithoutShards(root)) {
-      Requests its = node.serving().requests();
-      var requests =
-          new Requests(
-              keyspaces,
-              gate,
-              its.strong(),
-              its.available(),
-              its.histories(),
-              its.time(),
-              its.nowMs());
+      Requests requests = node.requests(keyspaces, gate);
       var put = new Operation.Put(Bytes.utf8("k"), Bytes.EMPTY, new Condition.None());
       var result =
           requests.write(new Caller(who, true, new PatientLine()), new Write("", put, null));

@@ -117,17 +117,19 @@ final class Caller {
             .setEnd(ByteString.copyFrom(range.to()))
             .setLimit(pageSize)
             .setSnapshot("");
-    ScanPage page;
-    do {
-      page = nodes.ask(KvGrpc.getScanMethod(), request.build(), random);
+    while (true) {
+      ScanPage page = nodes.ask(KvGrpc.getScanMethod(), request.build(), random);
       for (var entry : page.getEntriesList()) {
         draft.reads.put(
             entry.getKey().toStringUtf8(), Step.numbers(entry.getValue().toByteArray()));
       }
+      if (!page.hasResume()) {
+        draft.note = "in pages";
+        return;
+      }
       request.setStart(page.getResume()).setSnapshot(page.getSnapshot());
       LockSupport.parkNanos(BETWEEN_PAGES.toNanos());
-    } while (page.hasResume());
-    draft.note = "in pages";
+    }
   }
 
   void commit(Draft draft) {
