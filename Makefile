@@ -1,7 +1,7 @@
 # Bare `make` prints the menu. Every target finds a JDK 25 or newer and Maven by itself, or fetches them, or says how to get them.
 MVN := tools/mvn -T 2
 .DEFAULT_GOAL := menu
-.PHONY: menu run servers test test-nodes test-rules test-processes soak quick verify check check-docs fmt bench bench-storage image manifests alerts crds e2e dist install test-dist sbom fuzz interfaces clients native native-sources
+.PHONY: menu run servers test test-groups test-nodes test-server test-rules test-processes soak quick verify check check-docs fmt bench bench-storage image manifests alerts crds e2e dist install test-dist sbom fuzz interfaces clients native native-sources
 
 menu:
 	@echo "make run     3 nodes on this machine in the foreground, data in data/local, with commands to try"
@@ -45,15 +45,20 @@ servers:
 
 test: servers
 	@$(MVN) -q test-compile
-	@$(MAKE) --no-print-directory -j2 test-nodes test-rules
+	@$(MAKE) --no-print-directory -j3 test-nodes test-server test-rules
 	@echo "test: all tests have passed"
 
-# The tests of nodes often wait, and the others compute in that time: with `nice`, or leaders would miss their heartbeats. It takes two
-# Mavens, because one begins with a module only when the tests below it have ended. Both only read the classes, and share no download.
+# The tests of nodes often wait, and the others compute in that time: with `nice`, or leaders would miss their heartbeats. It takes several
+# Mavens, because one begins with a module only when the tests below it have ended. They only read the classes, and share no download.
 # ArchitectureTest belongs to `make check`.
-BESIDE := -Dmaven.main.skip -Dmaven.resources.skip -Dprotobuf.skip -Daether.connector.resumeDownloads=false -Dsurefire.failIfNoSpecifiedTests=false compile
-test-nodes:
-	@$(MVN) $(BESIDE) -pl kv-verify -am surefire:test@side-by-side surefire:test@default-test -Dtest='io/ringhold/server/**/*Test,!ArchitectureTest' $(FAILSAFE) -Dit.tags=main
+BESIDE = -DtempDir=$@ -Dmaven.main.skip -Dmaven.resources.skip -Dprotobuf.skip -Daether.connector.resumeDownloads=false -Dsurefire.failIfNoSpecifiedTests=false compile
+RAFT := io/ringhold/server/raft/**/*Test
+test-groups:
+	@$(MVN) $(BESIDE) -pl kv-server -am surefire:test@side-by-side -Dtest='$(RAFT)' $(FLAGS)
+test-nodes: test-groups
+	@$(MVN) $(BESIDE) -pl kv-verify -am surefire:test@default-test -Dtest='$(RAFT)' $(FAILSAFE) -Dit.tags=main
+test-server: test-groups
+	@$(MVN) $(BESIDE) -pl kv-server -am surefire:test@default-test -Dtest='io/ringhold/server/**/*Test,!$(RAFT),!ArchitectureTest' $(FLAGS)
 test-rules:
 	@nice $(MVN) $(BESIDE) surefire:test -Dtest='*Test,!io/ringhold/server/**/*,!ArchitectureTest' $(FLAGS)
 
