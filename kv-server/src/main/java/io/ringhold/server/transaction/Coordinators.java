@@ -30,7 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongPredicate;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Carries out the transactions that this node is asked for, and ends those that others have left.
@@ -45,7 +44,7 @@ public final class Coordinators {
   private final Time time;
   private final Resolvers resolvers;
 
-  private volatile ShardTimes shardTimes = new ShardTimes(Map.of());
+  private volatile ShardTimes shardTimes = ShardTimes.of(List.of());
 
   public Coordinators(ShardCalls shards, LeaderCalls leaders) {
     this.shards = shards;
@@ -71,13 +70,9 @@ public final class Coordinators {
     return new TxnId(atMs, Bytes.wrap(client), 0);
   }
 
-  /// For [#newId]. The time of a replica that is closed or cut off says nothing about its shard.
+  /// For [#newId].
   public void noteTimes(List<Replica> replicas) {
-    shardTimes =
-        new ShardTimes(
-            replicas.stream()
-                .filter(replica -> replica.problem() == null && replica.leader() != null)
-                .collect(Collectors.toMap(Replica::shard, Replica::appliedAtMs)));
+    shardTimes = ShardTimes.of(replicas);
   }
 
   /// @param txn with storage keys

@@ -1,16 +1,28 @@
 package io.ringhold.server.transaction;
 
+import io.ringhold.server.raft.replica.Replica;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// The time of each shard on this node. It stays ahead after the clocks were set back, and the
-/// shard would take a transaction that is dated by them for one that it has forgotten.
-record ShardTimes(Map<Integer, Long> msByShard) {
+/// A shard's time stays ahead when the clocks are set back. It would then refuse a transaction that
+/// is dated by a clock as expired.
+///
+/// @param msByShard of the shards whose replicas on this node are current
+/// @param latestMs of any replica on this node
+record ShardTimes(Map<Integer, Long> msByShard, long latestMs) {
+  static ShardTimes of(List<Replica> replicas) {
+    return new ShardTimes(
+        replicas.stream()
+            .filter(replica -> replica.problem() == null && replica.leader() != null)
+            .collect(Collectors.toMap(Replica::shard, Replica::appliedAtMs)),
+        replicas.stream().mapToLong(Replica::appliedAtMs).max().orElse(0));
+  }
+
   /// The time for a new transaction in these shards. Other shards do not count, because a
-  /// transaction from the future yields to all others. A shard that is not here may be as far ahead
-  /// as any.
+  /// transaction from the future yields to all others. An unknown shard may be as far ahead as any.
   long dateOf(IntStream shards, long nowMs) {
-    long latestMs = msByShard.values().stream().reduce(nowMs, Math::max);
     return shards
         .mapToLong(shard -> msByShard.getOrDefault(shard, latestMs))
         .reduce(nowMs, Math::max);

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class ShardTimesTest {
   private static final long NOW = 100;
   private static final long AHEAD = 900;
-  private final ShardTimes times = new ShardTimes(Map.of(0, NOW - 1, 1, AHEAD));
+  private final ShardTimes times = new ShardTimes(Map.of(0, NOW - 1, 1, AHEAD), AHEAD);
 
   @Test
   void aShardThatIsAheadDatesOnlyItsOwnTransactions() {
@@ -18,7 +18,7 @@ class ShardTimesTest {
   }
 
   @Test
-  void aShardOnOtherNodesCountsAsTheLatest() {
+  void anUnknownShardCountsAsTheLatest() {
     assertThat(times.dateOf(IntStream.of(2), NOW)).isEqualTo(AHEAD);
   }
 }
