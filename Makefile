@@ -1,7 +1,7 @@
 # Bare `make` prints the menu. Every target finds a JDK 25 or newer and Maven by itself, or fetches them, or says how to get them.
 MVN := tools/mvn -T 2
 .DEFAULT_GOAL := menu
-.PHONY: menu run servers test test-groups test-nodes test-server test-rules test-processes soak quick verify check check-docs fmt bench bench-storage image manifests alerts crds e2e dist install test-dist sbom fuzz interfaces clients native native-sources
+.PHONY: menu run test-build test test-side-by-side test-nodes test-server test-rules test-processes soak quick verify check check-docs fmt bench bench-storage image manifests alerts crds e2e dist install test-dist sbom fuzz interfaces clients native native-sources
 
 menu:
 	@echo "make run     3 nodes on this machine in the foreground, data in data/local, with commands to try"
@@ -39,11 +39,11 @@ test test-processes soak e2e interfaces: export KV_TRAINING ?= 1000
 FAILSAFE := failsafe:integration-test failsafe:verify $(FLAGS) $(if $(ITS),-Dit.test='$(ITS)' -Dfailsafe.failIfNoSpecifiedTests=false)
 
 # Failsafe adds its results to those of the run before, whose failures would fail this one.
-servers:
+test-build:
 	@rm -f kv-*/target/failsafe-reports/failsafe-summary.xml
 	@tools/build kv-verify
 
-test: servers
+test: test-build
 	@$(MVN) -q test-compile
 	@$(MAKE) --no-print-directory -j3 test-nodes test-server test-rules
 	@echo "test: all tests have passed"
@@ -53,19 +53,20 @@ test: servers
 # ArchitectureTest belongs to `make check`.
 BESIDE = -DtempDir=$@ -Dmaven.main.skip -Dmaven.resources.skip -Dprotobuf.skip -Daether.connector.resumeDownloads=false -Dsurefire.failIfNoSpecifiedTests=false compile
 RAFT := io/ringhold/server/raft/**/*Test
-test-groups:
+test-side-by-side:
 	@$(MVN) $(BESIDE) -pl kv-server -am surefire:test@side-by-side -Dtest='$(RAFT)' $(FLAGS)
-test-nodes: test-groups
+test-nodes: test-side-by-side
 	@$(MVN) $(BESIDE) -pl kv-verify -am surefire:test@default-test -Dtest='$(RAFT)' $(FAILSAFE) -Dit.tags=main
-test-server: test-groups
+# Not nice: it has a node of its own.
+test-server: test-side-by-side
 	@$(MVN) $(BESIDE) -pl kv-server -am surefire:test@default-test -Dtest='io/ringhold/server/**/*Test,!$(RAFT),!ArchitectureTest' $(FLAGS)
 test-rules:
 	@nice $(MVN) $(BESIDE) surefire:test -Dtest='*Test,!io/ringhold/server/**/*,!ArchitectureTest' $(FLAGS)
 
-test-processes: servers
+test-processes: test-build
 	@$(MVN) -pl kv-testing,kv-verify -am test-compile $(FAILSAFE) $(if $(ITS),,-Dit.excludedTags=main,soak)
 
-soak: servers
+soak: test-build
 	@$(MVN) test $(FAILSAFE) -Dringhold.soak=true $(if $(TESTS),-Dtest='$(TESTS)' -Dsurefire.failIfNoSpecifiedTests=false)
 
 # The packages whose tests need no nodes, no disk and no waiting, without the tests that are long for all that.

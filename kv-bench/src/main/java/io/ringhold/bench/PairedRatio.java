@@ -27,7 +27,11 @@ record PairedRatio(Report.Cell cell, String other, double median, double low, do
     // The sign test: each ratio lies below the true median by the toss of a coin.
     int outside = (int) ((rounds - 1 - Z_95 * Math.sqrt(rounds)) / 2);
     return new PairedRatio(
-        cell, other, ratios[(rounds - 1) / 2], ratios[outside], ratios[rounds - 1 - outside]);
+        cell,
+        other,
+        (ratios[(rounds - 1) / 2] + ratios[rounds / 2]) / 2,
+        ratios[outside],
+        ratios[rounds - 1 - outside]);
   }
 
   @Override

@@ -22,8 +22,8 @@ class PairedRatioTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"6, 3, 1, 6", "9, 5, 2, 8", "21, 11, 6, 16", "100, 50, 40, 61"})
-  void theIntervalHasTheRanksOfTheSignTest(int rounds, int median, int low, int high) {
+  @CsvSource({"6, 3.5, 1, 6", "9, 5, 2, 8", "21, 11, 6, 16", "100, 50.5, 40, 61"})
+  void theIntervalHasTheRanksOfTheSignTest(int rounds, double median, int low, int high) {
     assertThat(PairedRatio.of(CELL, "other", runs(rounds, i -> i), runs(rounds, _ -> 1)))
         .isEqualTo(new PairedRatio(CELL, "other", median, low, high));
   }

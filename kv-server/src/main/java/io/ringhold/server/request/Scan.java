@@ -66,7 +66,8 @@ public final class Scan {
   private long rowsLeft;
   private long lastPageBytes;
 
-  /// The next page is the first of a new snapshot: it is paid, and the caller cannot end it yet.
+  /// The next page is the first of a new snapshot: its quota is charged already, and the caller
+  /// cannot end the snapshot yet.
   private boolean opensSnapshot;
 
   Scan(Requests requests, Caller caller, Options options) throws InterruptedException {

@@ -54,7 +54,7 @@ public final class PeerClients implements Peers, AutoCloseable {
   private static final long CALL_TIMEOUT_MS = 1_000;
   private static final long READ_INDEX_TIMEOUT_MS = 3_000;
 
-  /// So long one call of a [QuestionStream] takes questions.
+  /// How long one call of a [QuestionStream] accepts new questions.
   private static final long SHARING_MS = 100;
 
   /// Whom a call is meant for. Whoever answers at that address in its place, another node or

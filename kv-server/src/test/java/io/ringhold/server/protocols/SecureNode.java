@@ -3,10 +3,9 @@ package io.ringhold.server.protocols;
 import io.quarkus.test.common.QuarkusTestResourceLifecycleManager;
 import io.ringhold.fixtures.Authority;
 import io.ringhold.fixtures.Issuer;
+import io.ringhold.server.raft.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -58,10 +57,8 @@ public final class SecureNode implements QuarkusTestResourceLifecycleManager {
     Files.writeString(files.resolve(name + ".key"), identity.key());
   }
 
-  private static String freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return Integer.toString(socket.getLocalPort());
-    }
+  private static String freePort() {
+    return Integer.toString(FreePorts.nextApart());
   }
 
   @Override

@@ -192,7 +192,7 @@ final class Operator {
         () -> {
           List<String> problems =
               status(node).replicas().stream()
-                  .filter(replica -> !replica.problem().isEmpty())
+                  .filter(replica -> replica.role() == NodeStatus.Role.QUARANTINED)
                   .map(replica -> "shard %d: %s".formatted(replica.shard(), replica.problem()))
                   .toList();
           return look(

@@ -15,7 +15,6 @@ import io.grpc.stub.StreamObserver;
 import io.ringhold.api.peer.v1.ConfirmTermsRequest;
 import io.ringhold.api.peer.v1.ConfirmTermsResponse;
 import io.ringhold.api.peer.v1.PeerGrpc;
-import io.ringhold.api.peer.v1.TermsGrpc;
 import io.ringhold.server.edge.NodeWithoutShards;
 import io.ringhold.server.edge.peer.PeerQuestions;
 import io.ringhold.server.membership.Founding;
@@ -40,6 +39,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Through a real connection, to the node `a` with the disk `disk-a` of the cluster `id`.
 class AddressedCallsTest {
@@ -132,18 +133,21 @@ class AddressedCallsTest {
     assertThat(reached).hasValue(1);
   }
 
-  @Test
-  void atTheRaftPortTooOnlyWhoIsMeantAnswers() {
-    assertThat(askAtTheRaftPort("id", "disk-a")).isCompleted();
-    assertThat(askAtTheRaftPort("id", "disk-b")).isCompletedExceptionally();
-    assertThat(askAtTheRaftPort("id-of-another", "disk-a")).isCompletedExceptionally();
-    assertThat(askAtTheRaftPort("", "")).isCompletedExceptionally();
+  @ParameterizedTest
+  @ValueSource(strings = {"ringhold.peer.v1.Peer/ConfirmTerms", "ringhold.peer.v1.Terms/Confirm"})
+  void atTheRaftPortTooOnlyWhoIsMeantAnswers(String method) {
+    assertThat(new PeerQuestions(holder).questions()).contains(method);
+    assertThat(askAtTheRaftPort(method, "id", "disk-a")).isCompleted();
+    assertThat(askAtTheRaftPort(method, "id", "disk-b")).isCompletedExceptionally();
+    assertThat(askAtTheRaftPort(method, "id-of-another", "disk-a")).isCompletedExceptionally();
+    assertThat(askAtTheRaftPort(method, "", "")).isCompletedExceptionally();
   }
 
-  private CompletableFuture<byte[]> askAtTheRaftPort(String clusterId, String storeId) {
+  private CompletableFuture<byte[]> askAtTheRaftPort(
+      String method, String clusterId, String storeId) {
     return new PeerQuestions(holder)
         .answer(
-            TermsGrpc.getConfirmMethod().getFullMethodName(),
+            method,
             name -> name.equals(PeerClients.STORE_ID.name()) ? storeId : clusterId,
             new byte[0]);
   }
