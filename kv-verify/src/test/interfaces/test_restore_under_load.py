@@ -152,7 +152,7 @@ def test_a_destroyed_cluster_comes_back(loaded, tmp_path):
     _, _, restored = timed("restore", lambda: run("restore"))
     assert list(export(cluster, "default")) == records
     assert all(entry == ballast(number) for number, entry in zip(range(keys), export(cluster, "ballast"), strict=True))
-    [keyspace] = [word for word in cluster.run("kv keyspace list").split() if word.startswith("verify-")]
+    [keyspace] = [word for word in cluster.run("kv keyspace list").split() if word.startswith("verify-") and not word.endswith("-txn")]
 
     def state(name):
         return {entry["key"]: entry["value"] for entry in export(cluster, name)}

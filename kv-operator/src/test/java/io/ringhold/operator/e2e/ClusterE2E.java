@@ -34,7 +34,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 /// all replicas are equal, and every record is there.
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class ClusterE2E {
-  private static final int LEADERS_DELETED = 20;
+  private static final boolean SOAK = Boolean.parseBoolean(System.getenv("RINGHOLD_SOAK"));
+  private static final int LEADERS_DELETED = SOAK ? 20 : 6;
 
   /// More than twice as long as until the operator looks again.
   private static final Duration CALM = Duration.ofSeconds(40);
