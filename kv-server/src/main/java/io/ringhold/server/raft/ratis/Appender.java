@@ -18,6 +18,7 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.util.AwaitForSignal;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,7 @@ public final class Appender extends GrpcLogAppender {
   private @Nullable Long heldBackSince;
   private boolean hasJustSent;
   private volatile boolean isGathering;
+  private volatile long nextIndexOfLastMismatch = RaftLog.INVALID_LOG_INDEX;
   private volatile long readAtNanos = System.nanoTime() - READING_NANOS;
 
   Appender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
@@ -183,6 +185,19 @@ public final class Appender extends GrpcLogAppender {
             && follower.getNextIndex() == getRaftLog().getStartIndex();
     hasOfferedSnapshot = !needsOnlyTheLog && super.shouldInstallSnapshot(hasSnapshot);
     return hasOfferedSnapshot;
+  }
+
+  /// The search for the last common entry goes back one entry for each mismatch. Ratis 3.3.0 counts
+  /// each as an error, and after ten errors, as after any outage, it sleeps a second for every
+  /// further one. So a mismatch at a new index counts as progress. A follower that is fetching a
+  /// state repeats its index, and is still asked slowly.
+  @Override
+  protected long getNextIndexForInconsistency(long requestFirstIndex, long replyNextIndex) {
+    if (replyNextIndex != nextIndexOfLastMismatch) {
+      nextIndexOfLastMismatch = replyNextIndex;
+      getFollower().getErrorState().updateErrorCount(false);
+    }
+    return super.getNextIndexForInconsistency(requestFirstIndex, replyNextIndex);
   }
 
   /// Null when there is nothing to send now; see [JointOrder].
