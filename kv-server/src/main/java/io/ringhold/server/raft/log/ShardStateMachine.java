@@ -177,6 +177,7 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
         isDivided = true;
       }
       appliedAtNanos = System.nanoTime();
+      long versionBefore = store.lastSequence();
       List<Outcome> outcomes = machine.apply(entry, logEntry.getTerm(), logEntry.getIndex());
       updateLastAppliedTermIndex(logEntry.getTerm(), logEntry.getIndex());
       if (outcomes.stream().anyMatch(Outcome.Marked.class::isInstance)) {
@@ -187,7 +188,9 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
             machine.attachment(),
             this::unreadable);
       }
-      unflushed.add(logEntry.getSerializedSize(), store.applied().timestampMs());
+      // A command that changes nothing takes no version, but is replayed, too.
+      long writes = Math.max(entry.commands().size(), store.lastSequence() - versionBefore);
+      unflushed.add(logEntry.getSerializedSize(), writes, store.applied().timestampMs());
       // Only after a flush may merges leave out what a split has given away.
       if (isDivided || isFlushDue()) {
         rotate();

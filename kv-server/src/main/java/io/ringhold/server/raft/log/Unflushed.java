@@ -5,22 +5,27 @@ package io.ringhold.server.raft.log;
 final class Unflushed {
   private static final long BYTES_MAX = 24L * 1024 * 1024;
 
-  /// Small entries take minutes to reach [#BYTES_MAX], and a new JVM takes many seconds to apply
-  /// that many. Both limits must be reached, or a busy or a quiet shard would make tiny tables.
-  private static final int ENTRIES_MAX = 1_000;
+  /// Small writes take minutes to reach [#BYTES_MAX], and a new JVM takes many seconds to apply
+  /// that many.
+  private static final Limit TRICKLE = new Limit(1_000, 30_000);
 
-  private static final long SPAN_MS_MAX = 30_000;
+  private static final Limit FLOOD = new Limit(10_000, 5_000);
+
+  /// Both must be reached, or a busy or a quiet shard would make tiny tables.
+  private record Limit(long writes, long spanMs) {}
 
   private long bytes;
-  private int entries;
+  private long writes;
   private long firstAtMs;
   private long lastAtMs;
 
+  /// @param entryWrites at least 1. One entry can carry thousands
   /// @param atMs the shard's time
-  void add(long entryBytes, long atMs) {
-    bytes += entryBytes;
-    firstAtMs = entries++ == 0 ? atMs : firstAtMs;
+  void add(long entryBytes, long entryWrites, long atMs) {
+    firstAtMs = writes == 0 ? atMs : firstAtMs;
     lastAtMs = atMs;
+    bytes += entryBytes;
+    writes += entryWrites;
   }
 
   boolean isTooLarge() {
@@ -28,6 +33,10 @@ final class Unflushed {
   }
 
   boolean isSlowToReplay() {
-    return entries >= ENTRIES_MAX && lastAtMs - firstAtMs >= SPAN_MS_MAX;
+    return reaches(TRICKLE) || reaches(FLOOD);
+  }
+
+  private boolean reaches(Limit limit) {
+    return writes >= limit.writes() && lastAtMs - firstAtMs >= limit.spanMs();
   }
 }
