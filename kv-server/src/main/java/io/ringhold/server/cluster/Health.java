@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +60,11 @@ public record Health(Level level, List<Shard> shards, List<String> advice) {
     boolean serves() {
       return answers && problem.isEmpty();
     }
+
+    /// It serves, or will without help.
+    boolean isUp() {
+      return serves() || problem.equals(OPENING);
+    }
   }
 
   /// @param reports of the disks that answered, by store id
@@ -91,9 +97,7 @@ public record Health(Level level, List<Shard> shards, List<String> advice) {
             .map(store ->
                 health(store, voters, replicas.get(store), reports.containsKey(store), committed))
             .toList();
-    long sound = healths.stream().filter(s -> s.voter() && s.serves()).count();
-    boolean majority = sound * 2 > voters.size();
-    if (leader.isPresent() && majority) {
+    if (leader.isPresent() && isMajority(healths, ReplicaHealth::serves)) {
       String why = shortcomings(state, shard, voters, healths);
       Level level = why.isEmpty() ? Level.WHOLE : Level.AT_RISK;
       return new Shard(shard, level, leader.get().storeId(), healths, why);
@@ -106,7 +110,7 @@ public record Health(Level level, List<Shard> shards, List<String> advice) {
         Level.UNAVAILABLE,
         "",
         healths,
-        majority
+        isMajority(healths, ReplicaHealth::isUp)
             ? "no leader yet, though a majority is up: an election takes a few seconds"
             : "its majority is gone: %s"
                 .formatted(
@@ -118,6 +122,11 @@ public record Health(Level level, List<Shard> shards, List<String> advice) {
                                     state.nameOf(s.storeId()),
                                     s.answers() ? s.problem() : "does not answer"))
                         .collect(Collectors.joining(", "))));
+  }
+
+  private static boolean isMajority(List<ReplicaHealth> healths, Predicate<ReplicaHealth> counts) {
+    List<ReplicaHealth> voters = healths.stream().filter(ReplicaHealth::voter).toList();
+    return 2 * voters.stream().filter(counts).count() > voters.size();
   }
 
   private static ReplicaHealth health(
@@ -168,7 +177,7 @@ public record Health(Level level, List<Shard> shards, List<String> advice) {
           if (shard.level() == Level.UNAVAILABLE) {
             needed.add(node);
           }
-        } else if (health.voter() && !health.serves() && !health.problem().equals(OPENING)) {
+        } else if (health.voter() && !health.isUp()) {
           damaged.add("%s on node %s".formatted(Verbs.name(shard.shard()), node));
         }
       }

@@ -109,6 +109,14 @@ class HealthTest {
   }
 
   @Test
+  void aMajorityThatIsBeingOpenedIsNotGone() {
+    var opening = new Health.Replica(disk("a"), 0, false, -1, List.of(), -1, -1, Health.OPENING);
+    Health.Shard shard = shard(Health.of(STATE, reports(List.of("a", "b"), opening)), 0);
+    assertThat(shard.level()).isEqualTo(Level.UNAVAILABLE);
+    assertThat(shard.why()).startsWith("no leader yet");
+  }
+
+  @Test
   void unknownWhenNobodyAnswers() {
     Health health = Health.of(STATE, Map.of());
     assertThat(health.level()).isEqualTo(Level.UNKNOWN);
