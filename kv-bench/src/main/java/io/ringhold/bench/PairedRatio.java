@@ -10,7 +10,8 @@ import java.util.stream.IntStream;
 /// @param low with `high`, the 95 % confidence interval of the median
 record PairedRatio(Report.Cell cell, String other, double median, double low, double high)
     implements Finding {
-  /// With fewer, even the lowest and the highest ratio are no such interval.
+  /// With fewer rounds, even the range from the lowest to the highest ratio has less than 95 %
+  /// confidence.
   static final int ROUNDS_MIN = 6;
 
   private static final double Z_95 = 1.96;

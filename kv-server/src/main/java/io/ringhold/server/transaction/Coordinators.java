@@ -66,7 +66,7 @@ public final class Coordinators {
   public TxnId newId(Txn txn, long nowMs) {
     byte[] client = new byte[RequestIdentity.CLIENT_ID_BYTES];
     ThreadLocalRandom.current().nextBytes(client);
-    long atMs = shardTimes.dateOf(txn.keys().stream().mapToInt(shards::shardOfStored), nowMs);
+    long atMs = shardTimes.dateOf(() -> txn.keys().stream().mapToInt(shards::shardOfStored), nowMs);
     return new TxnId(atMs, Bytes.wrap(client), 0);
   }
 

@@ -3,6 +3,7 @@ package io.ringhold.server.transaction;
 import io.ringhold.server.raft.replica.Replica;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -22,8 +23,12 @@ record ShardTimes(Map<Integer, Long> msByShard, long latestMs) {
 
   /// The time for a new transaction in these shards. Other shards do not count, because a
   /// transaction from the future yields to all others. An unknown shard may be as far ahead as any.
-  long dateOf(IntStream shards, long nowMs) {
+  long dateOf(Supplier<IntStream> shards, long nowMs) {
+    if (latestMs <= nowMs) {
+      return nowMs; // as usual, and no key is hashed
+    }
     return shards
+        .get()
         .mapToLong(shard -> msByShard.getOrDefault(shard, latestMs))
         .reduce(nowMs, Math::max);
   }

@@ -1,6 +1,7 @@
 package io.ringhold.server.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -13,12 +14,17 @@ class ShardTimesTest {
 
   @Test
   void aShardThatIsAheadDatesOnlyItsOwnTransactions() {
-    assertThat(times.dateOf(IntStream.of(0), NOW)).isEqualTo(NOW);
-    assertThat(times.dateOf(IntStream.of(0, 1), NOW)).isEqualTo(AHEAD);
+    assertThat(times.dateOf(() -> IntStream.of(0), NOW)).isEqualTo(NOW);
+    assertThat(times.dateOf(() -> IntStream.of(0, 1), NOW)).isEqualTo(AHEAD);
+  }
+
+  @Test
+  void whileNoShardIsAheadTheKeysDoNotMatter() {
+    assertThat(times.dateOf(() -> fail("the keys were hashed"), AHEAD + 1)).isEqualTo(AHEAD + 1);
   }
 
   @Test
   void anUnknownShardCountsAsTheLatest() {
-    assertThat(times.dateOf(IntStream.of(2), NOW)).isEqualTo(AHEAD);
+    assertThat(times.dateOf(() -> IntStream.of(2), NOW)).isEqualTo(AHEAD);
   }
 }

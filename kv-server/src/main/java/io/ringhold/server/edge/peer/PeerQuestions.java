@@ -47,7 +47,7 @@ public record PeerQuestions(NodeHolder nodes) implements NodeEdge {
   /// Not a candidacy: it reads the log, whose lock may be held while the disk hangs.
   @Override
   public boolean isInstant(String method) {
-    return ALL.contains(method) && !method.equals(CANDIDACY);
+    return method.equals(TERMS) || method.equals(TERMS_STREAM) || method.equals(READ_INDEX);
   }
 
   @Override
