@@ -18,7 +18,6 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
-import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.util.AwaitForSignal;
 import org.jspecify.annotations.Nullable;
@@ -52,8 +51,14 @@ public final class Appender extends GrpcLogAppender {
   private @Nullable Long heldBackSince;
   private boolean hasJustSent;
   private volatile boolean isGathering;
-  private volatile long nextIndexOfLastMismatch = RaftLog.INVALID_LOG_INDEX;
+  private volatile @Nullable Mismatch lastMismatch;
   private volatile long readAtNanos = System.nanoTime() - READING_NANOS;
+
+  /// The follower's log did not fit a request.
+  ///
+  /// @param nextIndex what the follower asked for instead
+  /// @param matchIndex what it had confirmed by then
+  private record Mismatch(long nextIndex, long matchIndex) {}
 
   Appender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
     super(server, leader, follower);
@@ -193,18 +198,36 @@ public final class Appender extends GrpcLogAppender {
   /// state repeats its index, and is still asked slowly.
   @Override
   protected long getNextIndexForInconsistency(long requestFirstIndex, long replyNextIndex) {
-    if (replyNextIndex != nextIndexOfLastMismatch) {
-      nextIndexOfLastMismatch = replyNextIndex;
+    Mismatch before = lastMismatch;
+    lastMismatch = new Mismatch(replyNextIndex, getFollower().getMatchIndex());
+    if (before == null || before.nextIndex() != replyNextIndex) {
       getFollower().getErrorState().updateErrorCount(false);
     }
     return super.getNextIndexForInconsistency(requestFirstIndex, replyNextIndex);
+  }
+
+  /// From a mismatch until the follower confirms an entry, it gets one entry at a time. The
+  /// refusals of later requests would restart the search.
+  private boolean isProbing() {
+    return lastMismatch instanceof Mismatch last
+        && last.matchIndex() == getFollower().getMatchIndex();
+  }
+
+  private boolean awaitsProbe() {
+    return isProbing() && hasPendingDataRequests();
+  }
+
+  @Override
+  public boolean hasAppendEntries() {
+    return !awaitsProbe() && super.hasAppendEntries();
   }
 
   /// Null when there is nothing to send now; see [JointOrder].
   @Override
   public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
       throws RaftLogIOException {
-    AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat);
+    AppendEntriesRequestProto request =
+        super.newAppendEntriesRequest(callId, heartbeat || awaitsProbe());
     if (request == null || request.getEntriesCount() == 0) {
       return request;
     }
@@ -216,10 +239,11 @@ public final class Appender extends GrpcLogAppender {
     }
     RaftConfiguration conf = getServer().getInfo().isLeaderReady() ? newest : whenElected;
     long next = request.getEntries(0).getIndex();
-    long last = VotersOf.isJoint(conf) ? lastToSend(conf, next) : Long.MAX_VALUE;
-    if (last < next) {
+    long allowed = VotersOf.isJoint(conf) ? lastToSend(conf, next) : Long.MAX_VALUE;
+    if (allowed < next) {
       return null;
     }
+    long last = isProbing() ? next : allowed;
     heldBackSince = null;
     hasJustSent = true;
     return last - next >= request.getEntriesCount() - 1

@@ -8,6 +8,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.raftlog.RaftLog;
 
@@ -105,9 +106,18 @@ final class Appends {
 
   private CompletableFuture<AppendEntriesReplyProto> handOver(AppendEntriesRequestProto request) {
     try {
-      return log.append(request);
+      return log.append(request).thenApply(Appends::skippingCommitted);
     } catch (IOException | RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }
+  }
+
+  /// Ratis refuses a heartbeat whose previous entry was cut from the log, and asks for even older
+  /// entries. But the leader has the same committed ones.
+  private static AppendEntriesReplyProto skippingCommitted(AppendEntriesReplyProto reply) {
+    return reply.getResult() == AppendResult.INCONSISTENCY
+            && reply.getNextIndex() <= reply.getFollowerCommit()
+        ? reply.toBuilder().setNextIndex(reply.getFollowerCommit() + 1).build()
+        : reply;
   }
 }

@@ -16,6 +16,8 @@ class AppenderTest {
   /// At one entry a second, the search for the last common one would outlast the test's timeout.
   private static final int DIVERGED = 200;
 
+  private static final int VALUES_FOR_SEVERAL_REQUESTS = 32;
+
   @Test
   void aFollowerThatReturnsWithADivergedLogCatchesUp(@TempDir Path root) throws Exception {
     try (var cluster = new TestCluster(root, TestCluster.Weakness.none(), List.of())) {
@@ -24,7 +26,8 @@ class AppenderTest {
       writeLog(cluster, "node-2", TERM + 1);
       cluster.start("node-1");
       cluster.start("node-2");
-      cluster.awaitLeader(TestCluster.othersThan("node-0"));
+      String leader = cluster.awaitLeader(TestCluster.othersThan("node-0"));
+      CatchUpTest.fill(cluster, leader, "backlog", VALUES_FOR_SEVERAL_REQUESTS);
 
       cluster.start("node-0");
 

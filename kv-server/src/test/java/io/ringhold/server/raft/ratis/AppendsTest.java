@@ -17,6 +17,8 @@ import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class AppendsTest {
   private final List<String> written = new ArrayList<>();
@@ -187,6 +189,21 @@ class AppendsTest {
     send(request(0, -1).clearPreviousLog().setLeaderCommit(9));
     send(request(0, 2).clearPreviousLog().setLeaderCommit(9));
     assertThat(commits).containsExactly(-1L, 2L);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"20, 31", "30, 31", "40, 40"})
+  void aMismatchNeverAsksForCommittedEntries(long askedByRatis, long asked) {
+    append(askedByRatis + 1, askedByRatis);
+    disk.getFirst()
+        .complete(
+            AppendEntriesReplyProto.newBuilder()
+                .setResult(AppendEntriesReplyProto.AppendResult.INCONSISTENCY)
+                .setFollowerCommit(30)
+                .setNextIndex(askedByRatis)
+                .build());
+
+    assertThat(replies.getFirst().join().getNextIndex()).isEqualTo(asked);
   }
 
   private void append(long first, long last) {
