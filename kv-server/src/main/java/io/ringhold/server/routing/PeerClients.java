@@ -38,6 +38,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -53,6 +54,8 @@ public final class PeerClients implements Peers, AutoCloseable {
   private static final int MESSAGE_BYTES_MAX = 16 * 1024 * 1024;
   private static final long CALL_TIMEOUT_MS = 1_000;
   private static final long READ_INDEX_TIMEOUT_MS = 3_000;
+  private static final Set<Status.Code> SILENCES =
+      Set.of(Status.Code.DEADLINE_EXCEEDED, Status.Code.UNAVAILABLE);
 
   /// How long one call of a [QuestionStream] accepts new questions.
   private static final long SHARING_MS = 100;
@@ -165,6 +168,17 @@ public final class PeerClients implements Peers, AutoCloseable {
             answer.hasAnsweredAtMs()
                 ? OptionalLong.of(answer.getAnsweredAtMs())
                 : OptionalLong.empty());
+  }
+
+  /// Asks a node for its clock, and blocks for up to a second. A refusal counts as an answer.
+  boolean isSilent(String node) {
+    return book.node(node)
+        .map(to ->
+            clock(new ShardGroup.Member(node, to.storeId(), to.raftAddress()).peerId())
+                .handle((_, failure) ->
+                    failure != null && SILENCES.contains(Status.fromThrowable(failure).getCode()))
+                .join())
+        .orElse(true);
   }
 
   @Override

@@ -1,6 +1,8 @@
 package io.ringhold.server.routing;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.grpc.Context;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.ringhold.api.peer.v1.CloseCheckpointRequest;
 import io.ringhold.api.peer.v1.OpenCheckpointRequest;
@@ -19,12 +21,15 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
-/// The checkpoints of other nodes, through their peer services. A call lasts as long as it lasts: a
-/// node that is gone is noticed by the keep-alive of its channel.
+/// The checkpoints of other nodes, through their peer services. A call has no deadline, but ends
+/// when its node falls silent.
 public record RemoteCheckpoints(PeerClients peers, String self) implements CheckpointSource {
   private static final Duration CLOSE_TIME_MAX = Duration.ofSeconds(2);
+  private static final Duration LOOK_PERIOD = Duration.ofMillis(500);
+  private static final int SILENT_LOOKS_MAX = 2;
 
   @Override
   public CheckpointList open(String node, int shard, UUID group, long indexMin)
@@ -37,7 +42,7 @@ public record RemoteCheckpoints(PeerClients peers, String self) implements Check
             .setReader(self)
             .build();
     List<OpenCheckpointResponse> parts = new ArrayList<>();
-    each(() -> peers.peer(node).openCheckpoint(request), parts::add);
+    each(node, () -> peers.peer(node).openCheckpoint(request), parts::add);
     if (parts.isEmpty() || !parts.getFirst().hasPosition()) {
       throw new IOException("node %s lists no checkpoint of shard %d".formatted(node, shard));
     }
@@ -63,6 +68,7 @@ public record RemoteCheckpoints(PeerClients peers, String self) implements Check
     ReadCheckpointRequest request =
         ReadCheckpointRequest.newBuilder().setCheckpoint(checkpoint).setFile(file).build();
     this.<ReadCheckpointResponse>each(
+        node,
         () -> peers.peer(node).readCheckpoint(request),
         answer -> pieces.take(answer.getPiece().toByteArray()));
   }
@@ -82,13 +88,16 @@ public record RemoteCheckpoints(PeerClients peers, String self) implements Check
   }
 
   /// The call ends with this method, also when not all of its answers were taken.
-  private <T> void each(Supplier<Iterator<T>> call, Taker<T> taker)
+  private <T> void each(String node, Supplier<Iterator<T>> call, Taker<T> taker)
       throws IOException, InterruptedException {
     Context.CancellableContext context = Context.current().withCancellation();
+    var heard = new AtomicBoolean();
+    Thread.startVirtualThread(() -> cancelWhenSilent(context, node, heard));
     Context before = context.attach();
     try {
       Iterator<T> answers = call.get();
       while (answers.hasNext()) {
+        heard.set(true);
         taker.take(answers.next());
       }
     } catch (StatusRuntimeException e) {
@@ -100,5 +109,22 @@ public record RemoteCheckpoints(PeerClients peers, String self) implements Check
       context.detach(before);
       context.cancel(null);
     }
+  }
+
+  /// The keep-alive of gRPC needs 13 s. A replica takes no entries while it fetches, and the next
+  /// leader may need it for a majority.
+  private void cancelWhenSilent(Context.CancellableContext call, String node, AtomicBoolean heard) {
+    int silentLooks = 0;
+    while (silentLooks < SILENT_LOOKS_MAX) {
+      Uninterruptibles.sleepUninterruptibly(LOOK_PERIOD);
+      if (call.isCancelled()) {
+        return;
+      }
+      silentLooks = !heard.getAndSet(false) && peers.isSilent(node) ? silentLooks + 1 : 0;
+    }
+    call.cancel(
+        Status.UNAVAILABLE
+            .withDescription("node %s has stopped answering".formatted(node))
+            .asException());
   }
 }
