@@ -19,6 +19,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +37,31 @@ class RestartTest {
   private static final List<String> NODES = List.of("node-0", "node-1", "node-2");
 
   @TempDir Path root;
+
+  @Test
+  void aLargeBatchIsFlushedSoThatARestartNeedNotReplayIt() throws Exception {
+    try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
+      String leader = cluster.awaitLeader();
+      Replica replica = cluster.replica(leader);
+      List<Operation> batch =
+          IntStream.range(0, 1_000)
+              .<Operation>mapToObj(
+                  i -> new Operation.Delete(Bytes.utf8("key-" + i), new Condition.None()))
+              .toList();
+      assertThat(replica.write(new Command.Write(null, batch), Deadline.in(TestCluster.TIMEOUT)))
+          .isInstanceOf(Outcome.Written.class);
+      long written = replica.appliedIndex();
+
+      cluster.clockAhead = Duration.ofMinutes(1);
+
+      await()
+          .atMost(TestCluster.TIMEOUT)
+          .untilAsserted(() -> {
+            var _ = cluster.put(leader, "later", "value", TestCluster.TIMEOUT);
+            assertThat(replica.report().flushed().index()).isGreaterThanOrEqualTo(written);
+          });
+    }
+  }
 
   @Test
   void everythingAcknowledgedIsThereAfterAllNodesRestartAndTheReplicasAreEqual() throws Exception {
