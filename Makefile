@@ -59,9 +59,9 @@ test-nodes: test-side-by-side
 	@$(MVN) $(BESIDE) -pl kv-verify -am surefire:test@default-test -Dtest='$(RAFT)' $(FAILSAFE) -Dit.tags=main
 # Not nice: it has a node of its own.
 test-server: test-side-by-side
-	@$(MVN) $(BESIDE) -pl kv-server -am surefire:test@default-test -Dtest='io/ringhold/server/**/*Test,!$(RAFT),!ArchitectureTest' $(FLAGS)
+	@$(MVN) $(BESIDE) -pl kv-server -am surefire:test@default-test -Dtest='io/ringhold/server/**/*Test,!$(RAFT),!MovesSimulationTest,!ArchitectureTest' $(FLAGS)
 test-rules:
-	@nice $(MVN) $(BESIDE) surefire:test -Dtest='*Test,!io/ringhold/server/**/*,!ArchitectureTest' $(FLAGS)
+	@nice $(MVN) $(BESIDE) surefire:test -Dtest='*Test,!%regex[io/ringhold/server/(?!cluster/MovesSimulationTest).*],!ArchitectureTest' $(FLAGS)
 
 test-processes: test-build
 	@$(MVN) -pl kv-testing,kv-verify -am test-compile $(FAILSAFE) $(if $(ITS),,-Dit.excludedTags=main,soak)
