@@ -2,10 +2,14 @@ package io.ringhold.cli;
 
 import io.ringhold.client.ClusterMap;
 import io.ringhold.client.Condition;
+import io.ringhold.client.Entry;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.KvClientOptions;
+import io.ringhold.client.KvException;
 import io.ringhold.client.ReadLevel;
+import io.ringhold.client.ScanRange;
 import io.ringhold.client.TlsFiles;
+import io.ringhold.client.Txn;
 import io.ringhold.tooling.console.Utf8;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,6 +25,7 @@ import java.util.stream.IntStream;
 final class Training {
   private static final List<byte[]> KEYS =
       IntStream.range(0, 3000).mapToObj(i -> Utf8.bytes("k" + i)).toList();
+  private static final List<byte[]> CONTENDED = KEYS.subList(0, 16);
   private static final int VALUE_BYTES_MAX = 512;
 
   private final KvClient client;
@@ -40,6 +45,7 @@ final class Training {
         KvClient client = round % 3 == 0 ? tls : plain;
         new Training(client).round(ledBy(arguments[0], client.clusterMap()));
       }
+      new Training(plain).transactions();
     }
   }
 
@@ -69,6 +75,37 @@ final class Training {
     repeat(32, 10, () -> put(KEYS));
     repeat(32, 15, () -> put(led));
     repeat(32, 30, () -> get(led));
+  }
+
+  /// A restarted node replays transactions before it serves, so their code must be linked already.
+  /// They come last, to leave the profiles of puts and gets alone.
+  private void transactions() throws InterruptedException, ExecutionException {
+    repeat(
+        8,
+        12,
+        () -> {
+          rewriteTwoKeys();
+          client.put("", anyOf(CONTENDED), new byte[1], Condition.NONE, Duration.ofHours(1));
+        });
+    client.countSnapshot("", ScanRange.prefix(anyOf(CONTENDED)), _ -> {});
+    client.deleteMany("", KEYS.subList(0, 1_000));
+  }
+
+  private void rewriteTwoKeys() {
+    var txn = new Txn();
+    for (int i :
+        ThreadLocalRandom.current().ints(0, CONTENDED.size()).distinct().limit(2).toArray()) {
+      byte[] key = CONTENDED.get(i);
+      Entry entry = client.get("", key, ReadLevel.LINEARIZABLE).entry().orElseThrow();
+      txn.ifVersion("", key, entry.version()).get("", key).put("", key, entry.value());
+    }
+    try {
+      client.txn(txn);
+    } catch (KvException e) {
+      if (!e.reason().equals("CONDITION_FAILED")) {
+        throw e;
+      }
+    }
   }
 
   private static void repeat(int callers, int times, Runnable request)
