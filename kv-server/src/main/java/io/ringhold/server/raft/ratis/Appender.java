@@ -46,19 +46,13 @@ public final class Appender extends GrpcLogAppender {
   private final RaftConfiguration whenElected = getServer().getRaftConf();
 
   private final Bell bell = new Bell();
+  private final Probing probing = new Probing();
   private long waitingSince = System.nanoTime();
   private boolean hasOfferedSnapshot;
   private @Nullable Long heldBackSince;
   private boolean hasJustSent;
   private volatile boolean isGathering;
-  private volatile @Nullable Mismatch lastMismatch;
   private volatile long readAtNanos = System.nanoTime() - READING_NANOS;
-
-  /// The follower's log did not fit a request.
-  ///
-  /// @param nextIndex what the follower asked for instead
-  /// @param matchIndex what it had confirmed by then
-  private record Mismatch(long nextIndex, long matchIndex) {}
 
   Appender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
     super(server, leader, follower);
@@ -192,42 +186,34 @@ public final class Appender extends GrpcLogAppender {
     return hasOfferedSnapshot;
   }
 
-  /// The search for the last common entry goes back one entry for each mismatch. Ratis 3.3.0 counts
-  /// each as an error, and after ten errors, as after any outage, it sleeps a second for every
-  /// further one. So a mismatch at a new index counts as progress. A follower that is fetching a
-  /// state repeats its index, and is still asked slowly.
+  /// Ratis 3.3.0 counts each mismatch as an error. From ten errors on it sleeps a second after
+  /// each, and any outage causes that many. [Probing] would then go back one entry a second.
   @Override
   protected long getNextIndexForInconsistency(long requestFirstIndex, long replyNextIndex) {
-    Mismatch before = lastMismatch;
-    lastMismatch = new Mismatch(replyNextIndex, getFollower().getMatchIndex());
-    if (before == null || before.nextIndex() != replyNextIndex) {
-      getFollower().getErrorState().updateErrorCount(false);
+    if (probing.noteMismatch(replyNextIndex, getFollower().getMatchIndex())) {
+      getFollower().getErrorState().updateErrorCount(false); // resets the count
     }
     return super.getNextIndexForInconsistency(requestFirstIndex, replyNextIndex);
   }
 
-  /// From a mismatch until the follower confirms an entry, it gets one entry at a time. The
-  /// refusals of later requests would restart the search.
-  private boolean isProbing() {
-    return lastMismatch instanceof Mismatch last
-        && last.matchIndex() == getFollower().getMatchIndex();
-  }
-
-  private boolean awaitsProbe() {
-    return isProbing() && hasPendingDataRequests();
+  /// Later entries wait for its answer, because their refusals would restart the search.
+  private boolean isProbeInFlight() {
+    return probing.isActive(getFollower().getMatchIndex()) && hasPendingDataRequests();
   }
 
   @Override
   public boolean hasAppendEntries() {
-    return !awaitsProbe() && super.hasAppendEntries();
+    return !isProbeInFlight() && super.hasAppendEntries();
   }
 
   /// Null when there is nothing to send now; see [JointOrder].
   @Override
   public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
       throws RaftLogIOException {
-    AppendEntriesRequestProto request =
-        super.newAppendEntriesRequest(callId, heartbeat || awaitsProbe());
+    if (isProbeInFlight() && getHeartbeatWaitTimeMs() > 0) {
+      return null;
+    }
+    AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat);
     if (request == null || request.getEntriesCount() == 0) {
       return request;
     }
@@ -239,11 +225,10 @@ public final class Appender extends GrpcLogAppender {
     }
     RaftConfiguration conf = getServer().getInfo().isLeaderReady() ? newest : whenElected;
     long next = request.getEntries(0).getIndex();
-    long allowed = VotersOf.isJoint(conf) ? lastToSend(conf, next) : Long.MAX_VALUE;
-    if (allowed < next) {
+    long last = VotersOf.isJoint(conf) ? lastToSend(conf, next) : Long.MAX_VALUE;
+    if (last < next) {
       return null;
     }
-    long last = isProbing() ? next : allowed;
     heldBackSince = null;
     hasJustSent = true;
     return last - next >= request.getEntriesCount() - 1

@@ -23,8 +23,8 @@ import org.apache.ratis.server.raftlog.RaftLog;
 /// - Of a request that begins like one of them and reaches further it writes nothing, and then
 ///   confirms all of it.
 ///
-/// One more of its defects is kept out here. It counts a request that names no previous entry as
-/// one entry longer, and commits that entry unchecked.
+/// Another of its defects is kept out here. It counts a request that names no previous entry as one
+/// entry longer, and commits that entry unchecked.
 final class Appends {
   interface Log {
     CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request)
@@ -113,7 +113,8 @@ final class Appends {
   }
 
   /// Ratis refuses a heartbeat whose previous entry was cut from the log, and asks for even older
-  /// entries. But the leader has the same committed ones.
+  /// entries. Committed entries always match the leader's, so this asks for the first one after
+  /// them.
   private static AppendEntriesReplyProto skippingCommitted(AppendEntriesReplyProto reply) {
     return reply.getResult() == AppendResult.INCONSISTENCY
             && reply.getNextIndex() <= reply.getFollowerCommit()

@@ -8,41 +8,42 @@ import io.ringhold.server.raft.SideBySide;
 import io.ringhold.server.raft.TestCluster;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @SideBySide
 class AppenderTest {
-  /// At one entry a second, the search for the last common one would outlast the test's timeout.
-  private static final int DIVERGED = 200;
-
-  private static final int VALUES_FOR_SEVERAL_REQUESTS = 32;
-
-  @Test
-  void aFollowerThatReturnsWithADivergedLogCatchesUp(@TempDir Path root) throws Exception {
+  /// At one entry a second, the first search would outlast the timeout. In the second, the missing
+  /// entries need several requests.
+  @ParameterizedTest
+  @CsvSource({"200, 0", "20, 32"})
+  void aFollowerThatReturnsWithADivergedLogCatchesUp(
+      int diverged, int largeValues, @TempDir Path root) throws Exception {
     try (var cluster = new TestCluster(root, TestCluster.Weakness.none(), List.of())) {
-      writeLog(cluster, "node-0", TERM);
-      writeLog(cluster, "node-1", TERM + 1);
-      writeLog(cluster, "node-2", TERM + 1);
+      writeLog(cluster, "node-0", TERM, diverged);
+      writeLog(cluster, "node-1", TERM + 1, diverged);
+      writeLog(cluster, "node-2", TERM + 1, diverged);
       cluster.start("node-1");
       cluster.start("node-2");
       String leader = cluster.awaitLeader(TestCluster.othersThan("node-0"));
-      CatchUpTest.fill(cluster, leader, "backlog", VALUES_FOR_SEVERAL_REQUESTS);
+      CatchUpTest.fill(cluster, leader, "backlog", largeValues);
 
       cluster.start("node-0");
 
       CatchUpTest.awaitCaughtUp(cluster, "node-0");
       var log = cluster.replica("node-0").seat().division().getRaftLog();
-      assertThat(log.getTermIndex(DIVERGED).getTerm()).isEqualTo(TERM + 1);
+      assertThat(log.getTermIndex(diverged).getTerm()).isEqualTo(TERM + 1);
     }
   }
 
   /// Only entry 0 is the same in all terms.
-  private static void writeLog(TestCluster cluster, String node, long term) throws Exception {
+  private static void writeLog(TestCluster cluster, String node, long term, int diverged)
+      throws Exception {
     cluster.start(node);
     FakeLog common = new FakeLog("", TERM, List.of()).upTo(0);
     try (var leader = new FakeLeader(cluster, node, term)) {
-      leader.replicate(new FakeLog("", term, common.entries()).upTo(DIVERGED), 0, DIVERGED, 0);
+      leader.replicate(new FakeLog("", term, common.entries()).upTo(diverged), 0, diverged, 0);
     }
     cluster.stop(node);
   }

@@ -194,7 +194,7 @@ class AppendsTest {
   @ParameterizedTest
   @CsvSource({"20, 31", "30, 31", "40, 40"})
   void aMismatchNeverAsksForCommittedEntries(long askedByRatis, long asked) {
-    append(askedByRatis + 1, askedByRatis);
+    send(request(askedByRatis + 1, askedByRatis + 1).clearEntries());
     disk.getFirst()
         .complete(
             AppendEntriesReplyProto.newBuilder()
