@@ -53,15 +53,17 @@ test: test-build
 # ArchitectureTest belongs to `make check`.
 BESIDE = -DtempDir=$@ -Dmaven.main.skip -Dmaven.resources.skip -Dprotobuf.skip -Daether.connector.resumeDownloads=false -Dsurefire.failIfNoSpecifiedTests=false compile
 RAFT := io/ringhold/server/raft/**/*Test
+# The only test of the server in test-rules: it is long, and only computes.
+SIMULATION := cluster/MovesSimulationTest
 test-side-by-side:
 	@$(MVN) $(BESIDE) -pl kv-server -am surefire:test@side-by-side -Dtest='$(RAFT)' $(FLAGS)
 test-nodes: test-side-by-side
 	@$(MVN) $(BESIDE) -pl kv-verify -am surefire:test@default-test -Dtest='$(RAFT)' $(FAILSAFE) -Dit.tags=main
 # Not nice: it has a node of its own.
 test-server: test-side-by-side
-	@$(MVN) $(BESIDE) -pl kv-server -am surefire:test@default-test -Dtest='io/ringhold/server/**/*Test,!$(RAFT),!MovesSimulationTest,!ArchitectureTest' $(FLAGS)
+	@$(MVN) $(BESIDE) -pl kv-server -am surefire:test@default-test -Dtest='io/ringhold/server/**/*Test,!$(RAFT),!io/ringhold/server/$(SIMULATION),!ArchitectureTest' $(FLAGS)
 test-rules:
-	@nice $(MVN) $(BESIDE) surefire:test -Dtest='*Test,!%regex[io/ringhold/server/(?!cluster/MovesSimulationTest).*],!ArchitectureTest' $(FLAGS)
+	@nice $(MVN) $(BESIDE) surefire:test -Dtest='*Test,!%regex[io/ringhold/server/(?!$(SIMULATION)).*],!ArchitectureTest' $(FLAGS)
 
 test-processes: test-build
 	@$(MVN) -pl kv-testing,kv-verify -am test-compile $(FAILSAFE) $(if $(ITS),,-Dit.excludedTags=main,soak)

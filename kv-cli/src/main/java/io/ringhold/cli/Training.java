@@ -25,7 +25,10 @@ import java.util.stream.IntStream;
 final class Training {
   private static final List<byte[]> KEYS =
       IntStream.range(0, 3000).mapToObj(i -> Utf8.bytes("k" + i)).toList();
+
+  /// The script has loaded these.
   private static final List<byte[]> CONTENDED = KEYS.subList(0, 16);
+
   private static final int VALUE_BYTES_MAX = 512;
 
   private final KvClient client;
@@ -45,7 +48,7 @@ final class Training {
         KvClient client = round % 3 == 0 ? tls : plain;
         new Training(client).round(ledBy(arguments[0], client.clusterMap()));
       }
-      new Training(plain).transactions();
+      new Training(plain).rareRequests();
     }
   }
 
@@ -77,9 +80,9 @@ final class Training {
     repeat(32, 30, () -> get(led));
   }
 
-  /// A restarted node replays transactions before it serves, so their code must be linked already.
+  /// A restarted node replays such writes before it serves, so their code must be linked already.
   /// They come last, to leave the profiles of puts and gets alone.
-  private void transactions() throws InterruptedException, ExecutionException {
+  private void rareRequests() throws InterruptedException, ExecutionException {
     repeat(
         8,
         12,

@@ -61,8 +61,7 @@ public record Health(Level level, List<Shard> shards, List<String> advice) {
       return answers && problem.isEmpty();
     }
 
-    /// It serves, or will without help.
-    boolean isUp() {
+    boolean servesOrOpens() {
       return serves() || problem.equals(OPENING);
     }
   }
@@ -105,23 +104,23 @@ public record Health(Level level, List<Shard> shards, List<String> advice) {
     if (healths.stream().noneMatch(ReplicaHealth::answers)) {
       return new Shard(shard, Level.UNKNOWN, "", healths, "none of its nodes answers");
     }
-    return new Shard(
-        shard,
-        Level.UNAVAILABLE,
-        "",
-        healths,
-        isMajority(healths, ReplicaHealth::isUp)
-            ? "no leader yet, though a majority is up: an election takes a few seconds"
-            : "its majority is gone: %s"
+    return new Shard(shard, Level.UNAVAILABLE, "", healths, whyUnavailable(state, healths));
+  }
+
+  private static String whyUnavailable(ClusterState state, List<ReplicaHealth> healths) {
+    if (isMajority(healths, ReplicaHealth::serves)) {
+      return "no leader yet, though a majority is up: an election takes a few seconds";
+    }
+    if (isMajority(healths, ReplicaHealth::servesOrOpens)) {
+      return "it waits for replicas that are being opened";
+    }
+    return healths.stream()
+        .filter(s -> s.voter() && !s.serves())
+        .map(s ->
+            "node %s %s"
                 .formatted(
-                    healths.stream()
-                        .filter(s -> s.voter() && !s.serves())
-                        .map(s ->
-                            "node %s %s"
-                                .formatted(
-                                    state.nameOf(s.storeId()),
-                                    s.answers() ? s.problem() : "does not answer"))
-                        .collect(Collectors.joining(", "))));
+                    state.nameOf(s.storeId()), s.answers() ? s.problem() : "does not answer"))
+        .collect(Collectors.joining(", ", "its majority is gone: ", ""));
   }
 
   private static boolean isMajority(List<ReplicaHealth> healths, Predicate<ReplicaHealth> counts) {
@@ -177,7 +176,7 @@ public record Health(Level level, List<Shard> shards, List<String> advice) {
           if (shard.level() == Level.UNAVAILABLE) {
             needed.add(node);
           }
-        } else if (health.voter() && !health.isUp()) {
+        } else if (health.voter() && !health.servesOrOpens()) {
           damaged.add("%s on node %s".formatted(Verbs.name(shard.shard()), node));
         }
       }

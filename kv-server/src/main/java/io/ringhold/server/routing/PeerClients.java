@@ -170,7 +170,7 @@ public final class PeerClients implements Peers, AutoCloseable {
                 : OptionalLong.empty());
   }
 
-  /// Asks a node for its clock, and blocks for up to a second. A refusal counts as an answer.
+  /// Whether a node is unknown, unavailable, or does not answer within a second. Blocks.
   boolean isSilent(String node) {
     return book.node(node)
         .map(to ->

@@ -111,16 +111,19 @@ public record RemoteCheckpoints(PeerClients peers, String self) implements Check
     }
   }
 
-  /// The keep-alive of gRPC needs 13 s. A replica takes no entries while it fetches, and the next
-  /// leader may need it for a majority.
+  /// The keep-alive is too slow: gRPC pings after 10 s at the earliest. A replica takes no entries
+  /// while it fetches, and the next leader may need it for a majority.
   private void cancelWhenSilent(Context.CancellableContext call, String node, AtomicBoolean heard) {
     int silentLooks = 0;
     while (silentLooks < SILENT_LOOKS_MAX) {
+      heard.set(false);
       Uninterruptibles.sleepUninterruptibly(LOOK_PERIOD);
       if (call.isCancelled()) {
         return;
       }
-      silentLooks = !heard.getAndSet(false) && peers.isSilent(node) ? silentLooks + 1 : 0;
+      // A piece may arrive while the question waits.
+      boolean isSilent = !heard.get() && peers.isSilent(node) && !heard.get();
+      silentLooks = isSilent ? silentLooks + 1 : 0;
     }
     call.cancel(
         Status.UNAVAILABLE

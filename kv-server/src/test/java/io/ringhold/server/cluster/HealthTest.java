@@ -113,7 +113,7 @@ class HealthTest {
     var opening = new Health.Replica(disk("a"), 0, false, -1, List.of(), -1, -1, Health.OPENING);
     Health.Shard shard = shard(Health.of(STATE, reports(List.of("a", "b"), opening)), 0);
     assertThat(shard.level()).isEqualTo(Level.UNAVAILABLE);
-    assertThat(shard.why()).startsWith("no leader yet");
+    assertThat(shard.why()).isEqualTo("it waits for replicas that are being opened");
   }
 
   @Test

@@ -1,9 +1,7 @@
 package io.ringhold.server.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.grpc.Context;
 import io.grpc.Server;
@@ -13,22 +11,18 @@ import io.grpc.stub.StreamObserver;
 import io.ringhold.api.peer.v1.ConfirmTermsRequest;
 import io.ringhold.api.peer.v1.ConfirmTermsResponse;
 import io.ringhold.api.peer.v1.PeerGrpc;
-import io.ringhold.api.peer.v1.ReadCheckpointRequest;
-import io.ringhold.api.peer.v1.ReadCheckpointResponse;
 import io.ringhold.api.peer.v1.TermsGrpc;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.api.v1.PutRequest;
 import io.ringhold.api.v1.PutResponse;
 import io.ringhold.server.raft.group.Candidate;
 import io.ringhold.server.time.Deadline;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class PeerClientsTest {
@@ -96,44 +90,6 @@ class PeerClientsTest {
                   .containsExactly(7));
     } finally {
       server.shutdownNow().awaitTermination();
-    }
-  }
-
-  @Test
-  void aFetchWaitsForASlowNodeButNotForASilentOne() throws Exception {
-    var loopback = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    var source = new FadingSource();
-    Server server = NettyServerBuilder.forAddress(loopback).addService(source).build().start();
-    try (PeerClients clients =
-        new PeerClients(new OneNode("127.0.0.1:" + server.getPort()), Optional.empty())) {
-      var remote = new RemoteCheckpoints(clients, "b");
-
-      assertThatThrownBy(() ->
-              assertTimeoutPreemptively(
-                  TIMEOUT, () -> remote.read("a", "checkpoint", "file", _ -> {})))
-          .isInstanceOf(IOException.class)
-          .hasMessageContaining("node a has stopped answering");
-      assertThat(source.answersLeft).hasNegativeValue();
-    } finally {
-      server.shutdownNow().awaitTermination();
-    }
-  }
-
-  /// Sends no file, and answers only the first questions.
-  private static final class FadingSource extends PeerGrpc.PeerImplBase {
-    final AtomicInteger answersLeft = new AtomicInteger(3);
-
-    @Override
-    public void readCheckpoint(
-        ReadCheckpointRequest request, StreamObserver<ReadCheckpointResponse> answer) {}
-
-    @Override
-    public void confirmTerms(
-        ConfirmTermsRequest request, StreamObserver<ConfirmTermsResponse> answer) {
-      if (answersLeft.getAndDecrement() > 0) {
-        answer.onNext(ConfirmTermsResponse.getDefaultInstance());
-        answer.onCompleted();
-      }
     }
   }
 

@@ -9,9 +9,10 @@ final class Unflushed {
   /// that many.
   private static final Limit TRICKLE = new Limit(1_000, 30_000);
 
+  /// Batches of tiny writes pile up too much in 30 s.
   private static final Limit FLOOD = new Limit(10_000, 5_000);
 
-  /// Both must be reached, or a busy or a quiet shard would make tiny tables.
+  /// A limit needs both its writes and its span, or a busy or a quiet shard would make tiny tables.
   private record Limit(long writes, long spanMs) {}
 
   private long bytes;
