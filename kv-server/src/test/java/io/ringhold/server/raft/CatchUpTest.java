@@ -301,7 +301,7 @@ public class CatchUpTest {
     }
   }
 
-  static void assertEqualReplicas(TestCluster cluster) throws InterruptedException {
+  public static void assertEqualReplicas(TestCluster cluster) throws InterruptedException {
     List<Digests.Digest> digests = digests(cluster);
     assertThat(digests).hasSize(3).containsOnly(digests.getFirst());
   }

@@ -1,7 +1,6 @@
 package io.ringhold.server.raft.ratis;
 
 import static io.ringhold.server.raft.ratis.FakeLeader.TERM;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringhold.server.raft.CatchUpTest;
 import io.ringhold.server.raft.SideBySide;
@@ -32,8 +31,7 @@ class AppenderTest {
       cluster.start("node-0");
 
       CatchUpTest.awaitCaughtUp(cluster, "node-0");
-      var log = cluster.replica("node-0").seat().division().getRaftLog();
-      assertThat(log.getTermIndex(diverged).getTerm()).isEqualTo(TERM + 1);
+      CatchUpTest.assertEqualReplicas(cluster);
     }
   }
 
