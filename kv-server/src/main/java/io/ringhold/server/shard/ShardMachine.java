@@ -467,6 +467,12 @@ public final class ShardMachine {
     return transactions.stamp().writtenAtMs();
   }
 
+  /// The latest that the right time can have been at the last entry. It is after the shard's time
+  /// only if the leader's clocks differed. A machine that has applied no entry does not know that.
+  public synchronized long latestMs() {
+    return transactions.moment().latestMs();
+  }
+
   private Receipt receipt(LogPosition position) {
     return new Receipt(shard, position.term(), position.index());
   }

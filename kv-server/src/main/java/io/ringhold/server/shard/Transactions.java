@@ -145,6 +145,11 @@ public final class Transactions implements StoredRows.Keys {
     return isAtRest;
   }
 
+  /// Of the last entry.
+  Moment moment() {
+    return moment;
+  }
+
   /// For a write that is no transaction.
   History.Stamp stamp() {
     long nowMs = moment.nowMs();

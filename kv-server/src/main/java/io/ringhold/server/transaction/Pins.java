@@ -1,5 +1,6 @@
 package io.ringhold.server.transaction;
 
+import com.google.common.collect.MapMaker;
 import io.ringhold.ring.Arc;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
@@ -16,10 +17,12 @@ import io.ringhold.server.time.Time;
 import io.ringhold.storage.Snapshot;
 import io.ringhold.storage.StorageException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +46,11 @@ public final class Pins implements PinCalls.Here, AutoCloseable {
   private final long bytesMax;
   private final Map<Name, Kept> kept = new HashMap<>();
 
+  /// Those that have done a [PinStep.Ready]. One that was opened since a snapshot's first step may
+  /// still replay its log, and a snapshot of one shard has no confirmation that would notice.
+  private final Set<Replica> readied =
+      Collections.newSetFromMap(new MapMaker().weakKeys().makeMap());
+
   public Pins(String node, IntFunction<@Nullable Replica> replicas, Time time, long bytesMax) {
     this.node = node;
     this.replicas = replicas;
@@ -55,7 +63,11 @@ public final class Pins implements PinCalls.Here, AutoCloseable {
       throws InterruptedException {
     var name = new Name(pin, shard);
     switch (step) {
-      case PinStep.Ready _ -> PinnedShard.ready(replica(shard), deadline);
+      case PinStep.Ready _ -> {
+        Replica replica = replica(shard);
+        PinnedShard.ready(replica, deadline);
+        readied.add(replica);
+      }
       case PinStep.Take(var arc, var holds) -> {
         PinnedShard pinned = take(shard, arc, holds);
         keep(name, pinned);
@@ -68,8 +80,12 @@ public final class Pins implements PinCalls.Here, AutoCloseable {
   }
 
   private PinnedShard take(int shard, Arc arc, boolean holds) throws InterruptedException {
+    Replica replica = replica(shard);
+    if (!readied.contains(replica)) {
+      throw gone(shard);
+    }
     try {
-      return PinnedShard.take(replica(shard), arc, holds);
+      return PinnedShard.take(replica, arc, holds);
     } catch (StorageException _) {
       throw gone(shard);
     }
@@ -91,8 +107,12 @@ public final class Pins implements PinCalls.Here, AutoCloseable {
 
   @Override
   public Answer.Page page(String pin, int shard, Query.Scan query) {
+    var name = new Name(pin, shard);
     try {
-      return use(new Name(pin, shard)).view().page(query);
+      return use(name).page(query);
+    } catch (Failure why) {
+      drop(name); // a retry would be refused again, so its reader must learn to take a new one
+      throw why;
     } catch (StorageException _) {
       throw Errors.snapshotEnded(node);
     }

@@ -262,6 +262,22 @@ class LocksAndPinsTest {
   }
 
   @Test
+  void aReplicaThatWasOpenedAfterTheFirstStepIsNotPinned() throws Exception {
+    try (var cluster = new TestCluster(root, TestCluster.Weakness.none())) {
+      String name = cluster.awaitLeader();
+      try (var pins = new Pins(name, _ -> cluster.replica(name), Time.SYSTEM, Long.MAX_VALUE)) {
+        pins.step("pin", 0, new PinStep.Ready(), soon());
+        cluster.stop(name);
+        cluster.start(name);
+
+        assertThatExceptionOfType(Failure.class)
+            .isThrownBy(() -> pins.step("pin", 0, new PinStep.Take(Arc.ALL, false), soon()))
+            .withMessageContaining("nothing was read, try again");
+      }
+    }
+  }
+
+  @Test
   void aSnapshotHasTheWritesThatWereDecidedElsewhereAndEndsWhenNobodyReadsIt() throws Exception {
     var now = new AtomicLong();
     Time time =
@@ -278,6 +294,7 @@ class LocksAndPinsTest {
       Replica leader = cluster.replica(cluster.awaitLeader());
       var pins = new Pins("node", _ -> leader, time, Long.MAX_VALUE);
       Attempt attempt = prepare(leader, "staged");
+      pins.step("decided", 0, new PinStep.Ready(), soon());
       for (String pin : List.of("decided", "undecided")) {
         pins.step(pin, 0, new PinStep.Take(Arc.ALL, false), soon());
       }
@@ -311,6 +328,7 @@ class LocksAndPinsTest {
       assertThat(pins.count()).isZero();
 
       var small = new Pins("node", _ -> leader, time, 1);
+      small.step("large", 0, new PinStep.Ready(), soon());
       small.step("large", 0, new PinStep.Take(Arc.ALL, false), soon());
       assertThat(small.count()).as("its memtable is above the limit").isZero();
       pins.close();

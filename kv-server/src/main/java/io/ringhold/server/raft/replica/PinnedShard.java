@@ -4,7 +4,9 @@ import io.ringhold.bytes.KeyRange;
 import io.ringhold.ring.Arc;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
+import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
+import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.shard.ShardMachine;
@@ -28,6 +30,9 @@ public final class PinnedShard implements AutoCloseable {
   private final ShardView view;
   private final Object holder;
 
+  /// See [ShardMachine#latestMs].
+  private final long latestMs;
+
   /// Dropped after [#confirm], because intents hold staged values.
   private volatile Open open;
 
@@ -42,6 +47,7 @@ public final class PinnedShard implements AutoCloseable {
     this.view = view;
     this.open = open;
     this.holder = holder;
+    this.latestMs = replica.machine().latestMs();
   }
 
   /// Shows that the replica leads, and moves its time on, so that what has expired is gone.
@@ -142,6 +148,16 @@ public final class PinnedShard implements AutoCloseable {
         .ask(
             shard -> Optional.ofNullable(shard.writtenBy(intent.attempt(), intent.key())),
             Optional.empty());
+  }
+
+  /// Fails with `CLOCKS_DIFFER` if a value in it had expired by one of two clocks.
+  public Answer.Page page(Query.Scan query) {
+    Answer.Page page = view.page(query);
+    if (page.expiresAtMs() <= latestMs) {
+      long doubtMs = latestMs - view.snapshot().position().timestampMs();
+      throw Errors.refused(Refusal.clocksDiffer(replica.shard(), doubtMs));
+    }
+    return page;
   }
 
   public ShardView view() {

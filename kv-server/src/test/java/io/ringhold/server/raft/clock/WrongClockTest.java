@@ -1,22 +1,32 @@
 package io.ringhold.server.raft.clock;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
+import io.ringhold.ring.Arc;
 import io.ringhold.server.cluster.Feature;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.failure.Failure;
 import io.ringhold.server.raft.SideBySide;
 import io.ringhold.server.raft.TestCluster;
 import io.ringhold.server.raft.replica.Replica;
+import io.ringhold.server.routing.PinStep;
 import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.Outcome;
+import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.shard.RequestIdentity;
 import io.ringhold.server.time.Deadline;
+import io.ringhold.server.time.Time;
+import io.ringhold.server.transaction.Pins;
+import io.ringhold.storage.Direction;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -27,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 @SideBySide
 class WrongClockTest {
   private static final Bytes CLIENT = Bytes.wrap(new byte[RequestIdentity.CLIENT_ID_BYTES]);
+  private static final String PIN = "pin";
   private static final Duration TTL = Duration.ofHours(1);
   private static final Duration DEADLINE = Duration.ofSeconds(5);
   private static final Duration DAY = Duration.ofDays(1);
@@ -121,6 +132,16 @@ class WrongClockTest {
 
       assertThat(read(cluster, "brief")).isEqualTo("CLOCKS_DIFFER");
       assertThat(read(cluster, "lasting")).isEqualTo("v");
+      try (Pins pins = pinned(cluster)) {
+        assertThat(pins.page(PIN, 0, scanOf("lasting")).rows()).hasSize(1);
+        assertThatExceptionOfType(Failure.class)
+            .isThrownBy(() -> pins.page(PIN, 0, scanOf("brief")))
+            .matches(why -> why.isRefusal(Refusal.Reason.CLOCKS_DIFFER));
+        assertThatExceptionOfType(Failure.class)
+            .as("a third clock would not help this snapshot")
+            .isThrownBy(() -> pins.page(PIN, 0, scanOf("brief")))
+            .matches(why -> why.is(Errors.SNAPSHOT_ENDED));
+      }
       assertThat(judged(cluster, put("new", new Condition.None(), TTL)))
           .asString()
           .contains("CLOCKS_DIFFER");
@@ -134,6 +155,24 @@ class WrongClockTest {
       cluster.start("node-2");
       await().atMost(TestCluster.TIMEOUT).until(() -> read(cluster, "brief"), "null"::equals);
     }
+  }
+
+  private static Pins pinned(TestCluster cluster) {
+    var pins =
+        new Pins("node", _ -> cluster.replica(cluster.awaitLeader()), Time.SYSTEM, Long.MAX_VALUE);
+    await()
+        .atMost(TestCluster.TIMEOUT)
+        .ignoreException(Failure.class)
+        .untilAsserted(() -> {
+          pins.step(PIN, 0, new PinStep.Ready(), Deadline.in(DEADLINE));
+          pins.step(PIN, 0, new PinStep.Take(Arc.ALL, false), Deadline.in(DEADLINE));
+        });
+    return pins;
+  }
+
+  private static Query.Scan scanOf(String key) {
+    var range = new KeyRange(Bytes.utf8(key), Bytes.utf8(key).next());
+    return new Query.Scan(range, Direction.FORWARD, 10, 1_000, Arc.ALL);
   }
 
   @Test
