@@ -13,7 +13,9 @@ public interface Store {
 
   /// @param value null deletes the key
   /// @param ifVersion the version that the key must have, or [#ABSENT], or [#ANY]
-  record Change(Bytes key, @Nullable Bytes value, long expiresAtMs, long ifVersion) {
+  /// @param keepsExpiry the value of that version has an expiry, and this is the same
+  record Change(
+      Bytes key, @Nullable Bytes value, long expiresAtMs, long ifVersion, boolean keepsExpiry) {
     public static final long ABSENT = 0;
     public static final long ANY = -1;
 

@@ -74,7 +74,8 @@ record Writing(Store store, Cursor cursor, Budget budget, MissingMembers missing
 
   Step delete(Statement.Delete delete) throws InterruptedException {
     return change(
-        delete.where(), row -> new Store.Change(row.entry().key(), null, 0, row.entry().version()));
+        delete.where(),
+        row -> new Store.Change(row.entry().key(), null, 0, row.entry().version(), false));
   }
 
   private Step change(Expr where, Function<Row, Store.Change> change) throws InterruptedException {
@@ -107,7 +108,8 @@ record Writing(Store store, Cursor cursor, Budget budget, MissingMembers missing
         value = next.bytes();
       }
     }
-    return new Store.Change(old.key(), value, expiresAtMs, old.version());
+    boolean keepsExpiry = expiresAtMs != 0 && expiresAtMs == old.expiresAtMs();
+    return new Store.Change(old.key(), value, expiresAtMs, old.version(), keepsExpiry);
   }
 
   private static long expiry(Value value) {

@@ -59,7 +59,7 @@ public final class Limits {
     return switch (asked) {
       case Operation.Put put -> {
         requireTtl(put.ttlMs());
-        yield new Operation.Put(key, put.value(), condition, put.ttlMs());
+        yield new Operation.Put(key, put.value(), condition, put.ttlMs(), put.keptExpiryMs());
       }
       case Operation.Edit edit -> {
         check(keyspace, edit.rewrite());

@@ -6,6 +6,7 @@ import io.ringhold.available.Quorums;
 import io.ringhold.available.Verb;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.access.Permission;
+import io.ringhold.server.cluster.Feature;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.failure.Attempt;
 import io.ringhold.server.failure.Errors;
@@ -115,8 +116,12 @@ public record Requests(
     var wide = new WideWrite(command);
     enter(caller, keyspace, List.of(command));
     keyspaces.requireTransactions();
-    charge(caller, command);
-    return conclude(caller, command, () -> wide.commit(this, caller)).orThrow();
+    return commit(caller, wide).orThrow();
+  }
+
+  private Result<Write.Done> commit(Caller caller, WideWrite wide) {
+    charge(caller, wide.command());
+    return conclude(caller, wide.command(), () -> wide.commit(this, caller));
   }
 
   public Result<Transaction.Done> transact(Caller caller, Transaction transaction) {
@@ -154,7 +159,12 @@ public record Requests(
               .map(one -> Limits.command(keyspace, new Write(name, one, null)))
               .toList();
       enter(caller, keyspace, commands);
-      return caller.sideBySide(commands, command -> write(caller, keyspace, command));
+      return caller.sideBySide(
+          commands,
+          command ->
+              WideWrite.isWide(command, Write.Scope.SINGLE)
+                  ? commit(caller, new WideWrite(command))
+                  : write(caller, keyspace, command));
     });
   }
 
@@ -346,6 +356,16 @@ public record Requests(
   /// The time left until an expiry, at least 1; 0 for never.
   public long ttlMsUntil(long expiresAtMs) {
     return expiresAtMs == 0 ? 0 : Math.max(1, expiresAtMs - nowMs.getAsLong());
+  }
+
+  /// A put over one version of a key, which keeps the expiry of that version. Before the cluster
+  /// has transactions, the time that the write takes is added to it.
+  ///
+  /// @param expiresAtMs 0 = never
+  public Operation replacing(Bytes key, Bytes value, long version, long expiresAtMs) {
+    long keptMs = keyspaces.state().get().allows(Feature.TRANSACTIONS) ? expiresAtMs : 0;
+    return new Operation.Put(
+        key, value, new Condition.IfVersion(version), ttlMsUntil(expiresAtMs), keptMs);
   }
 
   /// After a conflict, so that rivals do not meet again at once.

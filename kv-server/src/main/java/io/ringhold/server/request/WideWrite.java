@@ -14,6 +14,7 @@ import io.ringhold.txn.Condition.IfHeld;
 import io.ringhold.txn.Condition.IfVersion;
 import io.ringhold.txn.Txn;
 import io.ringhold.txn.Write.Delete;
+import io.ringhold.txn.Write.Edited;
 import io.ringhold.txn.Write.Increment;
 import io.ringhold.txn.Write.Put;
 import io.ringhold.txn.Write.SetTtl;
@@ -27,7 +28,8 @@ import java.util.Map;
 import java.util.SequencedMap;
 
 /// A write whose keys or leases can lie in different shards, and which is therefore a transaction.
-/// It is one also while they lie in the same, so that a retry after a split finds its answer.
+/// It is one also while they lie in the same, so that a retry after a split finds its answer. A put
+/// that keeps an expiry is one, too: a plain put can only count from when it is applied.
 final class WideWrite {
   private final List<io.ringhold.txn.Condition> checks = new ArrayList<>();
   private final List<Integer> operationOfCheck = new ArrayList<>();
@@ -46,9 +48,14 @@ final class WideWrite {
     }
   }
 
+  Command.Write command() {
+    return command;
+  }
+
   static boolean isWide(Command.Write command, Write.Scope scope) {
     for (Operation operation : command.operations()) {
-      if (hasDistantLease(operation)) {
+      if (hasDistantLease(operation)
+          || (operation instanceof Operation.Put put && put.keptExpiryMs() != 0)) {
         return true;
       }
     }
@@ -109,7 +116,8 @@ final class WideWrite {
 
   private io.ringhold.txn.Write write(int place) {
     return switch (command.operations().get(place)) {
-      case Operation.Put(var key, var value, var _, var ttlMs) -> new Put(key, value, ttlMs);
+      case Operation.Put(var key, var value, var _, var ttlMs, var keptMs) ->
+          keptMs == 0 ? new Put(key, value, ttlMs) : new Edited(key, value, 0, keptMs, 0);
       case Operation.Delete(var key, var _) -> new Delete(key);
       case Operation.Edit(var key, Rewrite.Increment(var by, var ttlMs), var _) ->
           new Increment(key, by, ttlMs);

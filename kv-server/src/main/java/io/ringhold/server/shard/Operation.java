@@ -9,7 +9,14 @@ public sealed interface Operation {
   Condition condition();
 
   /// @param ttlMs the value is seen for so long, counted in the shard's own time; 0 = for ever
-  record Put(Bytes key, Bytes value, Condition condition, long ttlMs) implements Operation {
+  /// @param keptExpiryMs the exact end of that time, if it is taken over from the value that the
+  ///   condition names; otherwise 0. Only a transaction can carry it into a log
+  record Put(Bytes key, Bytes value, Condition condition, long ttlMs, long keptExpiryMs)
+      implements Operation {
+    public Put(Bytes key, Bytes value, Condition condition, long ttlMs) {
+      this(key, value, condition, ttlMs, 0);
+    }
+
     public Put(Bytes key, Bytes value, Condition condition) {
       this(key, value, condition, 0);
     }

@@ -320,7 +320,7 @@ public final class ShardMachine {
       }
       existed.add(version != 0);
       switch (operation) {
-        case Operation.Put(var key, var value, var _, var ttlMs) ->
+        case Operation.Put(var key, var value, var _, var ttlMs, var _) ->
             batch.put(key, value, ttlMs == 0 ? Versioned.NEVER : nowMs + ttlMs);
         case Operation.Delete(var key, var _) -> {
           batch.delete(key);

@@ -224,6 +224,9 @@ final class StatementStore implements Store {
   }
 
   private Operation operation(Change change) {
+    if (change.keepsExpiry() && change.value() instanceof Bytes value) {
+      return requests.replacing(change.key(), value, change.ifVersion(), change.expiresAtMs());
+    }
     Condition condition =
         change.ifVersion() > 0
             ? new Condition.IfVersion(change.ifVersion())

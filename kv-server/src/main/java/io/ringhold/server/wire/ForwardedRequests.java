@@ -75,7 +75,7 @@ public final class ForwardedRequests {
   private static BatchOperation operation(Operation operation) {
     BatchOperation.Builder wire = BatchOperation.newBuilder();
     switch (operation) {
-      case Operation.Put(var key, var value, var condition, var ttlMs) ->
+      case Operation.Put(var key, var value, var condition, var ttlMs, var _) ->
           wire.getPutBuilder()
               .setKey(userKey(key))
               .setValue(Responses.wrap(value))

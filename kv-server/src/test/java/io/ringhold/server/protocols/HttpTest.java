@@ -531,6 +531,10 @@ class HttpTest extends OnSecureNode {
 
     expect(200, "PUT kv/brief?ttl=keep {}");
     assertThat(header("brief", "Ringhold-Expires-At-Ms")).isPositive().isEqualTo(expiry);
+    for (int patches = 0; patches < 10; patches++) {
+      expect(200, "PATCH kv/brief {\"a\":0}");
+    }
+    assertThat(header("brief", "Ringhold-Expires-At-Ms")).isEqualTo(expiry);
     expect(200, "PATCH kv/brief?ttl=3h {\"a\":1}");
     assertThat(header("brief", "Ringhold-Ttl-Ms") / 3_600_000).isBetween(2L, 3L);
     expect(200, "PATCH kv/brief?ttl=none");

@@ -13,12 +13,15 @@ import io.ringhold.client.Condition;
 import io.ringhold.client.KvException;
 import io.ringhold.client.ScanRange;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Atomic statements and snapshots, on a node with four shards.
 @QuarkusTest
@@ -53,6 +56,29 @@ class StatementsTest extends OnSecureNode {
 
     assertThat(node.admin.sql("SELECT SUM(n) FROM default WHERE key LIKE 'rival/%'", "").rows())
         .containsExactly(List.of(72L));
+  }
+
+  /// One write, one transaction, and row by row.
+  @ParameterizedTest
+  @ValueSource(ints = {1, 8, 1_001})
+  void anUpdateKeepsTheExpiryToTheMillisecond(int rows) {
+    String prefix = "mortal-%d/".formatted(rows);
+    String where = " WHERE key LIKE '%s%%'".formatted(prefix);
+    String sums = "SELECT SUM(n), SUM(expires_at) FROM default" + where;
+    node.admin.execute(insert(prefix, rows), List.of(), _ -> {});
+    node.admin.execute(
+        "UPDATE default SET expires_at = NOW() + 3600000" + where, List.of(), _ -> {});
+    Object expiries = lastRow(sums).getLast();
+
+    node.admin.execute("UPDATE default SET n = n + 1" + where, List.of(), _ -> {});
+
+    assertThat(lastRow(sums)).containsExactly((long) rows, expiries);
+  }
+
+  private List<Object> lastRow(String query) {
+    List<List<Object>> rows = new ArrayList<>();
+    node.admin.execute(query, List.of(), page -> rows.addAll(page.rows()));
+    return rows.getLast();
   }
 
   @Test

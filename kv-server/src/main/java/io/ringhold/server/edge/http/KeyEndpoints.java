@@ -139,10 +139,11 @@ record KeyEndpoints(NodeHolder nodes, SiblingEndpoints siblings) {
       CallMemory.current().reserve(old.value().length() - reserved);
       reserved = old.value().length();
       Bytes patched = MergePatch.apply(json(old), patch).bytes();
-      long ttlMs =
-          setsTtl(request) ? ttlMs(request) : nodes.requests().ttlMsUntil(old.expiresAtMs());
-      Result<Write.Done> result =
-          write(request, new Operation.Put(old.key(), patched, unchanged, ttlMs));
+      Operation put =
+          setsTtl(request)
+              ? new Operation.Put(old.key(), patched, unchanged, ttlMs(request))
+              : nodes.requests().replacing(old.key(), patched, old.version(), old.expiresAtMs());
+      Result<Write.Done> result = write(request, put);
       boolean hasLostARace =
           result instanceof Result.Failed<Write.Done>(var why) && why.judgement() != null;
       if (!hasLostARace || asked instanceof Condition.IfVersion || deadline.isOver()) {
