@@ -74,6 +74,7 @@ import org.jspecify.annotations.Nullable;
 /// fails alone.
 public final class RaftNode implements AutoCloseable {
   private static final Logger LOG = System.getLogger(RaftNode.class.getName());
+  private static final int FLUSH_TRIES_MAX = 3;
   private static final Duration CLOSE_TIME_MAX = Duration.ofSeconds(10);
 
   /// @param raftHost interface to listen on
@@ -414,9 +415,15 @@ public final class RaftNode implements AutoCloseable {
     replicas().forEach(this::flush);
   }
 
+  /// Ratis 3.3.0 lets a request join a snapshot that has begun without a flush, and the timer of an
+  /// earlier request can end it. The tries are limited because a full disk allows no flush.
   void flush(Replica replica) {
-    replica.requestFlush();
-    takeSnapshot(replica);
+    long applied = replica.appliedIndex();
+    int tries = 0;
+    do {
+      replica.requestFlush();
+      takeSnapshot(replica);
+    } while (replica.store().durable().index() < applied && ++tries < FLUSH_TRIES_MAX);
   }
 
   private void flushDeletes(Replica replica) {
