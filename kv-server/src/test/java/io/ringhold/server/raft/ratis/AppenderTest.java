@@ -2,9 +2,13 @@ package io.ringhold.server.raft.ratis;
 
 import static io.ringhold.server.raft.ratis.FakeLeader.TERM;
 
+import io.ringhold.bytes.Bytes;
 import io.ringhold.server.raft.CatchUpTest;
 import io.ringhold.server.raft.SideBySide;
 import io.ringhold.server.raft.TestCluster;
+import io.ringhold.server.shard.Command;
+import io.ringhold.server.shard.Condition;
+import io.ringhold.server.shard.Operation;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,13 +39,20 @@ class AppenderTest {
     }
   }
 
-  /// Only entry 0 is the same in all terms.
+  /// Only entry 0 is the same in all terms. The others are puts, so an entry that is not replaced
+  /// shows in the state.
   private static void writeLog(TestCluster cluster, String node, long term, int diverged)
       throws Exception {
     cluster.start(node);
-    FakeLog common = new FakeLog("", TERM, List.of()).upTo(0);
+    var log = new FakeLog("", term, new FakeLog("", TERM, List.of()).upTo(0).entries());
+    for (int index = 1; index <= diverged; index++) {
+      var put =
+          new Operation.Put(
+              Bytes.utf8("key-" + index), Bytes.utf8("term-" + term), new Condition.None());
+      log = log.command(new Command.Write(null, List.of(put)));
+    }
     try (var leader = new FakeLeader(cluster, node, term)) {
-      leader.replicate(new FakeLog("", term, common.entries()).upTo(diverged), 0, diverged, 0);
+      leader.replicate(log, 0, diverged, 0);
     }
     cluster.stop(node);
   }
