@@ -157,6 +157,9 @@ final class Client {
         reads.add(key);
       }
     }
+    if (writes.size() == 1 && stage.world.chance(40)) {
+      writes.set(0, anyEdit(id, writes.getFirst().key()));
+    }
     return new Txn(conditions, reads, writes);
   }
 
@@ -174,10 +177,23 @@ final class Client {
   }
 
   private Write anyWrite(TxnId id, Bytes key) {
-    int ttlMs = stage.world.chance(stage.weather.mortal()) ? stage.world.between(5, 50) : 0;
     return stage.world.chance(15)
         ? new Write.Delete(key)
-        : new Write.Put(key, Bytes.utf8(name + "." + id.request()), ttlMs);
+        : new Write.Put(key, valueOf(id), anyTtlMs());
+  }
+
+  private Write anyEdit(TxnId id, Bytes key) {
+    return stage.world.chance(50)
+        ? new Write.SetValue(key, valueOf(id))
+        : new Write.SetTtl(key, anyTtlMs());
+  }
+
+  private Bytes valueOf(TxnId id) {
+    return Bytes.utf8(name + "." + id.request());
+  }
+
+  private int anyTtlMs() {
+    return stage.world.chance(stage.weather.mortal()) ? stage.world.between(5, 50) : 0;
   }
 
   private Node anyNode() {

@@ -45,6 +45,11 @@ class ControlsTest {
   }
 
   @Test
+  void aStagedEditThatLosesTheExpiryIsCaught() {
+    assertNotSerializableAcrossManyShards(Flaw.STAGED_EDIT_LOSES_THE_EXPIRY);
+  }
+
+  @Test
   void aShardThatCallsItselfCompleteDespiteItsIntentsIsCaught() {
     assertCaught(Flaw.COMPLETE_DESPITE_INTENTS, Finding.WRITTEN_INTO_THE_PAST);
   }

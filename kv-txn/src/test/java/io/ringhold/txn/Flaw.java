@@ -26,6 +26,7 @@ enum Flaw {
   GET_IGNORES_INTENTS,
   PUT_IGNORES_INTENTS,
   READERS_IGNORE_EXPIRY,
+  STAGED_EDIT_LOSES_THE_EXPIRY,
   FORGOTTEN_AND_NOT_REFUSED,
   OPEN_DECISION_FORGOTTEN,
   SILENCE_TAKEN_FOR_AN_ABORT,
@@ -124,15 +125,24 @@ enum Flaw {
   }
 
   boolean distortsRows() {
-    return this == ANOTHER_REPLICA || this == READERS_IGNORE_EXPIRY;
+    return this == ANOTHER_REPLICA
+        || this == READERS_IGNORE_EXPIRY
+        || this == STAGED_EDIT_LOSES_THE_EXPIRY;
   }
 
   /// What the store keeps of a row.
   Row distort(Row row) {
-    return this == READERS_IGNORE_EXPIRY && row instanceof Row.Intent read && !read.writes()
-        ? new Row.Intent(
-            read.attempt(), read.key(), null, read.sinceMs(), read.timeMs(), Value.NEVER)
-        : Formats.row(Formats.name(row.name()), Formats.encode(row));
+    return switch (row) {
+      case Row.Intent read when this == READERS_IGNORE_EXPIRY && !read.writes() ->
+          new Row.Intent(
+              read.attempt(), read.key(), null, read.sinceMs(), read.timeMs(), Value.NEVER);
+      case Row.Intent(var attempt, var key, Write.Edited edit, var sinceMs, var timeMs, var endMs)
+          when this == STAGED_EDIT_LOSES_THE_EXPIRY -> {
+        var immortal = new Write.Edited(key, edit.value(), edit.ttlMs(), Value.NEVER, 0);
+        yield new Row.Intent(attempt, key, immortal, sinceMs, timeMs, endMs);
+      }
+      case Row _ -> Formats.row(Formats.name(row.name()), Formats.encode(row));
+    };
   }
 
   /// Whether the store loses the row behind an entry.

@@ -98,17 +98,30 @@ final class MemoryRows implements Rows {
 
   @Override
   public Write.Effect effect(Write.Edit edit) {
-    throw new UnsupportedOperationException("the rules of edits are the server's");
+    Value old = value(edit.key());
+    return switch (edit) {
+      case Write.SetValue(var key, var value) ->
+          new Write.Edited(key, value, 0, old == null ? Value.NEVER : old.expiresAtMs(), 0);
+      case Write.SetTtl(var key, var ttlMs) ->
+          old == null
+              ? new Write.Impossible(0)
+              : new Write.Edited(key, old.bytes(), ttlMs, Value.NEVER, 0);
+      case Write.Increment _ -> throw new UnsupportedOperationException("no value is a number");
+    };
   }
 
   @Override
   public List<Written> write(List<Write> writes, TxnId txn, long timeMs) {
     List<Written> written = new ArrayList<>();
     for (Write write : writes) {
+      long bornMs = Math.min(timeMs, nowMs);
       long expiresAtMs =
-          write instanceof Write.Put put && put.ttlMs() != 0
-              ? Math.min(timeMs, nowMs) + put.ttlMs()
-              : Value.NEVER;
+          switch (write) {
+            case Write.Put put when put.ttlMs() != 0 -> bornMs + put.ttlMs();
+            case Write.Edited edited ->
+                edited.ttlMs() == 0 ? edited.expiresAtMs() : bornMs + edited.ttlMs();
+            case Write _ -> Value.NEVER;
+          };
       boolean existed = write instanceof Write.Delete && value(write.key()) != null;
       var change = new Change(write, ++version, expiresAtMs, txn, timeMs);
       latest.put(write.key(), change);

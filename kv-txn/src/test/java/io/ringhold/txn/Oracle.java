@@ -62,7 +62,12 @@ final class Oracle {
   }
 
   private static void judgeWrites(Request request) {
-    List<Write> written = request.changes.stream().map(Change::write).toList();
+    // What an edit came to is judged by its place in the serial order.
+    List<Write> written =
+        request.changes.stream()
+            .map(Change::write)
+            .map(write -> write instanceof Write.Edited ? request.txn.writes().getFirst() : write)
+            .toList();
     require(Set.copyOf(written).size() == written.size(), Finding.APPLIED_TWICE, request);
     require(
         written.isEmpty() || Set.copyOf(written).equals(Set.copyOf(request.txn.writes())),

@@ -99,15 +99,31 @@ final class SerialOrder {
     List<Condition> conditions = request.txn.conditions();
     Answer answer = request.answers().stream().findFirst().orElse(null);
     if (answer instanceof Answer.Failed(var key, var place, var version)) {
+      if (place == Answer.Failed.CANNOT_EDIT) {
+        return value(key) == null;
+      }
       return version == (value(key) instanceof Value value ? value.version() : 0)
           && !holds(conditions.stream().filter(one -> one.key().equals(key)).toList().get(place));
     }
     return request.changes.stream().allMatch(this::isNext)
+        && request.changes.stream().allMatch(change -> keepsWhatItShould(request, change))
         && conditions.stream().allMatch(this::holds)
         && request.reports().stream().allMatch(report -> tellsWhatExisted(request, report))
         && (!(answer instanceof Answer.Committed(var _, var found))
             || request.txn.reads().stream()
                 .allMatch(key -> Objects.equals(requireNonNull(found).get(key), value(key))));
+  }
+
+  /// An edit is the only write of its request.
+  private boolean keepsWhatItShould(Request request, Change change) {
+    Value old = value(change.write().key());
+    return switch (request.txn.writes().getFirst()) {
+      case Write.SetValue(var _, var bytes) ->
+          bytes.equals(change.write().value())
+              && change.expiresAtMs() == (old == null ? Value.NEVER : old.expiresAtMs());
+      case Write.SetTtl _ -> old != null && old.bytes().equals(change.write().value());
+      case Write _ -> true;
+    };
   }
 
   private boolean tellsWhatExisted(Request request, Map<Bytes, Written> report) {

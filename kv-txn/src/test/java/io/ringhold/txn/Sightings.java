@@ -15,6 +15,10 @@ final class Sightings {
               decided(sent, decision);
           case Reply.Decided(var decision) ->
               decision.isFinished() ? null : Event.COMMIT_FOUND_BY_A_RESOLVER;
+          case Reply.Voted(Answer.Committed _)
+              when sent instanceof Command.Prepare(var _, var part)
+                  && part.writes().stream().anyMatch(Write.Edit.class::isInstance) ->
+              Event.EDIT_STAGED;
           case Reply.Blocked(var younger) ->
               younger.isEmpty() ? Event.WAITED_FOR_AN_OLDER : Event.WOUNDED_A_YOUNGER;
           case Reply.Aborted _ when sent instanceof Command.Prepare -> Event.PREPARE_AFTER_ITS_END;
