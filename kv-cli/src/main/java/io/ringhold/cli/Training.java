@@ -2,10 +2,10 @@ package io.ringhold.cli;
 
 import io.ringhold.client.ClusterMap;
 import io.ringhold.client.Condition;
+import io.ringhold.client.ConditionFailedException;
 import io.ringhold.client.Entry;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.KvClientOptions;
-import io.ringhold.client.KvException;
 import io.ringhold.client.ReadLevel;
 import io.ringhold.client.ScanRange;
 import io.ringhold.client.TlsFiles;
@@ -104,10 +104,8 @@ final class Training {
     }
     try {
       client.txn(txn);
-    } catch (KvException e) {
-      if (!e.reason().equals("CONDITION_FAILED")) {
-        throw e;
-      }
+    } catch (ConditionFailedException _) {
+      // Conflicts are a part of the training.
     }
   }
 
