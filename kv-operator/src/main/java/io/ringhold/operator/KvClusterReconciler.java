@@ -18,6 +18,7 @@ import io.ringhold.operator.admin.AdminRefusal;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.api.KvClusterStatus;
 import io.ringhold.operator.backup.Restores;
+import io.ringhold.operator.objects.Kube;
 import io.ringhold.operator.objects.Names;
 import io.ringhold.operator.observe.Observed;
 import io.ringhold.operator.observe.Observer;
@@ -42,6 +43,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.jspecify.annotations.Nullable;
 
 /// Observe, plan, act, report. Changes in Kubernetes wake it; the cluster itself is looked at again
@@ -57,6 +59,10 @@ import org.jspecify.annotations.Nullable;
 public final class KvClusterReconciler implements Reconciler<KvCluster> {
   private static final Logger LOG = System.getLogger(KvClusterReconciler.class.getName());
   private static final Duration AFTER_FAILURE = Duration.ofSeconds(5);
+
+  /// The operator copies an authority to applications once a minute, and a kubelet with its default
+  /// settings renews files within 90 s.
+  private static final Duration TLS_SPREAD_MIN = Duration.ofSeconds(150);
 
   /// How long a cluster waits for something on the word of the caches: a stalled watch must not
   /// hold up a repair.
@@ -78,8 +84,30 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
   private final Map<ResourceID, Instant> lastFresh = new ConcurrentHashMap<>();
 
   @Inject
-  KvClusterReconciler(KubernetesClient client, MeterRegistry registry) {
-    this(client, registry, new Observer(client, InstantSource.system(), new UnchangedObjects()));
+  KvClusterReconciler(
+      KubernetesClient client,
+      MeterRegistry registry,
+      @ConfigProperty(name = "kv-operator.tls-spread") Optional<Duration> tlsSpread) {
+    this(
+        client,
+        registry,
+        new Observer(
+            client,
+            InstantSource.system(),
+            new UnchangedObjects(),
+            tlsSpread.map(KvClusterReconciler::safeSpread).orElse(Kube.Tls.SPREAD)));
+  }
+
+  /// A number without a unit means seconds, which would cut pods off during a rotation.
+  static Duration safeSpread(Duration asked) {
+    if (asked.compareTo(TLS_SPREAD_MIN) >= 0) {
+      return asked;
+    }
+    LOG.log(
+        Level.WARNING,
+        "KV_OPERATOR_TLS_SPREAD is {0} s, less than Kubernetes needs to renew files in pods, so the default applies. Set at least 150s, or for example 15m",
+        asked.toSeconds());
+    return Kube.Tls.SPREAD;
   }
 
   KvClusterReconciler(KubernetesClient client, MeterRegistry registry, Observer observer) {

@@ -85,7 +85,7 @@ record Converged(KvCluster cluster) {
             List.of(new Kube.Volume(0, "", "", false, false, null, null, bytes, bytes)),
             List.of(new Kube.Machine(MACHINE, MACHINE, "", true, false)),
             true,
-            new Kube.Tls(null, issuers, stage(), List.of()));
+            new Kube.Tls(null, issuers, stage(), Kube.Tls.SPREAD, List.of()));
     all.addAll(TlsObjects.of(cluster, kube, NOW));
     all.addAll(Objects.around(cluster, kube.machines(), "id"));
     cluster.setStatus(

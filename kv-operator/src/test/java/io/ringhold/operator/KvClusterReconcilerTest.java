@@ -23,6 +23,7 @@ import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.api.KvClusterSpec;
 import io.ringhold.operator.api.RestoreFrom;
 import io.ringhold.operator.deploy.Rights;
+import io.ringhold.operator.objects.Kube;
 import io.ringhold.operator.objects.Objects;
 import io.ringhold.operator.objects.TlsObjects;
 import io.ringhold.operator.observe.ApiServer;
@@ -58,6 +59,7 @@ final class KvClusterReconcilerTest {
           kubernetes.client(),
           () -> now,
           new UnchangedObjects(),
+          Kube.Tls.SPREAD,
           (asked, _) -> new Converged(asked).view(silent));
   private final KvClusterReconciler reconciler =
       new KvClusterReconciler(kubernetes.client(), meters, observer);
@@ -73,6 +75,12 @@ final class KvClusterReconcilerTest {
   void end() {
     operator.stop();
     kubernetes.close();
+  }
+
+  @Test
+  void aTlsSpreadThatKubernetesCannotKeepGivesWayToTheDefault() {
+    assertThat(KvClusterReconciler.safeSpread(Duration.ofSeconds(15))).hasMinutes(5);
+    assertThat(KvClusterReconciler.safeSpread(Duration.ofSeconds(150))).hasSeconds(150);
   }
 
   @Test

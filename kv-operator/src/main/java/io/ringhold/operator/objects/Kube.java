@@ -3,6 +3,7 @@ package io.ringhold.operator.objects;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -36,13 +37,18 @@ public record Kube(
   /// @param certificate the Secret that the nodes use; null while there is none
   /// @param issuers whose tokens the nodes shall believe; null when nobody knows
   /// @param lowest of all pods and their template; the last stage if there are none
+  /// @param spread how long a changed Secret or ConfigMap needs to reach all pods
   /// @param problems what could not be read, what that means, and what to do
   public record Tls(
       @Nullable Secret certificate,
       @Nullable String issuers,
       TlsStage lowest,
+      Duration spread,
       List<String> problems) {
-    public static final Tls NONE = new Tls(null, null, TlsStage.OFF, List.of());
+    /// With its default settings, Kubernetes renews the files in pods within two minutes.
+    public static final Duration SPREAD = Duration.ofMinutes(5);
+
+    public static final Tls NONE = new Tls(null, null, TlsStage.OFF, SPREAD, List.of());
   }
 
   /// What there is of an object.

@@ -93,7 +93,9 @@ public final class TlsObjects {
       KvCluster cluster, Kube kube, Authority present, Instant now) {
     Identity inUse = identity(kube, Names.certificate(cluster));
     Instant oldest =
-        inUse != null && present.hasTakenOver(inUse, now) ? rotated(cluster, now) : Instant.MIN;
+        inUse != null && present.hasTakenOver(inUse, kube.tls().spread(), now)
+            ? rotated(cluster, now)
+            : Instant.MIN;
     Stream<X509Certificate> earlier =
         secret(kube, Names.certificate(cluster))
             .map(nodes -> Identity.certificates(text(nodes, AUTHORITIES)))
@@ -113,7 +115,9 @@ public final class TlsObjects {
     /// @param role `node` or `admin`
     Secret secret(String name, String role, List<String> hosts) {
       Identity issued = identity(kube, name);
-      if (issued == null || !authority.isGood(issued, authorities, rotated(cluster, now), now)) {
+      if (issued == null
+          || !authority.isGood(
+              issued, authorities, rotated(cluster, now), kube.tls().spread(), now)) {
         String uri = "ringhold://" + Names.clusterName(cluster) + "/" + role;
         issued = authority.issue(name, List.of(uri), hosts, now);
       }

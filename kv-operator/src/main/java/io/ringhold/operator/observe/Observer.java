@@ -18,6 +18,7 @@ import io.ringhold.operator.objects.Owner;
 import io.ringhold.operator.objects.StatefulSets;
 import io.ringhold.operator.objects.TlsObjects;
 import io.ringhold.operator.objects.TlsStage;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
@@ -32,21 +33,34 @@ public final class Observer {
   private final CachedReads cached;
   private final InstantSource clock;
   private final UnchangedObjects unchanged;
+  private final Duration tlsSpread;
   private final BiFunction<KvCluster, Kube, KvView> askNodes;
 
-  public Observer(KubernetesClient client, InstantSource clock, UnchangedObjects unchanged) {
-    this(client, clock, unchanged, (cluster, kube) -> ClusterReader.read(admin(cluster, kube)));
+  /// @param tlsSpread see [Kube.Tls]
+  public Observer(
+      KubernetesClient client,
+      InstantSource clock,
+      UnchangedObjects unchanged,
+      Duration tlsSpread) {
+    this(
+        client,
+        clock,
+        unchanged,
+        tlsSpread,
+        (cluster, kube) -> ClusterReader.read(admin(cluster, kube)));
   }
 
   public Observer(
       KubernetesClient client,
       InstantSource clock,
       UnchangedObjects unchanged,
+      Duration tlsSpread,
       BiFunction<KvCluster, Kube, KvView> askNodes) {
     fresh = new FreshReads(client);
     cached = new CachedReads(informers, fresh, clock);
     this.clock = clock;
     this.unchanged = unchanged;
+    this.tlsSpread = tlsSpread;
     this.askNodes = askNodes;
   }
 
@@ -110,7 +124,7 @@ public final class Observer {
         volumes.read(cluster),
         reads.machines(),
         volumes.canGrow(cluster),
-        TlsReader.read(reads, cluster, ours, members));
+        TlsReader.read(reads, cluster, ours, members, tlsSpread));
   }
 
   /// All that there is under a name that the cluster needs, whosever it is.

@@ -19,6 +19,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -31,7 +32,8 @@ public final class TlsReader {
   private TlsReader() {}
 
   /// @param ours the cluster's objects
-  static Kube.Tls read(Reads reads, KvCluster cluster, List<HasMetadata> ours, List<Pod> pods) {
+  static Kube.Tls read(
+      Reads reads, KvCluster cluster, List<HasMetadata> ours, List<Pod> pods, Duration spread) {
     if (cluster.getSpec().tls == null) {
       return Kube.Tls.NONE;
     }
@@ -59,7 +61,7 @@ public final class TlsReader {
             .map(TlsStage::of)
             .min(Comparator.naturalOrder())
             .orElse(TlsStage.REFUSE);
-    return new Kube.Tls(certificate, issuers, lowest, List.copyOf(problems));
+    return new Kube.Tls(certificate, issuers, lowest, spread, List.copyOf(problems));
   }
 
   /// The Secret that the nodes use; null when there is none.

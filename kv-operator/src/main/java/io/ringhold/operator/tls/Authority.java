@@ -35,9 +35,6 @@ public record Authority(Identity own) {
   private static final Duration RENEWED_BEFORE = Duration.ofDays(30);
   private static final Duration AUTHORITY_RENEWED_BEFORE = Duration.ofDays(365);
 
-  /// Kubernetes renews the files in pods within two minutes.
-  private static final Duration SPREADS_IN = Duration.ofMinutes(5);
-
   /// Clocks differ: a certificate is valid a little before it is made.
   private static final Duration CLOCKS_DIFFER = Duration.ofHours(1);
 
@@ -120,10 +117,15 @@ public record Authority(Identity own) {
   /// everybody trusts it.
   ///
   /// @param authorities one of them has issued the certificate, or it is no good
+  /// @param spread how long a new certificate needs to reach all pods
   public boolean isGood(
-      Identity issued, List<X509Certificate> authorities, Instant rotated, Instant now) {
-    if (!hasSpread(own, now)) {
-      return issued.isValidFor(SPREADS_IN, now) && authorities.stream().anyMatch(issued::isFrom);
+      Identity issued,
+      List<X509Certificate> authorities,
+      Instant rotated,
+      Duration spread,
+      Instant now) {
+    if (!hasSpread(own, spread, now)) {
+      return issued.isValidFor(spread, now) && authorities.stream().anyMatch(issued::isFrom);
     }
     return issued.isValidFor(RENEWED_BEFORE, now)
         && authorities.stream()
@@ -132,12 +134,12 @@ public record Authority(Identity own) {
   }
 
   /// Whether all nodes use a certificate of this authority by now.
-  public boolean hasTakenOver(Identity nodes, Instant now) {
-    return nodes.isFrom(own.certificate()) && hasSpread(nodes, now);
+  public boolean hasTakenOver(Identity nodes, Duration spread, Instant now) {
+    return nodes.isFrom(own.certificate()) && hasSpread(nodes, spread, now);
   }
 
-  private static boolean hasSpread(Identity identity, Instant now) {
-    return !now.isBefore(madeAt(identity.certificate()).plus(SPREADS_IN));
+  private static boolean hasSpread(Identity identity, Duration spread, Instant now) {
+    return !now.isBefore(madeAt(identity.certificate()).plus(spread));
   }
 
   public static Instant madeAt(X509Certificate certificate) {

@@ -16,6 +16,7 @@ import io.fabric8.kubernetes.client.utils.Serialization;
 import io.ringhold.operator.act.Actuator;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.api.KvClusterSpec;
+import io.ringhold.operator.objects.Kube;
 import io.ringhold.operator.objects.Objects;
 import io.ringhold.operator.objects.StatefulSets;
 import io.ringhold.operator.observe.Observed;
@@ -50,7 +51,7 @@ final class OwnershipE2E {
     client = new KubernetesClientBuilder().build();
     new TestCluster(client, NAMESPACE);
     UnchangedObjects unchanged = new UnchangedObjects();
-    observer = new Observer(client, InstantSource.system(), unchanged);
+    observer = new Observer(client, InstantSource.system(), unchanged, Kube.Tls.SPREAD);
     actuator = new Actuator(client, unchanged);
   }
 

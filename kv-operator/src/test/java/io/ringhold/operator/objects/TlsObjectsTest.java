@@ -30,6 +30,7 @@ final class TlsObjectsTest {
 
   private final KvCluster cluster = new KvCluster();
   private final Instant now = Instant.now();
+  private Duration spread = Kube.Tls.SPREAD;
 
   @BeforeEach
   void orders() {
@@ -45,7 +46,7 @@ final class TlsObjectsTest {
 
   private List<HasMetadata> next(List<HasMetadata> there, Instant at) {
     return TlsObjects.of(
-        cluster, kube(there, new Kube.Tls(null, "{}", TlsStage.REFUSE, List.of())), at);
+        cluster, kube(there, new Kube.Tls(null, "{}", TlsStage.REFUSE, spread, List.of())), at);
   }
 
   private static Identity identity(HasMetadata secret) throws Exception {
@@ -156,7 +157,7 @@ final class TlsObjectsTest {
     assertThat(
             TlsObjects.of(
                 cluster,
-                kube(List.of(), new Kube.Tls(theirs, null, TlsStage.REFUSE, List.of())),
+                kube(List.of(), new Kube.Tls(theirs, null, TlsStage.REFUSE, spread, List.of())),
                 now))
         .singleElement()
         .isInstanceOfSatisfying(
@@ -185,6 +186,21 @@ final class TlsObjectsTest {
     assertThat(trusts(minutes.getLast(), minutes.getFirst().get(1))).isFalse();
     assertThat(trusts(minutes.getLast(), minutes.getFirst().get(2))).isFalse();
     assertThat(next(minutes.getLast(), now.plus(DAY))).isEqualTo(minutes.getLast());
+  }
+
+  @Test
+  void eachStepOfARotationWaitsAsLongAsFilesNeedToReachThePods() throws Exception {
+    spread = Duration.ofMinutes(20);
+    List<HasMetadata> made = next(List.of(), now);
+    Instant begin = now.plus(DAY);
+    requireNonNull(cluster.getSpec().tls).rotateTime = begin.toString();
+
+    List<HasMetadata> published = next(made, begin);
+    assertThat(next(published, begin.plus(Duration.ofMinutes(19)))).isEqualTo(published);
+    List<HasMetadata> replaced = next(published, begin.plus(Duration.ofMinutes(20)));
+    assertThat(replaced).isNotEqualTo(published);
+    assertThat(trusts(next(replaced, begin.plus(Duration.ofMinutes(39))), made.get(1))).isTrue();
+    assertThat(trusts(next(replaced, begin.plus(Duration.ofMinutes(40))), made.get(1))).isFalse();
   }
 
   private static boolean trusts(List<HasMetadata> objects, HasMetadata shown) throws Exception {

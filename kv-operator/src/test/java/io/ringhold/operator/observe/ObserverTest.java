@@ -60,7 +60,7 @@ final class ObserverTest {
   }
 
   private Observed look() {
-    return new Observer(kubernetes.client(), InstantSource.system(), unchanged)
+    return new Observer(kubernetes.client(), InstantSource.system(), unchanged, Kube.Tls.SPREAD)
         .observe("shop", "orders")
         .orElseThrow();
   }

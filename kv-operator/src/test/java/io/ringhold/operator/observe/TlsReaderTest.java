@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.api.KvClusterSpec;
 import io.ringhold.operator.deploy.Rights;
+import io.ringhold.operator.objects.Kube;
 import io.ringhold.operator.objects.TlsObjects;
 import io.ringhold.operator.plan.Action;
 import io.ringhold.operator.plan.Operation;
@@ -45,7 +46,8 @@ final class TlsReaderTest {
   }
 
   private Observed look() {
-    return new Observer(kubernetes.client(), InstantSource.fixed(NOW), new UnchangedObjects())
+    return new Observer(
+            kubernetes.client(), InstantSource.fixed(NOW), new UnchangedObjects(), Kube.Tls.SPREAD)
         .observe("shop", "orders")
         .orElseThrow();
   }
