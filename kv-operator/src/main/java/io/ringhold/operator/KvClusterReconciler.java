@@ -61,8 +61,8 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
   private static final Duration AFTER_FAILURE = Duration.ofSeconds(5);
 
   /// The operator copies an authority to applications once a minute, and a kubelet with its default
-  /// settings renews files within 90 s.
-  private static final Duration TLS_SPREAD_MIN = Duration.ofSeconds(150);
+  /// settings renews files within 90 s. The rest is for the time that both take.
+  private static final Duration TLS_SPREAD_MIN = Duration.ofMinutes(3);
 
   /// How long a cluster waits for something on the word of the caches: a stalled watch must not
   /// hold up a repair.
@@ -98,14 +98,14 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
             tlsSpread.map(KvClusterReconciler::safeSpread).orElse(Kube.Tls.SPREAD)));
   }
 
-  /// A number without a unit means seconds, which would cut pods off during a rotation.
+  /// Ignores values that are too short, such as `15` meant as minutes.
   static Duration safeSpread(Duration asked) {
     if (asked.compareTo(TLS_SPREAD_MIN) >= 0) {
       return asked;
     }
     LOG.log(
         Level.WARNING,
-        "KV_OPERATOR_TLS_SPREAD is {0} s, less than Kubernetes needs to renew files in pods, so the default applies. Set at least 150s, or for example 15m",
+        "KV_OPERATOR_TLS_SPREAD is {0} s, less than Kubernetes needs to renew files in pods, so the default applies. Set at least 3m",
         asked.toSeconds());
     return Kube.Tls.SPREAD;
   }

@@ -80,7 +80,7 @@ final class KvClusterReconcilerTest {
   @Test
   void aTlsSpreadThatKubernetesCannotKeepGivesWayToTheDefault() {
     assertThat(KvClusterReconciler.safeSpread(Duration.ofSeconds(15))).hasMinutes(5);
-    assertThat(KvClusterReconciler.safeSpread(Duration.ofSeconds(150))).hasSeconds(150);
+    assertThat(KvClusterReconciler.safeSpread(Duration.ofMinutes(3))).hasMinutes(3);
   }
 
   @Test
