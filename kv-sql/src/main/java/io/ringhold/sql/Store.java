@@ -13,7 +13,7 @@ public interface Store {
 
   /// @param value null deletes the key
   /// @param ifVersion the version that the key must have, or [#ABSENT], or [#ANY]
-  /// @param keepsExpiry the value of that version has an expiry, and this is the same
+  /// @param keepsExpiry `expiresAtMs` is not 0, and equals that of the old value
   record Change(
       Bytes key, @Nullable Bytes value, long expiresAtMs, long ifVersion, boolean keepsExpiry) {
     public static final long ABSENT = 0;

@@ -81,7 +81,7 @@ public final class Errors {
     return error(
         Kind.OUT_OF_RANGE,
         SNAPSHOT_ENDED,
-        "the snapshot has ended on node %s: it was read to its end, or not read for 5 minutes, or the node has restarted, moved the shard or needed the memory. The data itself is intact. Discard what you have read, and start again"
+        "the snapshot has ended on node %s: it was read to its end, or not read for 5 minutes, or the node has restarted, moved the shard or needed the memory, or two clocks differed on whether one of its values had expired. The data itself is intact. Discard what you have read, and start again"
             .formatted(node));
   }
 

@@ -415,8 +415,9 @@ public final class RaftNode implements AutoCloseable {
     replicas().forEach(this::flush);
   }
 
-  /// Ratis 3.3.0 lets a request join a snapshot that has begun without a flush, and the timer of an
-  /// earlier request can end it. The tries are limited because a full disk allows no flush.
+  /// Ratis 3.3.0 lets a request join a snapshot that has begun without a flush. An earlier
+  /// request's timeout can also end it early. The tries are limited because a full disk allows no
+  /// flush.
   void flush(Replica replica) {
     long applied = replica.appliedIndex();
     int tries = 0;

@@ -358,8 +358,8 @@ public record Requests(
     return expiresAtMs == 0 ? 0 : Math.max(1, expiresAtMs - nowMs.getAsLong());
   }
 
-  /// A put over one version of a key, which keeps the expiry of that version. Before the cluster
-  /// has transactions, the time that the write takes is added to it.
+  /// A put over one version of a key, which keeps the expiry of that version. Without transactions,
+  /// the expiry moves by the write's duration.
   ///
   /// @param expiresAtMs 0 = never
   public Operation replacing(Bytes key, Bytes value, long version, long expiresAtMs) {

@@ -468,7 +468,8 @@ public final class ShardMachine {
   }
 
   /// The latest that the right time can have been at the last entry. It is after the shard's time
-  /// only if the leader's clocks differed. A machine that has applied no entry does not know that.
+  /// only if the leader's clocks differed. Until an entry is applied after opening, it is the
+  /// shard's time.
   public synchronized long latestMs() {
     return transactions.moment().latestMs();
   }

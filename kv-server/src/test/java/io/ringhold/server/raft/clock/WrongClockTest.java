@@ -140,6 +140,7 @@ class WrongClockTest {
         assertThatExceptionOfType(Failure.class)
             .as("a third clock would not help this snapshot")
             .isThrownBy(() -> pins.page(PIN, 0, scanOf("brief")))
+            .withMessageContaining("clocks differed")
             .matches(why -> why.is(Errors.SNAPSHOT_ENDED));
       }
       assertThat(judged(cluster, put("new", new Condition.None(), TTL)))
