@@ -117,11 +117,12 @@ final class SerialOrder {
   /// An edit is the only write of its request.
   private boolean keepsWhatItShould(Request request, Change change) {
     Value old = value(change.write().key());
+    Bytes written = change.write().value();
     return switch (request.txn.writes().getFirst()) {
       case Write.SetValue(var _, var bytes) ->
-          bytes.equals(change.write().value())
+          Objects.equals(bytes, written)
               && change.expiresAtMs() == (old == null ? Value.NEVER : old.expiresAtMs());
-      case Write.SetTtl _ -> old != null && old.bytes().equals(change.write().value());
+      case Write.SetTtl _ -> old != null && Objects.equals(old.bytes(), written);
       case Write _ -> true;
     };
   }

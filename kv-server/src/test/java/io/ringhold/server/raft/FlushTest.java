@@ -6,6 +6,7 @@ import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.shard.Outcome;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.server.RaftServer;
@@ -14,6 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 @SideBySide
 class FlushTest {
+  private static final long PAUSE_NANOS = 20_000;
+
   private final AtomicBoolean isOver = new AtomicBoolean();
 
   @Test
@@ -52,7 +55,7 @@ class FlushTest {
               ++calls,
               TestCluster.TIMEOUT.toMillis(),
               1));
-      Thread.yield();
+      LockSupport.parkNanos(PAUSE_NANOS); // with nothing to flush, Ratis answers at once
     }
     return calls;
   }
