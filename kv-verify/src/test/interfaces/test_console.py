@@ -4,7 +4,7 @@ import re
 import subprocess
 
 from axe_playwright_python.sync_playwright import Axe
-from conftest import REWRITE, ROOT, SOAK, Cluster, until
+from conftest import REWRITE, ROOT, Cluster, until
 from playwright.sync_api import expect
 
 
@@ -364,7 +364,7 @@ def test_traffic(cluster, page):
 
 
 def test_an_open_tab_does_not_grow(cluster, page):
-    """Refreshes as many times as an open tab does in two hours, or in a soak eight."""
+    """Refreshes as many times as an open tab does in eight hours."""
     page.goto(cluster.url + "/#traffic")
     page.evaluate("""async () => {
         const stats = await (await fetch("api/v1/stats?timeline=true")).json();
@@ -384,7 +384,7 @@ def test_an_open_tab_does_not_grow(cluster, page):
         chrome.send("HeapProfiler.collectGarbage")
         return chrome.send("Runtime.getHeapUsage")["usedSize"], chrome.send("Memory.getDOMCounters")["nodes"]
 
-    early, late = size_after(1_000), size_after(13_400 if SOAK else 2_600)
+    early, late = size_after(1_000), size_after(13_400)
     print("heap bytes and DOM nodes:", early, late)
     assert late[0] < early[0] + 500_000 and late[1] < early[1] + 1_000
 
