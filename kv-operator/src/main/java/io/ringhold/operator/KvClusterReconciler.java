@@ -105,7 +105,7 @@ public final class KvClusterReconciler implements Reconciler<KvCluster> {
     }
     LOG.log(
         Level.WARNING,
-        "KV_OPERATOR_TLS_SPREAD is {0} s, less than Kubernetes needs to renew files in pods, so the default applies. Set at least 3m",
+        "KV_OPERATOR_TLS_SPREAD is {0} s, too short for Kubernetes to renew files in pods. The default of 5m applies. Set it to at least 3m",
         asked.toSeconds());
     return Kube.Tls.SPREAD;
   }
