@@ -2,7 +2,7 @@ openapi: 3.0.3
 info:
   title: Ringhold
   version: v1
-  description: Keys, SQL and the state of the cluster. Any node answers any request. A cluster with TLS needs a password or a token.
+  description: Keys, SQL and the state of the cluster. Any node answers any request. A cluster with TLS needs a password or a token. Answers have the header Ringhold-Cluster-Id, and any other cluster refuses a request that repeats it.
 servers: [{url: /api/v1}]
 security: [{}, {password: []}, {token: []}]
 paths:

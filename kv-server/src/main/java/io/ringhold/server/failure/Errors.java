@@ -117,6 +117,14 @@ public final class Errors {
     return error(Kind.UNAUTHENTICATED, "UNAUTHENTICATED", message);
   }
 
+  public static Failure wrongCluster(String ownId) {
+    String message =
+        "the request is for another cluster, and this node belongs to the cluster with the id %s; nothing was done. Check where the address leads"
+            .formatted(ownId);
+    return error(
+        Kind.FAILED_PRECONDITION, "WRONG_CLUSTER", message, Map.of("cluster_id", ownId), null);
+  }
+
   public static Failure notReady(String message) {
     return error(Kind.UNAVAILABLE, "NOT_READY", message, Map.of(), LATER);
   }

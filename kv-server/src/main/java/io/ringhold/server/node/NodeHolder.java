@@ -6,6 +6,7 @@ import io.ringhold.server.membership.Founding;
 import io.ringhold.server.raft.RaftNode;
 import io.ringhold.server.request.Requests;
 import java.time.Duration;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// What the services know of the node at this moment. The gRPC port answers before the node serves
@@ -66,6 +67,24 @@ public final class NodeHolder {
     return self != null
         && self.storeId().equals(storeId)
         && (node == null || node.view().state().clusterId().equals(clusterId));
+  }
+
+  /// The id of this node's cluster. It is empty while the node does not serve.
+  public Optional<String> clusterId() {
+    return Optional.ofNullable(serving).map(node -> node.view().state().clusterId());
+  }
+
+  /// Refuses a request that names another cluster. A node that does not serve refuses every id,
+  /// because it could begin to serve before the request is carried out.
+  ///
+  /// @param named null or empty if the request is for whichever cluster is here
+  public void requireCluster(@Nullable String named) {
+    if (named != null && !named.isEmpty()) {
+      String own = serving().view().state().clusterId();
+      if (!own.equals(named)) {
+        throw Errors.wrongCluster(own);
+      }
+    }
   }
 
   /// How long a request waits before the node begins to work on it, as measured last.

@@ -5,6 +5,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.quarkus.grpc.GlobalInterceptor;
+import io.ringhold.api.admin.v1.AdminGrpc;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
 import io.ringhold.server.node.NodeHolder;
@@ -13,10 +14,11 @@ import io.ringhold.server.routing.PeerClients;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.wire.GrpcErrors;
 import jakarta.enterprise.context.ApplicationScoped;
+import org.jspecify.annotations.Nullable;
 
-/// Refuses a call between nodes that is meant for somebody else: an address may have gone over to
-/// another node, another disk or another cluster, and none of these may speak for the one that was
-/// asked.
+/// Refuses a call that is meant for somebody else, because an address may lead to another node,
+/// disk or cluster than the caller thinks. Clients name a cluster, and nodes name a disk too. A
+/// caller that names no cluster is told which one has answered.
 @GlobalInterceptor
 @ApplicationScoped
 public class AddressedCalls implements ServerInterceptor {
@@ -30,13 +32,33 @@ public class AddressedCalls implements ServerInterceptor {
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
     String storeId = headers.get(PeerClients.STORE_ID);
-    ServingNode node = nodes.servingOrNull();
-    if (storeId == null || nodes.is(storeId, headers.get(PeerClients.CLUSTER_ID))) {
-      return next.startCall(call, headers);
+    String clusterId = headers.get(PeerClients.CLUSTER_ID);
+    try {
+      if (storeId != null) {
+        requireDisk(storeId, clusterId);
+      } else if (!asksWhyNotServing(call)) {
+        nodes.requireCluster(clusterId);
+      }
+    } catch (Failure refusal) {
+      GrpcErrors.close(call, refusal);
+      return new ServerCall.Listener<>() {};
     }
-    GrpcErrors.close(
-        call, node == null ? Errors.notReady(nodes.waitingFor()) : wrongNode(storeId, node));
-    return new ServerCall.Listener<>() {};
+    String own = clusterId == null || clusterId.isEmpty() ? nodes.clusterId().orElse(null) : null;
+    return next.startCall(
+        own == null ? call : new CallWithHeader<>(call, PeerClients.CLUSTER_ID, own), headers);
+  }
+
+  private void requireDisk(String storeId, @Nullable String clusterId) {
+    if (!nodes.is(storeId, clusterId)) {
+      throw wrongNode(storeId, nodes.serving());
+    }
+  }
+
+  /// A node must be able to tell what it waits for before it knows its cluster.
+  private boolean asksWhyNotServing(ServerCall<?, ?> call) {
+    String method = call.getMethodDescriptor().getFullMethodName();
+    return nodes.servingOrNull() == null
+        && method.equals(AdminGrpc.getStatusMethod().getFullMethodName());
   }
 
   private static Failure wrongNode(String storeId, ServingNode node) {

@@ -1,11 +1,9 @@
 package io.ringhold.server.edge.calls;
 
-import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.grpc.Status;
 import io.quarkus.grpc.GlobalInterceptor;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.node.ServingNode;
@@ -42,27 +40,7 @@ public class Epochs implements ServerInterceptor {
     if (theirs > own) {
       node.reconciler().lookNow();
     }
-    return next.startCall(theirs < own ? new WithEpoch<>(call, Long.toString(own)) : call, headers);
-  }
-
-  private static final class WithEpoch<Q, A> extends SimpleForwardingServerCall<Q, A> {
-    private final String epoch;
-
-    WithEpoch(ServerCall<Q, A> call, String epoch) {
-      super(call);
-      this.epoch = epoch;
-    }
-
-    @Override
-    public void sendHeaders(Metadata headers) {
-      headers.put(EPOCH, epoch);
-      super.sendHeaders(headers);
-    }
-
-    @Override
-    public void close(Status status, Metadata trailers) {
-      trailers.put(EPOCH, epoch);
-      super.close(status, trailers);
-    }
+    return next.startCall(
+        theirs < own ? new CallWithHeader<>(call, EPOCH, Long.toString(own)) : call, headers);
   }
 }

@@ -39,6 +39,9 @@ class HttpApi {
   /// Quarkus checks no URL ([MalformedRequests]), so only plain paths may reach its files.
   private static final Pattern FILE = Pattern.compile("[\\w./-]+");
 
+  private static final String CLUSTER_ID = "Ringhold-Cluster-Id";
+
+  private final NodeHolder nodes;
   private final HttpCalls calls;
   private final HostNames names;
   private final Timing timing;
@@ -53,6 +56,7 @@ class HttpApi {
       @ConfigProperty(name = "ringhold.http-hosts") Optional<List<String>> listed,
       @ConfigProperty(name = "kubernetes.service.host") Optional<String> kubernetes,
       Timing timing) {
+    this.nodes = nodes;
     this.timing = timing;
     this.calls = calls;
     this.names = new HostNames(host, listed.orElse(List.of()), kubernetes.isPresent());
@@ -172,6 +176,8 @@ class HttpApi {
     var exchange = new Exchange(http, timing.stall());
     try {
       Browsers.requireOwnPage(http, names);
+      nodes.clusterId().ifPresent(own -> http.response().putHeader(CLUSTER_ID, own));
+      nodes.requireCluster(http.getHeader(CLUSTER_ID));
       Endpoint endpoint = find(http);
       var channel = ((ConnectionBase) http.connection()).channel();
       String login = http.getHeader("Authorization");

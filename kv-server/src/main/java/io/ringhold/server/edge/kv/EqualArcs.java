@@ -20,6 +20,7 @@ final class EqualArcs {
 
   static MapResponse of(ClusterMapResponse map) {
     var answer = MapResponse.newBuilder().setCluster(map.getCluster()).setEpoch(map.getEpoch());
+    answer.setClusterId(map.getClusterId());
     for (var node : map.getNodesList()) {
       answer.addNodesBuilder().setName(node.getName()).setAddress(node.getAddress());
     }

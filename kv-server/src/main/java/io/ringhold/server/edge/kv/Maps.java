@@ -13,6 +13,7 @@ final class Maps {
     ClusterState state = node.view().state();
     ClusterMapResponse.Builder map =
         ClusterMapResponse.newBuilder().setCluster(state.cluster()).setEpoch(state.epoch());
+    map.setClusterId(state.clusterId());
     state
         .belonging()
         .forEach(member ->

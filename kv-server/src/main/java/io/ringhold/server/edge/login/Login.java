@@ -27,6 +27,7 @@ import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.node.ServingNode;
+import io.ringhold.server.routing.PeerClients;
 import io.ringhold.server.tls.Certificates;
 import io.ringhold.server.tokens.TokenIssuers;
 import io.ringhold.server.wire.GrpcErrors;
@@ -108,6 +109,10 @@ public class Login implements ServerInterceptor, Prioritized {
     Need need = Need.of(method);
     Identity caller;
     try {
+      // The login of another cluster's client would fail here, and hide the real mistake from it.
+      if (!headers.containsKey(PeerClients.STORE_ID) && nodes.servingOrNull() != null) {
+        nodes.requireCluster(headers.get(PeerClients.CLUSTER_ID));
+      }
       caller = permitted(method, () -> identity(call, headers));
     } catch (Failure e) {
       GrpcErrors.close(call, e);

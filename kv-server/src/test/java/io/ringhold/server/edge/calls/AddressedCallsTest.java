@@ -1,5 +1,6 @@
 package io.ringhold.server.edge.calls;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -27,11 +28,13 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -49,6 +52,8 @@ class AddressedCallsTest {
 
   private final NodeHolder holder = new NodeHolder();
   private final AtomicInteger reached = new AtomicInteger();
+  private final AtomicReference<Metadata> answerHeaders = new AtomicReference<>();
+  private final AtomicReference<Metadata> answerTrailers = new AtomicReference<>();
   private Server server;
   private ManagedChannel channel;
 
@@ -108,8 +113,37 @@ class AddressedCallsTest {
   @Test
   void aCallToWhoeverIsThereIsAnswered() {
     confirm(null, null);
-    confirm("id-of-another", null);
+    confirm("", null);
     assertThat(reached).hasValue(2);
+    assertThat(List.of(answerHeaders, answerTrailers))
+        .map(sent -> requireNonNull(sent.get()).get(PeerClients.CLUSTER_ID))
+        .containsExactly("id", "id");
+  }
+
+  @Test
+  void aClientIsAnsweredOnlyByTheClusterThatItNames() {
+    assertThatExceptionOfType(StatusRuntimeException.class)
+        .isThrownBy(() -> confirm("id-of-another", null))
+        .satisfies(e -> {
+          assertThat(e.getStatus().getCode()).isEqualTo(Status.Code.FAILED_PRECONDITION);
+          var info = ErrorReader.info(e).orElseThrow();
+          assertThat(info.getReason()).isEqualTo("WRONG_CLUSTER");
+          assertThat(info.getMetadataMap()).containsEntry("cluster_id", "id");
+        });
+    assertThat(reached).hasValue(0);
+
+    confirm("id", null);
+    assertThat(reached).hasValue(1);
+  }
+
+  @Test
+  void aNodeThatDoesNotServeAnswersForNoCluster() {
+    holder.stopServing();
+
+    assertThatExceptionOfType(StatusRuntimeException.class)
+        .isThrownBy(() -> confirm("id", null))
+        .returns(Status.Code.UNAVAILABLE, e -> e.getStatus().getCode());
+    assertThat(reached).hasValue(0);
   }
 
   /// Its replicas confirm terms while it starts.
@@ -196,7 +230,9 @@ class AddressedCallsTest {
     }
     var _ =
         PeerGrpc.newBlockingStub(channel)
-            .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
+            .withInterceptors(
+                MetadataUtils.newAttachHeadersInterceptor(headers),
+                MetadataUtils.newCaptureMetadataInterceptor(answerHeaders, answerTrailers))
             .withDeadlineAfter(10, TimeUnit.SECONDS)
             .confirmTerms(ConfirmTermsRequest.getDefaultInstance());
   }
