@@ -180,7 +180,7 @@ public final class RaftNode implements AutoCloseable {
     this.leaderships = new Leaderships(server, peers, options.timing());
     this.transfers =
         new ReplicaTransfers(
-            transfers, this::replica, this::flush, timing(), clock, seams.checkpoints());
+            transfers, this::replica, this::flush, peers, timing(), clock, seams.checkpoints());
     this.confirmation =
         new TermConfirmation(options.self().peerId(), peers, TermConfirmation.LATE_AFTER);
     var returning = new ReturningPeers(server, options.timing());

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
@@ -65,6 +66,7 @@ public final class Checkpoints implements AutoCloseable {
     final Set<String> readers = new HashSet<>();
     volatile long usedAtMs;
     volatile boolean deleted;
+    volatile boolean isUrgent;
 
     Kept(String id, String store, Path directory, Checkpoint contents) {
       this.id = id;
@@ -137,14 +139,34 @@ public final class Checkpoints implements AutoCloseable {
     return new CheckpointFile(file.name(), file.table(), file.bytes(), checksum);
   }
 
+  /// @param index the last log index that the checkpoint holds
+  /// @param readers names of nodes
+  public record InUse(String id, long index, Set<String> readers) {}
+
+  /// The checkpoints of a store that have readers.
+  public synchronized List<InUse> inUse(String store) {
+    return kept.values().stream()
+        .filter(one -> one.store.equals(store) && !one.deleted)
+        .map(one -> new InUse(one.id, one.contents.position().index(), Set.copyOf(one.readers)))
+        .toList();
+  }
+
+  /// An urgent checkpoint is sent without the speed limit, from its next piece on.
+  public void setUrgent(String id, boolean isUrgent) throws IOException {
+    find(id).isUrgent = isUrgent;
+  }
+
   /// Hands a file over in pieces, not faster than the node's transfers may send together.
   public void read(String id, String file, CheckpointSource.Pieces pieces)
       throws IOException, InterruptedException {
+    Kept one = find(id);
     readUnthrottled(
         id,
         file,
         piece -> {
-          throttle.acquire(piece.length);
+          if (!one.isUrgent) {
+            throttle.acquire(piece.length);
+          }
           pieces.take(piece);
         });
   }

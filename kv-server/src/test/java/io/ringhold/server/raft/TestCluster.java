@@ -189,7 +189,7 @@ public final class TestCluster implements AutoCloseable {
                 new PlainEdge(() -> !stuck.contains(name))),
             engine,
             new LocalPeers(name),
-            new ReplicaTransfers.Options(home, new LocalCheckpoints(name), () -> 0),
+            new ReplicaTransfers.Options(home, new LocalCheckpoints(name), () -> bytesPerSecond),
             clock(name),
             new RaftNode.Seams(
                 real -> {
@@ -210,7 +210,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /// Asks the leader to make these, and only these, the voters.
-  void vote(String leader, List<String> voters) throws IOException {
+  public void vote(String leader, List<String> voters) throws IOException {
     List<RaftPeer> peers =
         voters.stream()
             .map(name -> member("", name))
@@ -411,6 +411,9 @@ public final class TestCluster implements AutoCloseable {
   }
 
   public volatile Sabotage sabotage = (_, _, _) -> {};
+
+  /// The speed limit of each node that sends a checkpoint; 0 means none.
+  volatile long bytesPerSecond;
 
   /// As when only the Raft port of a node is out of reach.
   public volatile boolean checkpointsPassCuts;

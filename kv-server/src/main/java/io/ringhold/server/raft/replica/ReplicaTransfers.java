@@ -1,6 +1,7 @@
 package io.ringhold.server.raft.replica;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.ringhold.server.raft.group.Peers;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.raft.group.VotersOf;
 import io.ringhold.server.raft.log.ShardStateMachine;
@@ -28,7 +29,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -45,9 +45,6 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicaTransfers implements AutoCloseable {
   private static final Logger LOG = System.getLogger(ReplicaTransfers.class.getName());
 
-  /// Replicas of this node that catch up at the same time; the others wait their turn.
-  private static final int AT_ONCE_MAX = 2;
-
   /// Below the term of any leader.
   private static final long NO_NOTICE = 0;
 
@@ -62,7 +59,8 @@ public final class ReplicaTransfers implements AutoCloseable {
   private final Timing timing;
   private final Checkpoints checkpoints;
   private final LongAdder bytesReceived = new LongAdder();
-  private final Semaphore turns = new Semaphore(AT_ONCE_MAX, true);
+  private final FetchQueue queue;
+  private final Quorum quorum;
   private final Set<Thread> running = ConcurrentHashMap.newKeySet();
 
   /// Those for which a newer state is on its way. Two would share one directory.
@@ -75,6 +73,7 @@ public final class ReplicaTransfers implements AutoCloseable {
       Options options,
       IntFunction<@Nullable Replica> replicas,
       Consumer<Replica> flush,
+      Peers peers,
       Timing timing,
       InstantSource clock,
       Checkpoints.Maker maker)
@@ -83,6 +82,8 @@ public final class ReplicaTransfers implements AutoCloseable {
     this.replicas = replicas;
     this.flush = flush;
     this.timing = timing;
+    this.queue = new FetchQueue(timing.replicaPeriod());
+    this.quorum = new Quorum(peers);
     this.checkpoints =
         new Checkpoints(
             options.root().resolve("checkpoints"),
@@ -152,7 +153,8 @@ public final class ReplicaTransfers implements AutoCloseable {
   public void fetch(ShardGroup group, String sourceNode, boolean votes, TransferProgress progress)
       throws IOException, InterruptedException {
     Staging staging = staging(group.shard());
-    CheckpointList state = bring(group, sourceNode, 0, staging, null, progress);
+    CheckpointList state =
+        bring(group, sourceNode, 0, staging, null, () -> FetchQueue.Priority.NORMAL, progress);
     staging.commit(state.position(), Staging.Log.DISCARD, votes);
   }
 
@@ -164,6 +166,7 @@ public final class ReplicaTransfers implements AutoCloseable {
       long indexMin,
       Staging staging,
       @Nullable Shard local,
+      FetchQueue.Waiter waiter,
       TransferProgress progress)
       throws IOException, InterruptedException {
     Thread earlier = bringing.put(group.shard(), Thread.currentThread());
@@ -173,16 +176,13 @@ public final class ReplicaTransfers implements AutoCloseable {
         // Also when this one has to give way itself: the next one waits for this one only.
         Uninterruptibles.joinUninterruptibly(earlier);
       }
-      turns.acquire();
-      try {
+      try (var _ = queue.await(waiter)) {
         return new CheckpointFetch(options.source(), bytesReceived)
             .run(
                 new CheckpointFetch.Wanted(sourceNode, group.shard(), group.id(), indexMin),
                 staging,
                 local,
                 progress);
-      } finally {
-        turns.release();
       }
     } finally {
       bringing.remove(group.shard(), Thread.currentThread());
@@ -242,8 +242,22 @@ public final class ReplicaTransfers implements AutoCloseable {
     thread.start();
   }
 
-  /// Goes on with what a restore has left here. For each replica, again and again.
+  /// Lifts the speed limit of a checkpoint for as long as its shard needs a reader for a majority.
+  private void prioritize(Replica replica, Checkpoints.InUse checkpoint) {
+    try {
+      checkpoints.setUrgent(
+          checkpoint.id(), quorum.needs(replica.seat(), checkpoint.readers(), checkpoint.index()));
+    } catch (IOException _) {
+      // The replica or the checkpoint has been closed meanwhile.
+    }
+  }
+
+  /// Sets the speed of what other nodes fetch, and goes on with what a restore has left here. It is
+  /// called for each replica, again and again.
   public void look(Replica replica) {
+    for (Checkpoints.InUse checkpoint : checkpoints.inUse(ShardGroup.storeName(replica.shard()))) {
+      Thread.startVirtualThread(() -> prioritize(replica, checkpoint));
+    }
     resume(replica);
     try {
       uploads(replica.shard()).dropBefore(replica.lastVersion());
@@ -321,6 +335,7 @@ public final class ReplicaTransfers implements AutoCloseable {
             firstIndex - 1,
             staging,
             replica.store(),
+            () -> priority(replica, firstIndex, noticeTerm),
             TransferProgress.NONE);
     requireVoters(replica, state, noticeTerm);
     install(replica, staging, state.position());
@@ -331,6 +346,16 @@ public final class ReplicaTransfers implements AutoCloseable {
         leader,
         state.position().index(),
         bytesReceived.sum() - before);
+  }
+
+  private FetchQueue.Priority priority(Replica replica, long firstIndex, long noticeTerm)
+      throws IOException {
+    if (noticeTerm != NO_NOTICE && replica.term() != noticeTerm) {
+      return FetchQueue.Priority.OBSOLETE;
+    }
+    return quorum.needs(replica.seat(), Set.of(replica.seat().node()), firstIndex - 1)
+        ? FetchQueue.Priority.URGENT
+        : FetchQueue.Priority.NORMAL;
   }
 
   /// A replica that skipped a change of voters could win an election among the old ones. So it must

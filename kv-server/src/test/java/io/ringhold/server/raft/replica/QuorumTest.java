@@ -1,0 +1,34 @@
+package io.ringhold.server.raft.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.ringhold.server.raft.SideBySide;
+import io.ringhold.server.raft.TestCluster;
+import io.ringhold.server.raft.group.Seat;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@SideBySide
+class QuorumTest {
+  @Test
+  void aVoterIsNeededOnlyWhenAnotherIsAwayOrBehind(@TempDir Path root) throws Exception {
+    try (var cluster = new TestCluster(root, TestCluster.Weakness.none())) {
+      String leader = cluster.awaitLeader();
+      List<String> followers = TestCluster.othersThan(leader);
+      Set<String> fetching = Set.of(followers.getFirst());
+      Seat seat = cluster.replica(leader).seat();
+      var quorum = new Quorum(cluster.peersOf(leader));
+
+      await().atMost(TestCluster.TIMEOUT).until(() -> !quorum.needs(seat, fetching, 0));
+      assertThat(quorum.needs(seat, fetching, 1_000)).as("the other is behind").isTrue();
+
+      cluster.firewall().isolate(followers.getLast());
+      assertThat(quorum.needs(seat, fetching, 0)).as("the other is away").isTrue();
+      assertThat(quorum.needs(seat, Set.of("node-9"), 1_000)).as("it has no vote").isFalse();
+    }
+  }
+}
