@@ -35,7 +35,7 @@ final class Obstacles {
                 ""));
   }
 
-  private static String move(Move move) {
+  static String move(Move move) {
     return "move %d of %s%s%s is %s%s"
         .formatted(
             move.id(),

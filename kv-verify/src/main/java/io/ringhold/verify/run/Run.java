@@ -20,6 +20,7 @@ import io.ringhold.verify.nemesis.FaultLog;
 import io.ringhold.verify.nemesis.Kind;
 import io.ringhold.verify.nemesis.Nemesis;
 import io.ringhold.verify.nemesis.Placements.Sight;
+import io.ringhold.verify.nemesis.StallWatch;
 import io.ringhold.verify.report.Evidence;
 import io.ringhold.verify.report.Summary;
 import io.ringhold.verify.txn.Findings;
@@ -36,6 +37,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
 
@@ -233,7 +235,9 @@ final class Run {
       throws IOException, InterruptedException {
     Consumer<Operation> recording = recording(writer);
     try (var load = new Load(stage.cluster().options(), options(""), recording);
-        var nemesis = stage.nemesis(plan, faults, recording, watcher)) {
+        var nemesis = stage.nemesis(plan, faults, recording, watcher);
+        var stalls = new StallWatch(stage.cluster(), faults)) {
+      stalls.start();
       halt.whenAsked(nemesis::hurry);
       load.start();
       Duration healed = plan.length.dividedBy(PARTS_HEALED);
@@ -249,7 +253,7 @@ final class Run {
       }
       end(load, transactions);
       mishaps.addAll(nemesis.failures());
-      stuck = nemesis.violations();
+      stuck = Stream.concat(nemesis.violations().stream(), stalls.violations().stream()).toList();
       intended = nemesis.intended();
       sights = nemesis.sights();
     }
