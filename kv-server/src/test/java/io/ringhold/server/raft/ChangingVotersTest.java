@@ -5,11 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.ringhold.server.raft.group.Seat;
 import io.ringhold.server.raft.group.VotersOf;
+import io.ringhold.server.raft.leadership.Leaderships;
 import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.time.Deadline;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -84,6 +86,91 @@ class ChangingVotersTest {
     }
   }
 
+  @Test
+  void aSecondVoterThatMissedItsAdditionElectsTheFirst() throws Exception {
+    try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
+      Voters voters = threeAndACopy(cluster);
+      String leader = voters.leader();
+      cluster.vote(leader, List.of(leader, voters.staying()));
+      cluster.vote(leader, List.of(leader));
+      cluster.firewall().censor(NEW, NEW_IN_A_CHANGE);
+      beginChange(cluster, leader, List.of(leader, NEW), leader);
+      cluster.stop(NEW);
+      // The first voter elects itself once more, which ends the change, and then steps down.
+      await().atMost(TestCluster.TIMEOUT).until(() -> !isChanging(cluster, leader));
+      awaitStepDown(cluster, leader);
+
+      cluster.firewall().heal();
+      cluster.startEmpty(NEW).addShard(cluster.group());
+
+      awaitWrite(cluster, List.of(leader, NEW));
+    }
+  }
+
+  @Test
+  void aFourthVoterThatMissedItsAdditionCompletesAMajority() throws Exception {
+    try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
+      Voters voters = threeAndACopy(cluster);
+      List<String> all = List.of(voters.leader(), voters.staying(), voters.leaving(), NEW);
+      cluster.stop(voters.leaving());
+      cluster.firewall().censor(NEW, NEW_IN_A_CHANGE);
+      beginChange(cluster, voters.leader(), all, voters.staying());
+      cluster.stop(voters.leader());
+
+      cluster.firewall().heal();
+      cluster.start(voters.leader());
+
+      awaitWrite(cluster, all);
+    }
+  }
+
+  @Test
+  void aLeaderThatWasElectedDuringARemovalAddsTheSameDiskAgain() throws Exception {
+    try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
+      Voters voters = threeAndACopy(cluster);
+      List<String> two = List.of(voters.leader(), voters.staying());
+      cluster.stop(voters.leaving());
+      cluster.firewall().isolate(voters.staying());
+      beginChange(cluster, voters.leader(), two, voters.leader());
+      cluster.stop(voters.leader());
+      cluster.firewall().heal();
+      cluster.start(voters.leader());
+      awaitWrite(cluster, two);
+      cluster.start(voters.leaving());
+
+      cluster.vote(cluster.awaitLeader(two), TestCluster.NAMES);
+
+      JoinTest.assertEqual(cluster, TestCluster.NAMES);
+    }
+  }
+
+  /// The leader has no other follower, and still knows those of its earlier term.
+  @Test
+  void aSoleVoterLearnsTheHigherTermOfAReplicaThatJoins() throws Exception {
+    try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
+      String leader = cluster.awaitLeader();
+      CatchUpTest.fill(cluster, leader, "before", 1);
+      String returning = TestCluster.othersThan(leader).getFirst();
+      List<String> two = List.of(leader, returning);
+      cluster.vote(leader, two);
+      cluster.vote(leader, List.of(leader));
+      new Leaderships(cluster.server(leader), cluster.peersOf(leader), TestCluster.TIMING)
+          .transfer(cluster.replica(leader), null);
+      cluster.raft(returning).local(cluster.group()).drop();
+      Path log = cluster.home(returning).resolve("raft-parked/" + cluster.group().id());
+      Files.writeString(log.resolve("current/raft-meta"), "term=1000\nvotedFor=\n");
+      cluster.raft(returning).copyShard(cluster.group(), cluster::awaitLeader);
+
+      // The first try ends with an election.
+      await()
+          .atMost(TestCluster.TIMEOUT)
+          .ignoreExceptionsInstanceOf(IOException.class)
+          .untilAsserted(() -> cluster.vote(cluster.awaitLeader(two), two));
+
+      JoinTest.assertEqual(cluster, two);
+    }
+  }
+
   /// Only the leader and the new replica have the exchange. Elected anew, the leader forgets the
   /// old voters, and commits what those two overwrite.
   @Test
@@ -154,13 +241,24 @@ class ChangingVotersTest {
     return voters;
   }
 
-  /// Returns when a node has the change in its log.
+  private static void awaitStepDown(TestCluster cluster, String leader) {
+    await()
+        .atMost(TestCluster.TIMEOUT)
+        .until(() -> !cluster.replica(leader).seat().division().getInfo().isLeader());
+  }
+
   private static void beginRemoval(TestCluster cluster, Voters voters, String node) {
+    beginChange(cluster, voters.leader(), List.of(voters.leader(), voters.staying(), NEW), node);
+  }
+
+  /// Returns when a node has the change in its log.
+  private static void beginChange(
+      TestCluster cluster, String leader, List<String> after, String node) {
     Thread.ofPlatform()
         .daemon()
         .start(() -> {
           try {
-            cluster.vote(voters.leader(), List.of(voters.leader(), voters.staying(), NEW));
+            cluster.vote(leader, after);
           } catch (IOException _) {
             // The leader dies before the change is committed.
           }

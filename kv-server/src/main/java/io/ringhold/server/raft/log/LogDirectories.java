@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.ringhold.server.disk.ChecksummedFile;
 import io.ringhold.server.disk.StartRefused;
 import io.ringhold.server.disk.Trees;
+import io.ringhold.server.raft.ratis.JoinPoint;
 import io.ringhold.server.raft.ratis.VotersFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -195,9 +196,10 @@ public record LogDirectories(Path served, Path parked) {
     }
   }
 
-  /// Deletes all entries of a parked log; its votes and the last known configuration stay.
+  /// Deletes all entries of a parked log; its votes, its voters and its [JoinPoint] stay.
   public void discardEntries(UUID group) throws IOException {
-    deleteAllBut(parkedFiles(group), Set.of(VOTES, VotersFile.NAME, VotersFile.COPY));
+    deleteAllBut(
+        parkedFiles(group), Set.of(VOTES, VotersFile.NAME, VotersFile.COPY, JoinPoint.NAME));
   }
 
   /// Deletes all of a parked log but its votes: the same disk that joins again must not vote twice.

@@ -3,6 +3,7 @@ package io.ringhold.server.raft.log;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.raft.ratis.Appenders;
+import io.ringhold.server.raft.ratis.StoredVote;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.LogEntry;
 import io.ringhold.server.shard.LogEntryCodec;
@@ -137,6 +138,7 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
         .startAndTransition(
             () -> {
               super.initialize(server, groupId, storage);
+              StoredVote.guard(storage);
               publishDurable();
               cutAt = store.durable().index();
               LogPosition position = store.applied();
@@ -283,6 +285,11 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
     if (member.getPeerId().equals(leader)) {
       keepOwnVote();
     }
+  }
+
+  @Override
+  public void notifyLeaderReady() {
+    appenders.stopForRemovedVoters();
   }
 
   /// A new leader has voted for itself. That must last before its first entry is in the log, for

@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
@@ -20,6 +22,7 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.util.AwaitForSignal;
+import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
 /// Sends a leader's log to a follower, and again what the follower has never confirmed.
@@ -47,6 +50,7 @@ public final class Appender extends GrpcLogAppender {
 
   private final Bell bell = new Bell();
   private final Probing probing = new Probing();
+  private final AtomicBoolean isRaisingTerm = new AtomicBoolean();
   private long waitingSince = System.nanoTime();
   private boolean hasOfferedSnapshot;
   private @Nullable Long heldBackSince;
@@ -161,13 +165,40 @@ public final class Appender extends GrpcLogAppender {
   }
 
   /// Ratis 3.3.0 ignores the higher term of a follower that joins. That follower would refuse this
-  /// leader for ever. So the term is reported in the name of a follower that has joined already.
+  /// leader for ever. So the leader takes that term, and an election follows.
   @Override
   public boolean onFollowerTerm(long term) {
     if (!isJoining()) {
       return super.onFollowerTerm(term);
     }
-    return all().anyMatch(other -> !other.isJoining() && other.onFollowerTerm(term));
+    boolean isHigher = term > getServer().getInfo().getCurrentTerm();
+    if (isHigher && isRunning() && isRaisingTerm.compareAndSet(false, true)) {
+      Thread.startVirtualThread(() -> raiseTerm(term));
+    }
+    return isHigher;
+  }
+
+  private void raiseTerm(long term) {
+    try {
+      Transport.raiseTerm(getServer(), term);
+    } catch (IOException _) {
+      // The next refusal of the follower makes the next try.
+      isRaisingTerm.set(false);
+    }
+  }
+
+  @Override
+  public CompletableFuture<LifeCycle.State> stopAsync() {
+    Appenders.of(getServer()).remove(this);
+    return super.stopAsync();
+  }
+
+  /// See [Appenders#stopForRemovedVoters].
+  void stopIfRemoved() {
+    if (!isJoining() && getServer().getRaftConf().getPeer(getFollowerId()) == null) {
+      // Ratis drops this appender, and starts another one only for a voter.
+      getLeaderState().restart(this);
+    }
   }
 
   /// A follower whose state ends right before this leader's log needs no snapshot. That is so for a

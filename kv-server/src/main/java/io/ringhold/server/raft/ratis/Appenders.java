@@ -25,6 +25,18 @@ public final class Appenders {
     byFollower.put(appender.getFollowerId(), appender);
   }
 
+  void remove(Appender appender) {
+    byFollower.remove(appender.getFollowerId(), appender);
+  }
+
+  /// A leader that is elected while a voter is removed ends that change with its first entry, but
+  /// Ratis 3.3.0 keeps the appender of that voter. Adding the same disk again would fail, and so
+  /// would every later change of the voters in that term. Call this when the first entry is
+  /// committed.
+  public void stopForRemovedVoters() {
+    byFollower.values().forEach(Appender::stopIfRemoved);
+  }
+
   Stream<Appender> all() {
     return byFollower.values().stream();
   }

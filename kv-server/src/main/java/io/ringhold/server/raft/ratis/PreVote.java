@@ -33,7 +33,7 @@ final class PreVote {
             && VotersOf.peerIds(replica.getRaftConf()).contains(candidate.toString())
             && replica.getRaftConf().getPeer(replica.getId()) != null
             && (candidate.equals(info.getLeaderId()) || Seat.hearsNoLeader(info, electionMin));
-    TermIndex last = isFree ? Seat.lastEntry(replica) : null;
+    TermIndex last = isFree || JoinPoint.allows(replica, vote) ? Seat.lastEntry(replica) : null;
     if (last == null || last.compareTo(TermIndex.valueOf(vote.getCandidateLastEntry())) > 0) {
       return replica.getRaftServer().requestVote(vote);
     }

@@ -77,6 +77,19 @@ public final class Transport implements RpcType {
     return to.startLeaderElection(order.build()).getServerReply().getSuccess();
   }
 
+  /// Makes a replica a follower in a higher term. Ratis has no call for that, so the replica is
+  /// asked for a vote in its own name. It takes the term, and refuses the vote because the request
+  /// shows an empty log. Blocks until its appenders have stopped.
+  static void raiseTerm(RaftServer.Division replica, long term) throws IOException {
+    var request = RequestVoteRequestProto.newBuilder().setCandidateTerm(term);
+    request
+        .getServerRequestBuilder()
+        .setRequestorId(replica.getId().toByteString())
+        .setReplyId(replica.getId().toByteString())
+        .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(replica.getMemberId().getGroupId()));
+    outgoing(replica).server().requestVote(request.build());
+  }
+
   /// Ratis' appenders need its own class.
   static GrpcServicesImpl ratisOwn(RaftServer.Division replica) {
     return (GrpcServicesImpl) outgoing(replica).rpc();
@@ -152,6 +165,8 @@ public final class Transport implements RpcType {
       if (vote.getPreVote() && yielding.yields(vote.getServerRequest().getRaftGroupId().getId())) {
         throw new IOException("another replica is fitter to lead");
       }
+      var group = RaftGroupId.valueOf(vote.getServerRequest().getRaftGroupId().getId());
+      JoinPoint.requireReached(server.getDivision(group), vote);
       // If a stranger has got the vote first, Ratis has ended this candidacy.
       strangers.spend(vote);
       return votes.ask(vote, () -> rpc.requestVote(vote));
@@ -184,9 +199,10 @@ public final class Transport implements RpcType {
           yield appendsOf(entries.getServerRequest()).append(entries);
         }
         case RequestVoteRequestProto vote -> {
-          wake(vote.getServerRequest());
-          votes.giveWayTo(vote);
           RaftServer.Division replica = divisionOf(vote.getServerRequest());
+          JoinPoint.requireReached(replica, vote);
+          wake(vote);
+          votes.giveWayTo(vote);
           yield vote.getPreVote()
               ? strangers.answer(replica, vote, asked -> PreVote.answer(replica, asked, patience))
               : appendsOf(vote.getServerRequest())
@@ -202,7 +218,9 @@ public final class Transport implements RpcType {
           yield appendsOf(notice.getServerRequest())
               .between(() -> {
                 VotersFile.of(replica).copy();
-                return server.installSnapshot(SnapshotNotice.withoutOldVoters(replica, notice));
+                var checked = SnapshotNotice.withoutOldVoters(replica, notice);
+                JoinPoint.store(replica, checked);
+                return server.installSnapshot(checked);
               });
         }
         case null, default -> passOn(server, method, arguments);
@@ -213,12 +231,19 @@ public final class Transport implements RpcType {
     /// heard a leader, and without its vote there may never be one. So it gets a heartbeat in the
     /// name of its last leader or of the candidate, which changes neither its term nor its log, and
     /// commits nothing.
-    private void wake(RaftRpcRequestProto candidate) throws IOException {
+    private void wake(RequestVoteRequestProto vote) throws IOException {
+      RaftRpcRequestProto candidate = vote.getServerRequest();
       RaftServer.Division replica = divisionOf(candidate);
-      if (replica.getInfo().getLifeCycleState() == LifeCycle.State.STARTING
-          // A living leader comes first, and would be refused after the candidate.
-          && replica.getInfo().getRoleInfoProto().getRoleElapsedTimeMs() >= patience.toMillis()
-          && replica.getRaftConf().getPeer(replica.getId()) != null) {
+      boolean knowsItsVote =
+          replica.getInfo().getLifeCycleState() == LifeCycle.State.STARTING
+              // A living leader comes first, and would be refused after the candidate.
+              && replica.getInfo().getRoleInfoProto().getRoleElapsedTimeMs() >= patience.toMillis()
+              && replica.getRaftConf().getPeer(replica.getId()) != null;
+      // Once awake, a replica that is not among its own voters closes when it hears no leader. So
+      // it answers pre-votes without being woken.
+      boolean isElection =
+          !vote.getPreVote() && vote.getCandidateTerm() > replica.getInfo().getCurrentTerm();
+      if (knowsItsVote || (isElection && JoinPoint.allows(replica, vote))) {
         var heartbeat =
             AppendEntriesRequestProto.newBuilder()
                 .setServerRequest(candidate)
@@ -241,7 +266,11 @@ public final class Transport implements RpcType {
     /// Looks the division up each time: an [Appends] that held it would never leave the map.
     private CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request)
         throws IOException {
-      return KnownEntries.append(divisionOf(request.getServerRequest()), request);
+      RaftServer.Division replica = divisionOf(request.getServerRequest());
+      if (request.getEntriesCount() > 0) {
+        StoredVote.storeTerm(replica, request.getLeaderTerm());
+      }
+      return KnownEntries.append(replica, request);
     }
   }
 }

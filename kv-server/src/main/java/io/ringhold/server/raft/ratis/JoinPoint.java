@@ -1,0 +1,95 @@
+package io.ringhold.server.raft.ratis;
+
+import io.ringhold.server.disk.ChecksummedFile;
+import io.ringhold.server.disk.StartRefused;
+import io.ringhold.server.raft.group.Seat;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.util.LifeCycle;
+import org.jspecify.annotations.Nullable;
+
+/// The log entry that a new replica must have before it votes.
+///
+/// A replica can miss the entry that makes it a voter, while those who have that entry need its
+/// vote. Raft lets it vote, but Ratis 3.3.0 waits for a leader, who then never comes.
+///
+/// Not every copy may vote, though. Its disk may have been a voter before, and the copy may be
+/// older than entries that the disk confirmed then. So the replica stores the position of the
+/// newest voters of the leader that begins to add it. These voters do not include it, so all that
+/// was committed with its help lies before them. No leader adds a replica that has not reached this
+/// position. The file is deleted with the replica.
+public final class JoinPoint {
+  public static final String NAME = "join-point";
+  private static final String HEADER = "ringhold join point 1";
+
+  private JoinPoint() {}
+
+  /// Stores the position from the notice that a leader sends first to every replica that it adds.
+  ///
+  /// @param notice has no voters if its leader is deposed, see [SnapshotNotice]
+  static void store(RaftServer.Division replica, InstallSnapshotRequestProto notice)
+      throws IOException {
+    var voters = notice.getLastRaftConfigurationLogEntryProto();
+    var self = replica.getId().toByteString();
+    boolean isBeingAdded =
+        isStarting(replica)
+            && voters.hasConfigurationEntry()
+            && voters.getConfigurationEntry().getOldPeersCount() == 0
+            && voters.getConfigurationEntry().getPeersList().stream()
+                .noneMatch(peer -> peer.getId().equals(self));
+    if (isBeingAdded && !Files.exists(fileOf(replica))) {
+      // Each leader begins its term with an entry of voters, so its newest is of its own term.
+      ChecksummedFile.write(
+          fileOf(replica),
+          List.of(HEADER, "term=" + notice.getLeaderTerm(), "index=" + voters.getIndex()));
+    }
+  }
+
+  /// Whether a replica that does not know of its addition may vote for this candidate.
+  static boolean allows(RaftServer.Division replica, RequestVoteRequestProto vote)
+      throws IOException {
+    return isStarting(replica)
+        && replica.getRaftConf().getPeer(replica.getId()) == null
+        && Seat.lastEntry(replica) instanceof TermIndex last
+        && last.compareTo(TermIndex.valueOf(vote.getCandidateLastEntry())) < 0
+        && read(replica) instanceof TermIndex point
+        && last.compareTo(point) >= 0;
+  }
+
+  /// Refuses a request for a vote, from or to this replica, if neither it nor the candidate has
+  /// reached the join point. A copy that catches up may pass old entries that name it as a voter.
+  static void requireReached(RaftServer.Division replica, RequestVoteRequestProto vote)
+      throws IOException {
+    if (read(replica) instanceof TermIndex point
+        && TermIndex.valueOf(vote.getCandidateLastEntry()).compareTo(point) < 0
+        && !(Seat.lastEntry(replica) instanceof TermIndex last && last.compareTo(point) >= 0)) {
+      throw new IOException("the replica is a new copy, and does not vote before it has caught up");
+    }
+  }
+
+  private static @Nullable TermIndex read(RaftServer.Division replica) throws IOException {
+    try {
+      List<String> lines = ChecksummedFile.read(fileOf(replica), HEADER, 3);
+      long term = Long.parseLong(ChecksummedFile.value(lines.get(1)));
+      long index = Long.parseLong(ChecksummedFile.value(lines.get(2)));
+      return TermIndex.valueOf(term, index);
+    } catch (NoSuchFileException | StartRefused _) {
+      return null;
+    }
+  }
+
+  private static boolean isStarting(RaftServer.Division replica) {
+    return replica.getInfo().getLifeCycleState() == LifeCycle.State.STARTING;
+  }
+
+  private static Path fileOf(RaftServer.Division replica) {
+    return replica.getRaftStorage().getStorageDir().getCurrentDir().toPath().resolve(NAME);
+  }
+}
