@@ -11,7 +11,6 @@ import io.ringhold.server.shard.Outcome.Replied;
 import io.ringhold.server.shard.Receipt;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.shard.Transactions;
-import io.ringhold.server.time.Time;
 import io.ringhold.txn.Answer;
 import io.ringhold.txn.Command;
 import io.ringhold.txn.Coordinator;
@@ -23,13 +22,17 @@ import io.ringhold.txn.TxnId;
 import io.ringhold.txn.Value;
 import io.ringhold.txn.Write;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// What a caller is told when commands are refused or lost.
 class CallTest {
@@ -39,21 +42,7 @@ class CallTest {
 
   private final List<String> sent = new CopyOnWriteArrayList<>();
 
-  /// Passes only while somebody pauses.
-  private final Time time =
-      new Time() {
-        private final AtomicLong nanos = new AtomicLong();
-
-        @Override
-        public long nanos() {
-          return nanos.get();
-        }
-
-        @Override
-        public void pass(Duration pause) {
-          nanos.addAndGet(pause.toNanos());
-        }
-      };
+  private final TimeInTurns time = new TimeInTurns();
 
   private static Failure refusal(Refusal.Reason reason) {
     return Errors.refused(Refusal.of(reason, "no"));
@@ -75,7 +64,12 @@ class CallTest {
     var coordinator =
         new Coordinator(key -> key.at(0), Transactions.LIMITS, new TxnId(1, A, 1), 1, txn);
     var trip = new Trip(time.after(Duration.ofSeconds(60)), endsHere);
-    return new Call(coordinator, new Resolvers(way, time), way, time, trip).run(_ -> false);
+    try {
+      return new Call(coordinator, new Resolvers(way, time), way, time, trip).run(_ -> false);
+    } finally {
+      // Resolvers outlive a call, and their pauses would use up the time of the next one.
+      time.awaitTurn();
+    }
   }
 
   @Test
@@ -98,6 +92,39 @@ class CallTest {
     var vote = new Reply.Voted(new Answer.Committed(1, Map.of()));
     assertThat(call(one -> one instanceof Command.Prepare ? vote : silence, false, A, B).outcome())
         .isInstanceOf(Outcome.Unknown.class);
+  }
+
+  /// After 5 seconds a call gives up and aborts. After 60 it cannot even send the abort.
+  @ParameterizedTest
+  @CsvSource({"5, true", "5, false", "60, true", "60, false"})
+  void aLostDecisionLeavesItUnknownWheneverTheDeadlinePasses(int seconds, boolean refusesTheRest)
+      throws InterruptedException {
+    var vote = new Reply.Voted(new Answer.Committed(1, Map.of()));
+    Function<Command, Object> shards =
+        command -> {
+          if (command instanceof Command.Prepare) {
+            return vote;
+          }
+          time.pass(Duration.ofSeconds(2));
+          boolean isFirstDecision =
+              command instanceof Command.Decide && Collections.frequency(sent, "Decide") == 1;
+          return refusesTheRest && !isFirstDecision ? refusal(Refusal.Reason.NO_LEADER) : silence;
+        };
+    var unknown = new Outcome.Unknown(Reason.DEADLINE);
+    var notApplied = new Outcome.NotApplied(Reason.DEADLINE);
+    Set<Outcome> seen = new HashSet<>();
+
+    // A call notices time only when it reads the clock, so the readings are all moments there are.
+    for (int reading = 1; !time.isJumpAhead(); reading++) {
+      sent.clear();
+      time.jumpAt(reading, Duration.ofSeconds(seconds));
+      Outcome outcome = call(shards, false, A, B).outcome();
+      assertThat(outcome)
+          .as("late at reading %d, having sent %s", reading, sent)
+          .isEqualTo(sent.contains("Decide") ? unknown : notApplied);
+      seen.add(outcome);
+    }
+    assertThat(seen).containsExactlyInAnyOrder(unknown, notApplied);
   }
 
   @Test
