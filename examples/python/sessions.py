@@ -5,7 +5,7 @@ import ringhold
 with ringhold.connect() as client:
     sessions = client.keyspace("default").prefix("session/").strings()
 
-    with sessions.watch("ada") as changes:
+    with sessions.watch(key="ada") as changes:
         sessions.put("ada", "cart=3", ttl=timedelta(minutes=30))
         print("changed:", next(changes).key)
     print(sessions.update("ada", lambda old: old + ",gift", initial=""))

@@ -14,6 +14,9 @@ class Clock(Threads):
     def now(self) -> float:
         return self.time
 
+    def time_ms(self) -> int:
+        return int(self.time * 1000)
+
     def pass_time(self, seconds: float) -> None:
         self.time += seconds
 

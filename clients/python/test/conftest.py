@@ -16,6 +16,14 @@ def cluster() -> Iterator[FakeCluster]:
 
 
 @pytest.fixture
+def other() -> Iterator[FakeCluster]:
+    cluster = FakeCluster("other")
+    yield cluster
+    for node in cluster.nodes.values():
+        node.stop(None)
+
+
+@pytest.fixture
 def clock(monkeypatch: pytest.MonkeyPatch) -> Iterator[Clock]:
     clock = Clock()
     monkeypatch.setattr("ringhold._blocking.Threads", lambda: clock)

@@ -23,11 +23,14 @@ class Fault(Exception):
     reason: str = ""
     code: grpc.StatusCode = grpc.StatusCode.FAILED_PRECONDITION
     applied: bool = False
+    metadata: dict[str, str] | None = None
 
     def send(self, context: grpc.ServicerContext) -> NoReturn:
         if self.reason:
             status = status_pb2.Status()
-            status.details.add().Pack(error_details_pb2.ErrorInfo(domain="ringhold.io", reason=self.reason))
+            status.details.add().Pack(
+                error_details_pb2.ErrorInfo(domain="ringhold.io", reason=self.reason, metadata=self.metadata)
+            )
             trailer: Any = status.SerializeToString()
             context.set_trailing_metadata((("grpc-status-details-bin", trailer),))
         context.abort(self.code, "as the test asked")
@@ -38,7 +41,11 @@ NO_LEADER = Fault("NO_LEADER", grpc.StatusCode.UNAVAILABLE)
 
 
 class FakeCluster:
-    def __init__(self) -> None:
+    def __init__(self, cluster_id: str = "ours") -> None:
+        self.id = cluster_id  # An older node has none.
+        self.advertised: list[str] = []
+        # This cluster answers at our addresses from now on, as behind a proxy that keeps its connections.
+        self.replaced_by: FakeCluster | None = None
         self.entries: dict[bytes, wire.Entry] = {}
         self.history: list[wire.Change] = []
         self.requests: dict[str, list[Any]] = defaultdict(list)
@@ -65,15 +72,20 @@ class FakeCluster:
         self.nodes[address] = node
         return address
 
-    def write(self, key: bytes, value: bytes | None) -> int:
+    def write(self, key: bytes, value: bytes | None, expires_at_ms: int = 0) -> int:
         version = len(self.history) + 1
-        self.history.append(wire.Change(key=key, value=value, version=version))
-        self.entries[key] = wire.Entry(key=key, value=value, version=version)
+        self.history.append(wire.Change(key=key, value=value, version=version, expires_at_ms=expires_at_ms))
+        self.entries[key] = wire.Entry(key=key, value=value, version=version, expires_at_ms=expires_at_ms)
         if value is None:
             del self.entries[key]
         return version
 
     def _serve(self, method: str, request: Any, context: grpc.ServicerContext) -> Any:
+        if self.replaced_by:
+            return self.replaced_by._serve(method, request, context)
+        meant = dict(context.invocation_metadata()).get("ringhold-cluster-id", self.id)
+        if self.id and meant != self.id and "ringhold-cluster-id" not in self.ignored:
+            Fault("WRONG_CLUSTER").send(context)
         for field, _ in request.ListFields():
             if field.name in self.ignored:
                 request.ClearField(field.name)
@@ -114,6 +126,8 @@ class FakeCluster:
             self._snapshots.append(entries)
             entries = self._snapshots[int(snapshot)]
         keys = [key for key in entries if request.start <= key and (not request.end or key < request.end)]
+        if not keys:
+            yield wire.ScanPage(snapshot=snapshot)
         for key in sorted(keys, reverse=request.reverse)[:2]:
             keys.remove(key)
             resume = key if request.reverse else key + b"\0"
@@ -137,6 +151,13 @@ class FakeCluster:
             if condition.WhichOneof("kind"):
                 self._require(request.key, condition.if_version, "CONDITION_FAILED")
         match method:
+            case "ClusterMap":
+                nodes = [wire.ClusterMapResponse.Node(address=address) for address in self.advertised]
+                return wire.ClusterMapResponse(cluster_id=self.id, nodes=nodes)
+            case "GetMany":
+                return wire.GetManyResponse(answers=[wire.GetResponse(entry=self.entries.get(k)) for k in request.keys])
+            case "DeleteMany":
+                return wire.BatchResponse(existed=[self.entries.pop(key, None) is not None for key in request.keys])
             case "Get":
                 return wire.GetResponse(entry=self.entries.get(request.key))
             case "Edit" if request.HasField("increment"):

@@ -25,6 +25,10 @@ def test_scans_of_several_pages_with_binary_keys(ringhold_client: Client) -> Non
         store.batch(*(Put(key, bytes(2000)) for key in keys[third::3]))
     assert list(store.keys()) == [entry.key for entry in store.scan()] == list(store.get_many(*keys)) == keys
     assert list(store.keys(reverse=True)) == keys[::-1]
+    assert list(store.keys(after=keys[3], limit=1500)) == keys[4:1504]
+    assert [entry.key for entry in store.snapshot(after=keys[-1], limit=2, reverse=True)] == [keys[-2], keys[-3]]
+    with store.mirror() as mirror:
+        assert list(mirror.to_dict()) == keys
 
 
 def test_sql_keeps_the_types(ringhold_client: Client) -> None:

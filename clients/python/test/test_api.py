@@ -2,6 +2,7 @@ import inspect
 import os
 import subprocess
 import sys
+from collections.abc import Callable
 from pathlib import Path
 from typing import Any, assert_type
 
@@ -66,3 +67,69 @@ def test_a_foreign_sibling_does_not_fail_a_write(cluster: FakeCluster, client: C
     cluster.script["Update"] = [wire.Siblings(values=[b"\xff", b"milk"])]
     client.keyspace("carts").available(ringhold.STRINGS).put("k", "milk")
     assert [update.put for update in cluster.requests["Update"]] == [b"milk"]
+
+
+@pytest.mark.parametrize(
+    ("call", "said"),
+    [
+        (lambda store: store.get(7), "a key must be a str, not int"),
+        (lambda store: store.put(7, 7), "a key must be a str, not int"),
+        (lambda store: store.delete(b"k"), "decode"),
+        (lambda store: store.get_many(["1", "2"]), "unpack"),
+        (lambda store: store.delete_many({"1", "2"}), "unpack"),
+        (lambda store: store.batch([ringhold.Delete("k")]), "unpack"),
+        (lambda store: store.count(None), "a prefix must be a str"),
+        (lambda store: store.put("k", "v", ttl="60"), "seconds or a timedelta"),
+        (lambda store: store.put("k", "v", fence=7), "lock.fence"),
+        (lambda store: list(store.scan(limit="20")), "the limit must be an int"),
+    ],
+)
+def test_a_wrong_type_is_named(
+    cluster: FakeCluster, store: Store[str], call: Callable[[Any], object], said: str
+) -> None:
+    with pytest.raises(TypeError, match=f"nothing was sent.*{said}"):
+        call(store)
+    assert not cluster.requests
+
+
+@pytest.mark.parametrize("condition", ["key = ?", "? <= KEY", "key IN (?)", "a LIKE ?", "a = ? AND b = ?", "a LIMIT ?"])
+def test_sql_parameters_in_one_list_are_refused(client: Client, condition: str) -> None:
+    with pytest.raises(TypeError, match="unpack"):
+        client.sql(f"SELECT key FROM default WHERE {condition}", ["user/1"])
+
+
+@pytest.mark.parametrize("condition", ["tags = ?", "value.key = ?", "a = 'key = ?' AND tags = ?"])
+def test_a_list_that_may_be_an_array_gets_a_notice_if_nothing_matches(
+    cluster: FakeCluster, client: Client, condition: str
+) -> None:
+    cluster.script["Sql"] = [wire.SqlResponse(changed=1)]
+    statement = f"DELETE FROM default WHERE {condition}"
+    assert client.sql(statement, ["a"]).notices == []
+    assert "unpack" in client.sql(statement, ["a"]).notices[0]
+
+
+@pytest.mark.parametrize(
+    ("bounds", "keys"),
+    [
+        ({"start": "b1", "end": "c"}, "b1 b2"),
+        ({"start": "b1", "end": "c", "reverse": True}, "b2 b1"),
+        ({"after": "a", "limit": 2}, "b1 b2"),
+        ({"after": "c", "limit": 2, "reverse": True}, "b2 b1"),
+        ({"prefix": "b", "start": "a", "end": "z"}, "b1 b2"),
+        ({"prefix": "b", "start": "d"}, ""),
+        ({"after": None, "limit": 9}, "a b1 b2 c"),
+        ({"limit": 0}, ""),
+        ({"end": ""}, ""),
+    ],
+)
+@pytest.mark.parametrize("prefix", ["", "p/"])
+def test_scans_keep_their_bounds(
+    cluster: FakeCluster, client: Client, prefix: str, bounds: dict[str, Any], keys: str
+) -> None:
+    for key in ("a", "b1", "b2", "c"):
+        cluster.write(key.encode(), b"")
+        cluster.write((prefix + key).encode(), b"")
+    store = client.keyspace("default").prefix(prefix).strings()
+    assert list(store.keys(**bounds)) == [entry.key for entry in store.scan(**bounds)] == keys.split()
+    assert all(0 < scan.limit <= bounds.get("limit", 1001) for scan in cluster.requests["Scan"])
+    assert [entry.key for entry in store.snapshot(**bounds)] == keys.split()

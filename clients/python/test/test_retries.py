@@ -3,6 +3,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import grpc
 import pytest
+from clock import Clock
 from fake_node import LOST, NO_LEADER, FakeCluster, Fault
 
 import ringhold
@@ -64,24 +65,35 @@ def test_a_forgotten_client_begins_again(cluster: FakeCluster, store: Store[str]
     assert [put.identity.request_id for put in cluster.requests["Put"]] == [1, 2]
 
 
+@pytest.mark.parametrize(("told", "issued"), [("9000", 9000), ("1000", 5000), ("soon", 5000)])
+def test_the_second_identity_is_not_older_than_the_time_of_the_shard(
+    cluster: FakeCluster, clock: Clock, store: Store[str], told: str, issued: int
+) -> None:
+    clock.pass_time(5)
+    cluster.script["Put"] = [Fault("SESSION_EXPIRED", metadata={"shard_time_ms": told})]
+    store.put("k", "v")
+    store.put("k", "v")
+    assert [put.identity.issued_at_ms for put in cluster.requests["Put"]] == [5000, issued, 5000]
+
+
 def test_an_open_request_is_neither_acknowledged_nor_left_behind() -> None:
     ids = RequestIds()
-    first = ids.open()
+    first = ids.open(0)
     for _ in range(WINDOW - 1):
-        later = ids.open()
+        later = ids.open(0)
         assert later.acknowledged_below == 1
         ids.close(later)
-    beyond = ids.open()
+    beyond = ids.open(0)
     assert beyond.client_id != first.client_id
     ids.close(first)
-    assert ids.open().acknowledged_below == beyond.request_id
+    assert ids.open(0).acknowledged_below == beyond.request_id
     ids.close(beyond)
-    assert ids.open().acknowledged_below == beyond.request_id + 1
+    assert ids.open(0).acknowledged_below == beyond.request_id + 1
 
 
 def test_the_next_node_takes_over(cluster: FakeCluster, client: Client, store: Store[str]) -> None:
     store.increment("n")
-    link = client._core._calls.nodes._link
+    link = client._core._calls.nodes._links._current
     assert link
     cluster.nodes[link.address].stop(None).wait()
     assert store.increment("n") == 2
@@ -144,7 +156,7 @@ def test_a_forked_child_has_no_lock_and_takes_no_mutex(cluster: FakeCluster, cli
         patch.setattr("os.getpid", lambda: 0)
         # Whoever takes one of these fails, where a real child could hang.
         patch.setattr(client._core._calls.ids, "_guard", None)
-        patch.setattr(client._core._calls.nodes, "_guard", None)
+        patch.setattr(client._core._calls.nodes._links, "_guard", None)
         patch.setattr(lock._core._ended, "_cond", None)
         assert not lock.held
         for call in (lambda: store.put("k", "v"), lambda: store.get("k"), changes.__next__, changes.__next__):

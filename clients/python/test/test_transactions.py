@@ -1,6 +1,6 @@
 import asyncio
-from collections.abc import Callable
-from typing import assert_type
+from collections.abc import AsyncIterator, Callable, Iterator
+from typing import Any, assert_type
 
 import grpc
 import pytest
@@ -117,6 +117,29 @@ def test_mistakes_send_nothing(cluster: FakeCluster, client: Client, store: Stor
     with pytest.raises(ValueError, match="has ended"):
         client.transact(lambda tx: tx).delete(store, "k")
     assert not cluster.requests
+
+
+def test_a_function_whose_code_has_not_run_is_refused(cluster: FakeCluster, client: Client, store: Store[str]) -> None:
+    def yields(tx: Transaction) -> Iterator[object]:
+        yield tx.get(store, "k")
+
+    async def yields_async(tx: Transaction) -> AsyncIterator[object]:
+        yield tx.get(store, "k")
+
+    async def with_asyncio(work: Any) -> None:
+        async with ringhold.aio.connect(list(cluster.nodes)) as tasks:
+            await tasks.transact(work)
+
+    works: list[Any] = [yields, yields_async, lambda tx: (tx.get(store, key) for key in "ab")]
+    for work in works:
+        with pytest.raises(TypeError, match="yield"):
+            client.transact(work)
+        with pytest.raises(TypeError, match="yield"):
+            asyncio.run(with_asyncio(work))
+    with pytest.raises(TypeError, match="async def"):
+        asyncio.run(with_asyncio(lambda tx: None))
+    assert not cluster.requests
+    assert list(client.transact(lambda tx: (value for value in [tx.get(store, "k")]))) == [None]
 
 
 def test_a_locked_key_is_tried_again_on_the_same_node(cluster: FakeCluster, client: Client, store: Store[str]) -> None:

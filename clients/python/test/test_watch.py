@@ -55,3 +55,8 @@ def test_the_watch_of_a_closed_client_invites_no_retry(client: Client, store: St
         client.close()
         with pytest.raises(Refused, match="CLOSED"):
             next(changes)
+
+
+def test_a_watch_of_one_key_asks_for_no_longer_key(cluster: FakeCluster, client: Client) -> None:
+    with client.keyspace("default").prefix("p/").strings().watch(key="ada"):
+        assert [(watch.start, watch.end) for watch in cluster.requests["Watch"]] == [(b"p/ada", b"p/ada\0")]

@@ -3,6 +3,7 @@
 from . import aio
 from ._blocking import Available, Client, Keyspace, Lock, Store, Transaction, Watch, connect
 from ._errors import ConditionFailed, Error, Fenced, Indeterminate, Refused, Unavailable
+from ._mirror import Mirror
 from ._settings import Password, Tls, Token, TokenFile
 from ._sql import SqlResult
 from ._values import BYTES, JSON, STRINGS, Change, Codec, Delete, Entry, Fence, Put, Siblings
@@ -24,6 +25,7 @@ __all__ = [
     "Indeterminate",
     "Keyspace",
     "Lock",
+    "Mirror",
     "Password",
     "Put",
     "Refused",

@@ -2,7 +2,7 @@
 
 import inspect
 import math
-from collections.abc import AsyncIterator, Callable, Coroutine, Iterator, Sequence
+from collections.abc import AsyncGenerator, AsyncIterator, Callable, Coroutine, Iterator, Sequence
 from contextlib import AbstractAsyncContextManager, contextmanager
 from functools import wraps
 from typing import Any, Concatenate, Generic, ParamSpec, Self, TypeAlias, TypeVar
@@ -12,7 +12,8 @@ from ._calls import Calls
 from ._nodes import Nodes
 from ._runtime import Threads, finish
 from ._settings import Login, Tls, settings
-from ._values import Change, Codec, Duration, Entry, Fence, V, seconds
+from ._transaction import require_function, require_has_run
+from ._values import Change, Codec, Duration, Entry, Fence, V, seconds, wrong_type
 
 C = TypeVar("C")
 P = ParamSpec("P")
@@ -51,6 +52,9 @@ def iterated(items: AsyncIterator[R]) -> Iterator[R]:
             yield finish(following())
     except StopAsyncIteration:
         return
+    finally:
+        if isinstance(items, AsyncGenerator):
+            finish(items.aclose())
 
 
 class Watch(Blocking[aio.Watch[V]]):
@@ -109,19 +113,51 @@ class Store(Blocking[aio.Store[V]]):
     def within(self, timeout: Duration) -> "Store[V]":
         return Store(self._core.within(timeout))
 
-    def scan(self, prefix: str = "", *, reverse: bool = False) -> Iterator[Entry[V]]:
-        return iterated(self._core.scan(prefix, reverse=reverse))
+    def scan(
+        self,
+        prefix: str = "",
+        *,
+        start: str | None = None,
+        after: str | None = None,
+        end: str | None = None,
+        limit: int | None = None,
+        reverse: bool = False,
+    ) -> Iterator[Entry[V]]:
+        return iterated(self._core.scan(prefix, start=start, after=after, end=end, limit=limit, reverse=reverse))
 
-    def snapshot(self, prefix: str = "", *, reverse: bool = False) -> Iterator[Entry[V]]:
-        return iterated(self._core.snapshot(prefix, reverse=reverse))
+    def snapshot(
+        self,
+        prefix: str = "",
+        *,
+        start: str | None = None,
+        after: str | None = None,
+        end: str | None = None,
+        limit: int | None = None,
+        reverse: bool = False,
+    ) -> Iterator[Entry[V]]:
+        return iterated(self._core.snapshot(prefix, start=start, after=after, end=end, limit=limit, reverse=reverse))
 
-    def keys(self, prefix: str = "", *, reverse: bool = False) -> Iterator[str]:
-        return iterated(self._core.keys(prefix, reverse=reverse))
+    def keys(
+        self,
+        prefix: str = "",
+        *,
+        start: str | None = None,
+        after: str | None = None,
+        end: str | None = None,
+        limit: int | None = None,
+        reverse: bool = False,
+    ) -> Iterator[str]:
+        return iterated(self._core.keys(prefix, start=start, after=after, end=end, limit=limit, reverse=reverse))
 
     @contextmanager
-    def watch(self, prefix: str = "", *, position: str = "") -> Iterator[Watch[V]]:
-        with entered(self._core.watch(prefix, position=position)) as watch:
+    def watch(self, prefix: str = "", *, key: str | None = None, position: str = "") -> Iterator[Watch[V]]:
+        with entered(self._core.watch(prefix, key=key, position=position)) as watch:
             yield Watch(watch)
+
+    @contextmanager
+    def mirror(self) -> Iterator[aio.Mirror[V]]:
+        with entered(self._core.mirror()) as mirror:
+            yield mirror
 
     @contextmanager
     def lock(
@@ -131,19 +167,26 @@ class Store(Blocking[aio.Store[V]]):
             yield Lock(lock)
 
 
+def core_of(store: Store[V]) -> aio.Store[V]:
+    if not isinstance(store, Blocking):
+        raise wrong_type("the first argument", "a store of this client", store)
+    return store._core
+
+
 class Transaction(Blocking[aio.Transaction]):
     __doc__ = aio.Transaction.__doc__
 
     def get(self, store: "Store[V]", key: str) -> V | None:
-        return finish(self._core.get(store._core, key))
+        core = core_of(store)
+        return finish(self._core.get(core, key))
 
     def put(
         self, store: "Store[V]", key: str, value: V, *, ttl: Duration | None = None, fence: Fence | None = None
     ) -> None:
-        self._core.put(store._core, key, value, ttl=ttl, fence=fence)
+        self._core.put(core_of(store), key, value, ttl=ttl, fence=fence)
 
     def delete(self, store: "Store[V]", key: str, *, fence: Fence | None = None) -> None:
-        self._core.delete(store._core, key, fence=fence)
+        self._core.delete(core_of(store), key, fence=fence)
 
 
 class Available(Blocking[aio.Available[V]]):
@@ -188,12 +231,13 @@ class Client(Blocking[aio.Client]):
 
     def transact(self, work: "Work[R]") -> R:
         async def run(transaction: aio.Transaction) -> R:
-            result = work(Transaction(transaction))
+            result = work(own := Transaction(transaction))
             if inspect.iscoroutine(result):  # it has not run, and would look like an empty transaction
                 result.close()
                 raise TypeError("nothing was sent: this client cannot await the function; use ringhold.aio")
-            return result
+            return require_has_run(result, own)
 
+        require_function(work)
         return finish(self._core.transact(run))
 
     transact.__doc__ = aio.Client.transact.__doc__

@@ -17,6 +17,7 @@ NOT_BEGUN = {
     "SHARD_SPLIT",
     "META_UNAVAILABLE",
     "LOCKED",
+    "WRONG_CLUSTER",
 }
 REFUSALS = {
     "INVALID_ARGUMENT",
@@ -94,3 +95,8 @@ def timed_out(address: str) -> Failure:
 def unreachable(address: str, why: str) -> Failure:
     advice = "check that it runs, that this is its gRPC port, and that you give its authority if it uses TLS"
     return Failure(Verdict.NOT_NOW, "UNREACHABLE", f"no node can be reached at {address}; {advice}. Cause: {why}")
+
+
+def other_cluster(address: str) -> Failure:
+    what = f"{address} has not shown that it belongs to the cluster which this client has used so far"
+    return Failure(Verdict.NOT_NOW, "WRONG_CLUSTER", f"{what}; check that all endpoints lead to one cluster")

@@ -2,7 +2,6 @@
 
 import os
 import threading
-import time
 
 from .v1 import kv_pb2 as wire
 
@@ -13,11 +12,11 @@ WINDOW = 4096
 class RequestIds:
     def __init__(self) -> None:
         self._client = os.urandom(16)
-        self._guard = threading.Lock()
+        self._guard = threading.RLock()  # The garbage collector may release a forgotten lock while we hold it.
         self._next = 1
         self._open: dict[int, None] = {}  # in rising order
 
-    def open(self) -> wire.RequestIdentity:
+    def open(self, issued_at_ms: int) -> wire.RequestIdentity:
         with self._guard:
             if self._next - next(iter(self._open), self._next) >= WINDOW:
                 # Waiting for room would let one stuck shard stop the writes to all others.
@@ -27,7 +26,7 @@ class RequestIds:
             self._open[number] = None
             oldest = next(iter(self._open))
         return wire.RequestIdentity(
-            client_id=client, request_id=number, acknowledged_below=oldest, issued_at_ms=int(time.time() * 1000)
+            client_id=client, request_id=number, acknowledged_below=oldest, issued_at_ms=issued_at_ms
         )
 
     def close(self, identity: wire.RequestIdentity) -> None:

@@ -1,17 +1,21 @@
 """A lease that renews itself."""
 
-from collections.abc import AsyncIterator
-from contextlib import asynccontextmanager, suppress
+import logging
+from contextlib import suppress
 from dataclasses import replace
+from functools import partial
 
 from ._calls import Calls
 from ._errors import ConditionFailed, Error, Fenced, Indeterminate, Refused, Unavailable
+from ._holdings import Holding
 from ._nodes import ATTEMPT_SECONDS
 from ._values import Fence
 from .v1 import kv_pb2 as wire
 
 NODE_WAITS_SECONDS = 5.0
 AFTER_FAILURE_SECONDS = 0.1
+# A caller that was cancelled waits this long for each of the two calls that withdraw its request.
+WITHDRAW_SECONDS = 1.0
 
 
 class Lock:
@@ -19,7 +23,7 @@ class Lock:
 
     def __init__(self, calls: Calls, request: wire.AcquireLeaseRequest, token: int, asked_at: float) -> None:
         self.token = token
-        self.fence = Fence(request.key, token)
+        self.fence = Fence(request.key, token, cluster=calls.cluster)
         self._ttl = request.ttl_ms / 1000
         # A renewal that waited long for a frozen node would cost the lock.
         attempt = min(ATTEMPT_SECONDS, self._ttl / 4)
@@ -28,13 +32,15 @@ class Lock:
         self._ended = calls.runtime.signal()
         # Counted from the request, not from the answer, so that it comes before the end on the shard.
         self._valid_until = asked_at + self._ttl
+        self._holding = Holding(calls, self._end)
 
     @property
     def held(self) -> bool:
         """Whether this process still has it, as far as it knows. Once false, it stays false."""
-        if self._calls.nodes.forked:
+        nodes = self._calls.nodes
+        if nodes.forked:
             return False
-        if self._left() <= 0:
+        if self._left() <= 0 or nodes.closed or self.fence.cluster not in ("", nodes.cluster):
             self._ended.set()
         return not self._ended.is_set()
 
@@ -62,24 +68,20 @@ class Lock:
                 if calls.runtime.now() >= deadline:
                     raise Unavailable("TIMEOUT", "each renewal took over half of the lock's ttl; give a longer one")
                 await self._renew(calls)
+            if calls.nodes.closed:
+                raise Unavailable("CLOSED", "the client was closed while it waited for the lock; connect a new one")
         except Fenced:
+            self._holding.forget()
             raise
         except BaseException as error:
-            if not await self._release(calls) and isinstance(error, Error):
+            if not await self._holding.release(calls.timeout) and isinstance(error, Error):
                 message = f"the lock may stay taken for its ttl, because its first renewal failed: {error.message}"
                 raise Indeterminate(error.reason, message, error.metadata) from None
             raise
 
-    async def _release(self, calls: Calls) -> bool:
-        """False if the key may stay until its time to live ends."""
+    async def _end(self, calls: Calls) -> bool:
         self._ended.set()
-        only_ours = wire.Condition(if_version=self.token)
-        request = wire.DeleteRequest(keyspace=self._renewal.keyspace, key=self._renewal.key, condition=only_ours)
-        try:
-            await calls.write("Delete", request, wire.DeleteResponse)
-        except Error as error:
-            return isinstance(error, ConditionFailed)
-        return True
+        return await release(calls, self._renewal.keyspace, self._renewal.key, self.token)
 
     async def _keep(self) -> None:
         try:
@@ -96,28 +98,51 @@ class Lock:
 
 
 async def acquire(calls: Calls, request: wire.AcquireLeaseRequest, wait: float) -> Lock:
+    """Waits for the lock, and starts its renewals."""
+    calls = replace(calls, places=None)  # a renewal must not wait behind other calls, nor these behind a taken lock
     give_up = calls.runtime.now() + wait
     while True:
         asked_at = calls.runtime.now()
         request.wait_ms = round(1000 * min(max(give_up - asked_at, 0), NODE_WAITS_SECONDS))
         try:
-            token = (await calls.write("AcquireLease", request, wire.PutResponse)).version
-            lock = Lock(calls, request, token, asked_at)
-            await lock._begin(calls)
-            return lock
+            return await ask_once(calls.together(), request, asked_at)
         except (ConditionFailed, Fenced) as error:
             if calls.runtime.now() >= give_up:
                 message = f"the lock {request.key.decode(errors='replace')} is taken; wait longer, or try again later"
                 raise ConditionFailed("CONDITION_FAILED", message, error.metadata) from None
 
 
-@asynccontextmanager
-async def holding(calls: Calls, request: wire.AcquireLeaseRequest, wait: float) -> AsyncIterator[Lock]:
-    calls = replace(calls, places=None)  # a renewal must not wait behind other calls, nor these behind a taken lock
-    lock = await acquire(calls, request, wait)
+async def ask_once(calls: Calls, request: wire.AcquireLeaseRequest, asked_at: float) -> Lock:
+    async def undo() -> None:
+        await Holding(calls, partial(withdraw, request)).release(WITHDRAW_SECONDS)
+
+    token = (await calls.write("AcquireLease", request, wire.PutResponse, undo)).version
+    lock = Lock(calls, request, token, asked_at)
+    await lock._begin(calls)
     try:
         calls.runtime.spawn(lock._keep())
-        yield lock
-    finally:
-        if not calls.nodes.forked:
-            await lock._release(calls)
+    except RuntimeError as error:  # An exit handler can still use the lock for its time to live.
+        logging.getLogger("ringhold").warning(
+            "the lock %r is not renewed, and ends after its ttl: %s", request.key, error
+        )
+    return lock
+
+
+async def withdraw(request: wire.AcquireLeaseRequest, calls: Calls) -> bool:
+    """The caller has gone, but its request may have got the lock. A retry with the same identity tells the token."""
+    request.wait_ms = 0
+    try:
+        token = (await calls.read("AcquireLease", request, wire.PutResponse)).version
+    except Error as error:
+        return isinstance(error, ConditionFailed)
+    return await release(calls, request.keyspace, request.key, token)
+
+
+async def release(calls: Calls, keyspace: str, key: bytes, token: int) -> bool:
+    """False if the key may stay until its time to live ends."""
+    request = wire.DeleteRequest(keyspace=keyspace, key=key, condition=wire.Condition(if_version=token))
+    try:
+        await calls.write("Delete", request, wire.DeleteResponse)
+    except Error as error:
+        return isinstance(error, ConditionFailed)
+    return True

@@ -1,10 +1,9 @@
-"""The connection to one node at a time, and single attempts over it."""
+"""Makes single attempts of calls and streams, and only in the cluster that they are meant for."""
 
-import asyncio
-import math
+import copy
 import os
 import random
-import threading
+import sys
 from collections.abc import AsyncIterator, Awaitable
 from contextlib import asynccontextmanager, suppress
 from dataclasses import dataclass
@@ -13,14 +12,17 @@ from typing import TypeVar
 import grpc
 from google.protobuf.message import Message
 
-from ._failure import Failure, Verdict, diagnose, timed_out, unreachable
+from ._directory import Directory
+from ._failure import Failure, Verdict, diagnose, other_cluster, timed_out, unreachable
+from ._links import Link, Links
 from ._runtime import Channel, Runtime, Stream
 from ._settings import Settings
 from .v1 import kv_pb2 as wire
 
 R = TypeVar("R")
 ATTEMPT_SECONDS = 3.0
-PAUSE_SECONDS_MAX = 1.0
+# A firewall may hide the members, so a call waits only this long for one of them to connect.
+MEMBER_SECONDS = 1.0
 REQUEST_BYTES_MAX = 8 << 20  # what a node takes
 SERVICE = "/ringhold.v1.Kv/"
 # Another node would say the same, and a new connection would add to the load.
@@ -28,171 +30,208 @@ STAY = {"QUOTA_EXCEEDED", "OVERLOADED", "CLOCK_AHEAD", "LOCKED"}
 
 
 @dataclass
-class Link:
-    address: str
-    channel: Channel
-    users: int = 0
-    has_answered: bool = False
-    silence: float = 0
-    counted_until: float = -math.inf
+class Operation:
+    """Requests that depend on each other. They stay in the cluster that gave their first answer."""
 
-    def heard(self, now: float) -> None:
-        self.silence, self.counted_until = 0, now
+    cluster: str = ""
+    # An operation that releases a lock or a snapshot may run after the client was closed.
+    releases: bool = False
 
-    def waited_in_vain(self, since: float, now: float) -> None:
-        """Count at most 1 s of a pause between attempts: enough that a rare caller still leaves a frozen node."""
-        pause = PAUSE_SECONDS_MAX if self.silence else 0
-        self.silence += now - max(since - pause, self.counted_until)
-        self.counted_until = now
+    def require(self, cluster: str) -> None:
+        if self.cluster and cluster and self.cluster != cluster:
+            what = f"the call depends on cluster {self.cluster}, but the endpoints lead to cluster {cluster}"
+            advice = "check the endpoints. If that cluster is meant, read again and begin anew"
+            raise Failure(Verdict.REFUSED, "WRONG_CLUSTER", f"{what}; {advice}", {"cluster_id": cluster})
+
+    def bind(self, cluster: str) -> None:
+        self.require(cluster)
+        self.cluster = self.cluster or cluster
 
 
 class Nodes:
-    """Stays with a node until it fails, and then takes the next."""
-
     def __init__(self, settings: Settings, runtime: Runtime) -> None:
         self.runtime = runtime
+        self.closed = False
         self._settings = settings
         self._tls = settings.tls.credentials() if settings.tls else None
         self._login = settings.login.header() if settings.login else ""
-        self._turn = random.randrange(len(settings.addresses))
         self._pid = os.getpid()
-        self._guard = threading.RLock()  # the garbage collector may end a forgotten watch while we hold it
-        self._link: Link | None = None
-        self._closed = False
+        self._links = Links(Directory(settings.addresses, random.getrandbits(30)), runtime, self._channel)
+        self._streams: dict[Answers, bool] = {}
 
-    async def call(self, method: str, request: Message, until: float) -> bytes:
-        async with self._connected(request, until) as link:
-            return await self._send(link, method, request, until)
+    def closed_copy(self, runtime: Runtime) -> "Nodes":
+        """Reaches the same nodes from another runtime, to release what this client holds."""
+        nodes = copy.copy(self)
+        nodes.runtime, nodes._streams = runtime, {}
+        nodes._links = Links(copy.deepcopy(self._links.directory), runtime, nodes._channel)
+        nodes.closed = nodes._links.closed = True
+        return nodes
 
-    @asynccontextmanager
-    async def stream(self, method: str, request: Message, until: float) -> AsyncIterator["Answers"]:
-        async with self._connected(request, until) as link:
-            call = link.channel.unary_stream(SERVICE + method)(request.SerializeToString(), metadata=self._headers())
-            try:
-                yield Answers(self, link, call)
-            finally:
-                if not self.forked:
-                    call.cancel()
+    @property
+    def cluster(self) -> str:
+        """The id of the cluster that is meant. It is empty until a node has told it."""
+        return self._links.directory.cluster
 
     @property
     def forked(self) -> bool:
         """Ask before taking a mutex: in a child, the thread that held it is gone."""
         return os.getpid() != self._pid
 
-    def require_own_process(self) -> None:
+    def require_owner(self) -> None:
+        """Refuses a caller from another process or event loop."""
         if self.forked:
             # Both processes would use the same request ids, and the shard would drop the writes of one as retries.
             raise RuntimeError("nothing was sent: this client is from before a fork; connect in each process")
+        self.runtime.enter()
 
-    def require_usable(self) -> None:
-        self.require_own_process()
-        if self._closed:
+    async def call(
+        self, method: str, request: Message, operation: Operation, until: float, *, writes: bool = False
+    ) -> bytes:
+        since = self.runtime.now()
+        async with self._connected(request, operation, until) as link:
+            try:
+                answer = await self._send(link, method, request, link.cluster, until)
+            except Failure as failure:
+                if writes and failure.verdict is Verdict.IN_DOUBT:
+                    operation.bind(link.cluster)  # Another cluster would not recognize the retry.
+                self._failed(link, failure, since)
+                raise
+            self._links.succeeded(link)
+            operation.bind(link.cluster)
+            return answer
+
+    async def stream(self, method: str, request: Message, operation: Operation, until: float) -> "Answers":
+        """The caller must close the result."""
+        since = self.runtime.now()
+        async with self._connected(request, operation, until) as link:
+            content, headers = request.SerializeToString(), self._headers(link.cluster)
+            call = self.runtime.stream(link.channel, SERVICE + method, content, headers, until - self.runtime.now())
+            answers = Answers(self, link, call, operation, since)
+            self._links.share(link)
+            self._streams[answers] = True
+            return answers
+
+    async def disconnect(self) -> None:
+        self._links.closed = True
+        for answers in list(self._streams):
+            answers.close()
+        await self._links.close_unused()
+        await self.runtime.close()
+
+    def _require_usable(self, operation: Operation) -> None:
+        self.require_owner()
+        if self.closed and not operation.releases:
             raise Failure(Verdict.UNABLE, "CLOSED", "the client is closed; connect a new one")
 
-    async def answer(self, link: Link, pending: Awaitable[R]) -> R:
+    @asynccontextmanager
+    async def _connected(self, request: Message, operation: Operation, until: float) -> AsyncIterator[Link]:
+        if (size := request.ByteSize()) > REQUEST_BYTES_MAX:
+            message = f"the request has {size} bytes, and a node takes {REQUEST_BYTES_MAX}; send less"
+            raise Failure(Verdict.REFUSED, "LIMIT_EXCEEDED", message)
+        self._require_usable(operation)
+        link = self._links.take()
+        try:
+            # A fence from another client can name a new cluster, before this client has noticed the change.
+            is_doubted = link.cluster != self.cluster or operation.cluster not in ("", link.cluster)
+            if link.greeted_at is None or link.map_is_old or is_doubted:
+                await self._greet(link, until)
+                self._require_usable(operation)
+            operation.require(link.cluster)
+            yield link
+        finally:
+            if not self.forked:
+                self._links.let_go(link)
+                # The garbage collector can start a release on the very thread that closing would wait for.
+                if self.closed or not operation.releases:
+                    await self._links.close_unused()
+
+    async def _greet(self, link: Link, until: float) -> None:
+        """A read goes first, so that a node which cannot be reached leaves no write in doubt."""
+        since, is_endpoint = self.runtime.now(), self._links.directory.is_endpoint(link.address)
+        until = min(until, since + (ATTEMPT_SECONDS if is_endpoint else MEMBER_SECONDS))
+        link.map_is_old = False
+        try:
+            content = await self._send(link, "ClusterMap", wire.ClusterMapRequest(), "", until)
+            if not self._links.admit(link, wire.ClusterMapResponse.FromString(content)):
+                raise other_cluster(link.address)
+        except Failure as failure:
+            if is_endpoint and failure.verdict is not Verdict.IN_DOUBT:
+                self._failed(link, failure, since)
+                raise
+            # Even a refused login means nothing at a member's address, because another cluster may be there.
+            self._links.leave(link, since, timed_out=failure.reason == "TIMEOUT")
+            raise unreachable(link.address, failure.message) from failure
+
+    async def _send(self, link: Link, method: str, request: Message, cluster: str, until: float) -> bytes:
+        content, headers = request.SerializeToString(), self._headers(cluster)
+        sent = self.runtime.call(link.channel, SERVICE + method, content, headers, until - self.runtime.now())
+        return await self._answer(link, sent)
+
+    async def _answer(self, link: Link, pending: Awaitable[R]) -> R:
         """Callers may cancel each attempt before it times out, so a node's silence counts across attempts."""
         since = self.runtime.now()
         try:
             answer = await pending
-        except asyncio.CancelledError:
-            link.waited_in_vain(since, self.runtime.now())
-            if link.silence >= ATTEMPT_SECONDS:
-                self.failed(link, timed_out(link.address))
-            raise
-        except grpc.RpcError:
+        except grpc.RpcError as error:
             link.heard(self.runtime.now())
+            raise diagnose(error, link.address) from error
+        except BaseException:
+            link.waited_in_vain(since, self.runtime.now())
+            if link.silence >= ATTEMPT_SECONDS and not self.forked:
+                self._links.leave(link, self.runtime.now() - link.silence, timed_out=link.greeted_at is None)
             raise
         link.heard(self.runtime.now())
         return answer
 
-    def failed(self, link: Link, failure: Failure) -> Failure:
+    def _failed(self, link: Link, failure: Failure, since: float) -> None:
         if failure.verdict is not Verdict.REFUSED and failure.reason not in STAY:
-            with self._guard:
-                if self._link is link:
-                    self._link = None
-        return failure
+            self._links.leave(link, since, timed_out=failure.reason == "TIMEOUT")
 
-    async def close(self) -> None:
-        if self.forked:
-            return
-        with self._guard:
-            link, self._link, self._closed = self._link, None, True
-            if not link or link.users:
-                return
-        await self.runtime.result(link.channel.close())
-
-    @asynccontextmanager
-    async def _connected(self, request: Message, until: float) -> AsyncIterator[Link]:
-        if (size := request.ByteSize()) > REQUEST_BYTES_MAX:
-            message = f"the request has {size} bytes, and a node takes {REQUEST_BYTES_MAX}; send less"
-            raise Failure(Verdict.REFUSED, "LIMIT_EXCEEDED", message)
-        self.require_own_process()
-        with self._guard:
-            self.require_usable()
-            link = self._link = self._link or self._next()
-            link.users += 1
-        try:
-            if not link.has_answered:
-                await self._greet(link, min(until, self.runtime.now() + ATTEMPT_SECONDS))
-            yield link
-        finally:
-            if not self.forked:
-                await self._let_go(link)
-
-    async def _let_go(self, link: Link) -> None:
-        """The last user closes a link that was given up: any earlier, other writes would end in doubt."""
-        with self._guard:
-            link.users -= 1
-            abandoned = not link.users and link is not self._link
-        if abandoned:
-            await self.runtime.result(link.channel.close())
-
-    def _next(self) -> Link:
+    def _channel(self, address: str) -> Channel:
         if self._settings.tls:
             with suppress(ValueError):  # half replaced: the files from before still hold
                 self._tls = self._settings.tls.credentials()
-        self._turn = (self._turn + 1) % len(self._settings.addresses)
-        address = self._settings.addresses[self._turn]
-        return Link(address, self.runtime.channel(f"dns:///{address}", self._tls))
+        return self.runtime.channel(f"dns:///{address}", self._tls)
 
-    async def _greet(self, link: Link, until: float) -> None:
-        """A read goes first, so that a node which cannot be reached leaves no write in doubt."""
-        try:
-            await self._send(link, "ClusterMap", wire.ClusterMapRequest(), until)
-        except Failure as failure:
-            if failure.verdict is Verdict.IN_DOUBT:
-                raise unreachable(link.address, failure.message) from failure
-            raise
-        link.has_answered = True
-
-    async def _send(self, link: Link, method: str, request: Message, until: float) -> bytes:
-        call = link.channel.unary_unary(SERVICE + method)
-        try:
-            sent = call(request.SerializeToString(), timeout=until - self.runtime.now(), metadata=self._headers())
-            return bytes(await self.answer(link, self.runtime.result(sent)))
-        except grpc.RpcError as error:
-            raise self.failed(link, diagnose(error, link.address)) from error
-
-    def _headers(self) -> tuple[tuple[str, str], ...]:
-        if not self._settings.login:
-            return ()
-        with suppress(ValueError):  # half replaced: the token from before may still hold
-            self._login = self._settings.login.header()
-        return (("authorization", self._login),)
+    def _headers(self, cluster: str) -> tuple[tuple[str, str], ...]:
+        if self._settings.login:
+            with suppress(ValueError):  # half replaced: the token from before may still hold
+                self._login = self._settings.login.header()
+        headers = ("authorization", self._login), ("ringhold-cluster-id", cluster)
+        return tuple(header for header in headers if header[1])
 
 
-@dataclass(frozen=True)
 class Answers:
-    nodes: Nodes
-    link: Link
-    call: Stream
+    """The messages of one stream. Closing it never waits, so that is safe wherever its reader ends."""
+
+    def __init__(self, nodes: Nodes, link: Link, call: Stream, operation: Operation, since: float) -> None:
+        self._nodes = nodes
+        self._link = link
+        self._call = call
+        self._operation = operation
+        self._since = since
+        self._has_answered = False
 
     async def next(self, seconds: float) -> bytes:
-        self.nodes.require_usable()
+        nodes, link, call = self._nodes, self._link, self._call
+        nodes._require_usable(self._operation)
+        self._operation.require(nodes.cluster)
         try:
-            message = await self.nodes.answer(self.link, self.nodes.runtime.read(self.call, seconds))
-        except grpc.RpcError as error:
-            raise self.nodes.failed(self.link, diagnose(error, self.link.address)) from error
-        if message is None:
-            raise self.nodes.failed(self.link, timed_out(self.link.address))
+            if call is None or (message := await nodes._answer(link, nodes.runtime.read(call, seconds))) is None:
+                raise timed_out(link.address)
+        except Failure as failure:
+            if self._call is not None:  # The node has not failed if we have closed the stream ourselves.
+                nodes._failed(link, failure, self._since)
+            raise
+        if self._has_answered:  # Even a node that reaches no shard gives the first answer of a watch.
+            nodes._links.succeeded(link)
+        self._since, self._has_answered = nodes.runtime.now(), True
+        self._operation.bind(link.cluster)
         return message
+
+    def close(self) -> None:
+        if not sys.is_finalizing() and not self._nodes.forked and self._nodes._streams.pop(self, False):
+            call, self._call = self._call, None
+            with suppress(RuntimeError):  # The event loop is closed, so there is no reader to wake.
+                call.cancel()
+            self._nodes._links.let_go(self._link)

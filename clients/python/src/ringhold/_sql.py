@@ -9,10 +9,16 @@ from typing import Any, TypeAlias
 
 from ._calls import Calls
 from ._errors import Error, halfway
+from ._values import text
 from .v1 import kv_pb2 as wire
 
 Parameter: TypeAlias = bool | int | float | Decimal | str | bytes | list[Any] | dict[str, Any] | None
 ONLY_READS = re.compile(r"\s*(select|explain)\b", re.IGNORECASE)
+QUOTED = re.compile(r"""'[^']*'|"[^"]*"|--[^\n]*|/\*.*?\*/""", re.DOTALL)
+TAKES_NO_ARRAY = re.compile(
+    r"(?<![\w.])(key\s*([=<>!]+|in\s*\()|like|limit)\s*\?|\?\s*[=<>!]+\s*key(?![\w.])", re.IGNORECASE
+)
+UNPACK = "a list is one JSON array, so unpack a list of parameters, as in sql(statement, *parameters)"
 
 
 @dataclass(frozen=True)
@@ -26,8 +32,14 @@ class SqlResult:
 
 
 async def run(calls: Calls, statement: str, parameters: Sequence[Parameter]) -> SqlResult:
+    text("the statement", statement)
+    # Other database drivers take their parameters in one list, so this is a likely mistake.
+    is_one_list = len(parameters) == 1 and isinstance(parameters[0], list)
+    if is_one_list and not takes_one_array(statement):
+        raise TypeError(f"nothing was sent: {UNPACK}")
     request = wire.SqlRequest(statement=statement, parameters=[encode(parameter) for parameter in parameters])
     calls = replace(calls, attempt_timeout=calls.timeout * 3 / 4)  # a node works on one call for about 2 s
+    calls = calls.together()
     send = calls.read if ONLY_READS.match(statement) else calls.write_without_identity
     rows: list[tuple[Any, ...]] = []
     changed = 0
@@ -41,8 +53,14 @@ async def run(calls: Calls, statement: str, parameters: Sequence[Parameter]) -> 
         rows += (tuple(map(decode, row.values)) for row in page.rows)
         changed += page.changed
         if not page.cursor:
-            return SqlResult(list(page.columns), rows, changed, list(page.notices))
+            own = [f"no row matched: {UNPACK}"] if is_one_list and not rows and not changed else []
+            return SqlResult(list(page.columns), rows, changed, [*page.notices, *own])
         request.cursor = page.cursor
+
+
+def takes_one_array(statement: str) -> bool:
+    code = QUOTED.sub("''", statement)
+    return code.count("?") == 1 and not TAKES_NO_ARRAY.search(code)
 
 
 def encode(parameter: Parameter) -> wire.SqlValue:

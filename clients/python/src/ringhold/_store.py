@@ -1,25 +1,24 @@
 """The verbs of a STRONG keyspace."""
 
+import inspect
 import math
-from collections.abc import AsyncIterator, Callable, Sequence
+from collections.abc import AsyncIterator, Callable
 from contextlib import aclosing, asynccontextmanager
 from dataclasses import replace
 from datetime import timedelta
-from itertools import accumulate
 from typing import Generic
 
 from ._attempts import pauses
 from ._calls import Calls
 from ._errors import ConditionFailed, Error, Refused, halfway
-from ._lock import Lock, holding
-from ._snapshot import snapshot_pages
+from ._lock import Lock, acquire
+from ._mirror import Mirror
+from ._reads import entries_wanted, existing, for_one_call, pages
+from ._snapshot import Snapshot
 from ._values import Delete, Duration, Entry, Fence, Put, V, seconds, ttl_ms
 from ._view import View, condition, fenced
-from ._watch import Watch, watching
+from ._watch import Watch
 from .v1 import kv_pb2 as wire
-
-KEYS_PER_CALL = 1000
-BYTES_PER_CALL = 1 << 20
 
 
 class Store(Generic[V]):
@@ -58,18 +57,19 @@ class Store(Generic[V]):
         content, guard = self._view.encode(key, value), condition(fence, if_version, if_absent)
         if keep_ttl and ttl is not None:
             raise ValueError("nothing was sent: ttl and keep_ttl exclude each other; give one")
+        calls = self._calls.relying_on(fence, if_version)
         if keep_ttl:
-            return (await self._edit(key, wire.EditRequest(value=content, condition=guard))).version
+            return (await self._edit(calls, key, wire.EditRequest(value=content, condition=guard))).version
         request = wire.PutRequest(
             keyspace=self._view.keyspace, key=self._view.key(key), value=content, condition=guard, ttl_ms=ttl_ms(ttl)
         )
-        return (await self._calls.write("Put", request, wire.PutResponse)).version
+        return (await calls.write("Put", request, wire.PutResponse)).version
 
     async def delete(self, key: str, *, if_version: int | None = None, fence: Fence | None = None) -> bool:
         """Returns whether the key existed."""
         guard = condition(fence, if_version)
         request = wire.DeleteRequest(keyspace=self._view.keyspace, key=self._view.key(key), condition=guard)
-        return (await self._calls.write("Delete", request, wire.DeleteResponse)).existed
+        return (await self._calls.relying_on(fence, if_version).write("Delete", request, wire.DeleteResponse)).existed
 
     async def update(
         self, key: str, change: Callable[[V], V], *, initial: V | None = None, fence: Fence | None = None
@@ -79,15 +79,19 @@ class Store(Generic[V]):
         `change` runs again if somebody else has written in between.
         """
         deadline, waits = self._calls.deadline(), pauses()
+        store = Store(self._calls.relying_on(fence).together(), self._view)
         while True:
-            if entry := await self.entry(key):
+            if entry := await store.entry(key):
                 value, version = change(entry.value), entry.version
             elif initial is not None:  # a copy, because `change` may alter it and then run again
                 value, version = change(self._view.decode(key, self._view.encode(key, initial))), None
             else:
                 raise Refused("KEY_MISSING", f"there is no key {key!r} to update; put it first, or give `initial`")
+            if inspect.iscoroutine(value):
+                value.close()
+                raise TypeError("nothing was written: update does not await its function; give one without async")
             try:
-                await self.put(key, value, keep_ttl=True, if_absent=not entry, if_version=version, fence=fence)
+                await store.put(key, value, keep_ttl=True, if_absent=not entry, if_version=version, fence=fence)
                 return value
             except ConditionFailed:
                 if self._calls.runtime.now() >= deadline:
@@ -97,7 +101,8 @@ class Store(Generic[V]):
     async def increment(self, key: str, by: int = 1, *, ttl: Duration | None = None, fence: Fence | None = None) -> int:
         """Returns the sum. A missing key counts as 0, and only then gets `ttl`."""
         increment = wire.EditRequest.Increment(by=by, ttl_ms=ttl_ms(ttl))
-        return (await self._edit(key, wire.EditRequest(increment=increment, condition=condition(fence)))).number
+        request = wire.EditRequest(increment=increment, condition=condition(fence))
+        return (await self._edit(self._calls.relying_on(fence), key, request)).number
 
     async def ttl(self, key: str) -> timedelta | None:
         """The time left. None if the key is missing or never expires."""
@@ -114,12 +119,8 @@ class Store(Generic[V]):
     async def get_many(self, *keys: str) -> dict[str, V]:
         """Those that exist, in the given order. They are no snapshot."""
         whole = [self._view.key(key) for key in keys]
-        answers: list[wire.GetResponse] = []
-        while some := for_one_call(whole, len(answers)):
-            request = wire.GetManyRequest(keyspace=self._view.keyspace, keys=some)
-            answers += (await self._calls.read("GetMany", request, wire.GetManyResponse)).answers
-        pairs = zip(keys, answers, strict=True)
-        return {key: self._view.decode(key, answer.entry.value) for key, answer in pairs if answer.HasField("entry")}
+        found = await existing(self._calls, self._view.keyspace, whole)
+        return {name: self._view.decode(name, found[key].value) for name, key in zip(keys, whole) if key in found}
 
     async def delete_many(self, *keys: str, fence: Fence | None = None) -> int:
         """Returns how many existed. It is not atomic."""
@@ -127,43 +128,80 @@ class Store(Generic[V]):
         async def one_page() -> AsyncIterator[list[bytes]]:
             yield [self._view.key(key) for key in keys]
 
-        return await self._delete(one_page(), fence)
+        return await self._delete(self._calls.relying_on(fence).together(), one_page(), fence)
 
     async def delete_prefix(self, prefix: str = "", *, fence: Fence | None = None) -> int:
         """Returns how many keys it deleted. It is not atomic."""
         if not self._view.key(prefix):
             raise Refused("INVALID_RANGE", "an empty prefix would delete the whole keyspace; give a prefix")
         # Not with DeleteRange: a late attempt of that could delete keys that were written afterwards (ADR 29).
-        pages = self._pages(prefix, keys_only=True)
-        return await self._delete(([entry.key for entry in page] async for page in pages), fence)
+        calls, request = self._calls.relying_on(fence).together(), self._view.scan(prefix)
+        request.keys_only = True
+        return await self._delete(calls, ([entry.key for entry in page] async for page in pages(calls, request)), fence)
 
     async def batch(self, *operations: Put[V] | Delete, fence: Fence | None = None) -> list[int]:
         """Applies all or none, and returns their versions."""
         steps = [self._view.operation(operation, fence) for operation in operations]
         request = wire.BatchRequest(keyspace=self._view.keyspace, operations=steps, scope=wire.BatchRequest.ATOMIC)
-        return list((await self._calls.write("Batch", request, wire.BatchResponse)).versions)
+        calls = self._calls.relying_on(fence, *(operation.if_version for operation in operations))
+        return list((await calls.write("Batch", request, wire.BatchResponse)).versions)
 
-    async def scan(self, prefix: str = "", *, reverse: bool = False) -> AsyncIterator[Entry[V]]:
-        """The entries in the order of their keys, read page by page. They are no snapshot."""
-        async for page in self._pages(prefix, reverse=reverse):
+    async def scan(
+        self,
+        prefix: str = "",
+        *,
+        start: str | None = None,
+        after: str | None = None,
+        end: str | None = None,
+        limit: int | None = None,
+        reverse: bool = False,
+    ) -> AsyncIterator[Entry[V]]:
+        """The entries in the order of their keys, read page by page. They are no snapshot.
+
+        The bounds are keys of this store, and `start <= key < end` in both directions. To go on where a scan with a
+        `limit` has stopped, give its last key as `after`.
+        """
+        async for page in pages(self._calls, self._view.scan(prefix, start, after, end, reverse), limit):
             for entry in page:
                 yield self._view.entry(entry)
 
-    async def snapshot(self, prefix: str = "", *, reverse: bool = False) -> AsyncIterator[Entry[V]]:
+    async def snapshot(
+        self,
+        prefix: str = "",
+        *,
+        start: str | None = None,
+        after: str | None = None,
+        end: str | None = None,
+        limit: int | None = None,
+        reverse: bool = False,
+    ) -> AsyncIterator[Entry[V]]:
         """Like `scan`, but of one state that the whole cluster had. Taking it pauses all writes for a moment.
 
         After SNAPSHOT_ENDED, discard what you have read and begin again.
         """
-        start, end = self._view.range(prefix)
-        request = wire.ScanRequest(keyspace=self._view.keyspace, start=start, end=end, reverse=reverse)
-        async with aclosing(snapshot_pages(self._calls, request)) as pages:
-            async for page in pages:
-                for entry in page.entries:
+        request = self._view.scan(prefix, start, after, end, reverse)
+        left = entries_wanted(request, limit)
+        async with aclosing(Snapshot(self._calls, request)) as snapshot:
+            while left and snapshot.has_more:
+                entries = (await snapshot.page()).entries
+                for entry in entries[: int(min(left, len(entries)))]:
+                    left -= 1
                     yield self._view.entry(entry)
 
-    async def keys(self, prefix: str = "", *, reverse: bool = False) -> AsyncIterator[str]:
+    async def keys(
+        self,
+        prefix: str = "",
+        *,
+        start: str | None = None,
+        after: str | None = None,
+        end: str | None = None,
+        limit: int | None = None,
+        reverse: bool = False,
+    ) -> AsyncIterator[str]:
         """Like `scan`, without the values."""
-        async for page in self._pages(prefix, reverse=reverse, keys_only=True):
+        request = self._view.scan(prefix, start, after, end, reverse)
+        request.keys_only = True
+        async for page in pages(self._calls, request, limit):
             for entry in page:
                 yield self._view.name(entry.key)
 
@@ -171,20 +209,42 @@ class Store(Generic[V]):
         """The number of keys. The nodes scan them for it."""
         start, end = self._view.range(prefix)
         request, keys = wire.CountRequest(keyspace=self._view.keyspace, start=start, end=end), 0
+        calls = self._calls.together()
         while True:
-            step = await self._calls.read("Count", request, wire.RangeStep)
+            step = await calls.read("Count", request, wire.RangeStep)
             keys += step.keys
             if not step.HasField("resume"):
                 return keys
             request.start = step.resume
 
     @asynccontextmanager
-    async def watch(self, prefix: str = "", *, position: str = "") -> AsyncIterator[Watch[V]]:
-        """The changes from the start of the block on, or after the `position` of an earlier watch."""
-        start, end = self._view.range(prefix)
+    async def watch(self, prefix: str = "", *, key: str | None = None, position: str = "") -> AsyncIterator[Watch[V]]:
+        """The changes from the start of the block on, or after the `position` of an earlier watch.
+
+        It watches all keys that begin with `prefix`, or else exactly one `key`.
+        """
+        if prefix and key is not None:
+            raise ValueError("nothing was sent: prefix and key exclude each other; give one")
+        start, end = self._view.range(prefix) if key is None else (self._view.key(key), self._view.key(key) + b"\0")
         request = wire.WatchRequest(keyspace=self._view.keyspace, start=start, end=end, position=position)
-        async with watching(self._calls, self._view, request) as watch:
+        watch = Watch(self._calls, self._view, request)
+        try:
+            if not position:
+                await watch._fetch()
             yield watch
+        finally:
+            watch._close()
+
+    @asynccontextmanager
+    async def mirror(self) -> AsyncIterator[Mirror[V]]:
+        """Loads all keys of the store into memory, and keeps them current during the block."""
+        mirror = Mirror(self._calls, self._view)
+        try:
+            await mirror._load()
+            self._calls.runtime.spawn(mirror._follow())
+            yield mirror
+        finally:
+            mirror._close()
 
     @asynccontextmanager
     async def lock(
@@ -198,62 +258,41 @@ class Store(Generic[V]):
         request = wire.AcquireLeaseRequest(
             keyspace=self._view.keyspace, key=self._view.key(key), value=value, ttl_ms=ttl_ms(ttl)
         )
-        async with holding(self._calls, request, seconds(wait)) as lock:
+        lock = await acquire(self._calls, request, seconds(wait))
+        try:
             yield lock
+        finally:
+            await lock._holding.release(self._calls.timeout)
 
     async def _get(self, key: str) -> wire.GetResponse:
         request = wire.GetRequest(keyspace=self._view.keyspace, key=self._view.key(key))
         return await self._calls.read("Get", request, wire.GetResponse)
 
-    async def _edit(self, key: str, request: wire.EditRequest) -> wire.EditResponse:
+    async def _edit(self, calls: Calls, key: str, request: wire.EditRequest) -> wire.EditResponse:
         request.keyspace, request.key = self._view.keyspace, self._view.key(key)
-        return await self._calls.write("Edit", request, wire.EditResponse)
+        return await calls.write("Edit", request, wire.EditResponse)
 
     async def _set_ttl(self, key: str, ttl: Duration | None, fence: Fence | None) -> bool:
+        request = wire.EditRequest(ttl_ms=ttl_ms(ttl), condition=condition(fence))
         try:
-            await self._edit(key, wire.EditRequest(ttl_ms=ttl_ms(ttl), condition=condition(fence)))
+            await self._edit(self._calls.relying_on(fence), key, request)
         except Refused as error:
             if error.reason == "NO_SUCH_KEY":
                 return False
             raise
         return True
 
-    async def _pages(
-        self, prefix: str, *, reverse: bool = False, keys_only: bool = False
-    ) -> AsyncIterator[Sequence[wire.Entry]]:
-        start, end = self._view.range(prefix)
-        request = wire.ScanRequest(
-            keyspace=self._view.keyspace, start=start, end=end, reverse=reverse, keys_only=keys_only
-        )
-        # With one more than a page holds, the node tells where to resume and reads no further pages in vain.
-        request.limit = KEYS_PER_CALL + 1
-        while True:
-            page = await self._calls.page(request)
-            yield page.entries
-            if not page.HasField("resume") and len(page.entries) < request.limit:
-                return
-            if reverse:
-                request.end = page.resume or page.entries[-1].key
-            else:
-                request.start = page.resume or page.entries[-1].key + b"\0"
-
-    async def _delete(self, pages: AsyncIterator[list[bytes]], fence: Fence | None) -> int:
+    async def _delete(self, calls: Calls, parts: AsyncIterator[list[bytes]], fence: Fence | None) -> int:
         deleted = 0
         try:
-            async for keys in pages:
+            async for keys in parts:
                 done = 0
                 while some := for_one_call(keys, done):
                     request = wire.DeleteManyRequest(keyspace=self._view.keyspace, keys=some, fence=fenced(fence))
-                    deleted += sum((await self._calls.write("DeleteMany", request, wire.BatchResponse)).existed)
+                    deleted += sum((await calls.write("DeleteMany", request, wire.BatchResponse)).existed)
                     done += len(some)
         except Error as error:
             if deleted:
                 raise halfway(deleted, error) from error
             raise
         return deleted
-
-
-def for_one_call(keys: list[bytes], start: int) -> list[bytes]:
-    some = keys[start : start + KEYS_PER_CALL]
-    sizes_before = accumulate(map(len, some), initial=0)
-    return [key for key, before in zip(some, sizes_before) if before < BYTES_PER_CALL]

@@ -1,8 +1,9 @@
 """What calls take and return."""
 
 import json
-from collections.abc import Callable
-from dataclasses import KW_ONLY, dataclass
+import math
+from collections.abc import Callable, Iterable
+from dataclasses import KW_ONLY, dataclass, field
 from datetime import datetime, timedelta
 from typing import Any, Generic, TypeAlias, TypeVar
 
@@ -10,16 +11,34 @@ V = TypeVar("V")
 Duration: TypeAlias = float | timedelta
 
 
+def wrong_type(what: str, wanted: str, given: object, advice: str = "") -> TypeError:
+    return TypeError(f"nothing was sent: {what} must be {wanted}, not {type(given).__name__}{advice and '; '}{advice}")
+
+
+def text(what: str, given: object) -> str:
+    if isinstance(given, str):
+        return given
+    if isinstance(given, bytes):
+        raise wrong_type(what, "a str", given, 'use .decode(errors="surrogateescape")')
+    if isinstance(given, Iterable):
+        raise wrong_type(what, "a str", given, "where a call takes several, unpack them, as in get_many(*keys)")
+    raise wrong_type(what, "a str", given)
+
+
 def seconds(duration: Duration) -> float:
-    return duration.total_seconds() if isinstance(duration, timedelta) else duration
+    if isinstance(duration, timedelta):
+        return duration.total_seconds()
+    if not hasattr(duration, "__float__"):
+        raise wrong_type("a duration", "a number of seconds or a timedelta", duration)
+    return float(duration)
 
 
 def ttl_ms(ttl: Duration | None) -> int:
     """On the wire 0 means for ever, so no short time may become 0."""
     if ttl is None:
         return 0
-    if seconds(ttl) <= 0:
-        raise ValueError(f"nothing was sent: the time to live is {ttl}, but must be above 0")
+    if not 0 < seconds(ttl) < math.inf:
+        raise ValueError(f"nothing was sent: the time to live is {ttl}, but must be finite and above 0")
     return max(1, round(seconds(ttl) * 1000))
 
 
@@ -64,11 +83,21 @@ class Change(Generic[V]):
 
 @dataclass(frozen=True)
 class Fence:
-    """A write with it needs this lock to be held. With `attach`, a key that you put is deleted when the lock ends."""
+    """A write with it needs this lock to be held. With `attach`, a key that you put is deleted when the lock ends.
+
+    `cluster` is the id of the lock's cluster. Other clusters do not get the write.
+    """
 
     lease: bytes
     token: int
     attach: bool = False
+    cluster: str = field(default="", compare=False)
+
+
+def checked(fence: Fence) -> Fence:
+    if not isinstance(fence, Fence):
+        raise wrong_type("a fence", "a Fence", fence, "give lock.fence")
+    return fence
 
 
 @dataclass(frozen=True)

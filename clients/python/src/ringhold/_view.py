@@ -5,7 +5,7 @@ from datetime import UTC, datetime
 from typing import Generic
 
 from ._errors import Refused
-from ._values import Change, Codec, Delete, Entry, Fence, Put, V, ttl_ms
+from ._values import Change, Codec, Delete, Entry, Fence, Put, V, checked, text, ttl_ms, wrong_type
 from .v1 import kv_pb2 as wire
 
 
@@ -17,17 +17,41 @@ class View(Generic[V]):
 
     def key(self, name: str) -> bytes:
         # As with file names: other clients may write keys that are not UTF-8.
-        return (self.prefix + name).encode(errors="surrogateescape")
+        return (self.prefix + text("a key", name)).encode(errors="surrogateescape")
 
     def name(self, key: bytes) -> str:
         return key.removeprefix(self.key("")).decode(errors="surrogateescape")
 
     def range(self, prefix: str) -> tuple[bytes, bytes]:
-        start = self.key(prefix)
+        start = self.key(text("a prefix", prefix))
         stem = start.rstrip(b"\xff")
         return start, stem[:-1] + bytes([stem[-1] + 1]) if stem else b""
 
+    def scan(
+        self,
+        prefix: str,
+        start: str | None = None,
+        after: str | None = None,
+        end: str | None = None,
+        reverse: bool = False,
+    ) -> wire.ScanRequest:
+        """The keys that have the prefix and lie within all bounds. `after` counts in the direction of the scan."""
+        first, beyond = self.range(prefix)
+        lower, upper = [first], [beyond] if beyond else []
+        if start is not None:
+            lower.append(self.key(start))
+        if end is not None:
+            upper.append(self.key(end))
+        if after is not None and reverse:
+            upper.append(self.key(after))
+        elif after is not None:
+            lower.append(self.key(after) + b"\0")
+        if b"" in upper:  # No key lies before the empty one, but on the wire an empty end means that there is no end.
+            lower = upper = [b"\0"]
+        return wire.ScanRequest(keyspace=self.keyspace, start=max(lower), end=min(upper, default=b""), reverse=reverse)
+
     def encode(self, name: str, value: V) -> bytes:
+        text("a key", name)
         try:
             return self.codec.encode(value)
         except Exception as error:
@@ -52,6 +76,8 @@ class View(Generic[V]):
         return Change(name, value, change.version, expiry(change.expires_at_ms), deleted, change.transaction)
 
     def operation(self, step: Put[V] | Delete, fence: Fence | None) -> wire.BatchOperation:
+        if not isinstance(step, Put | Delete):
+            raise wrong_type("an operation", "a Put or a Delete", step, "unpack several, as in batch(*operations)")
         key = self.key(step.key)
         if isinstance(step, Delete):
             delete = wire.BatchOperation.Delete(key=key, condition=condition(fence, step.if_version))
@@ -66,7 +92,7 @@ def expiry(at_ms: int) -> datetime | None:
 
 
 def fenced(fence: Fence | None) -> wire.Fence | None:
-    return wire.Fence(lease=fence.lease, token=fence.token, attach=fence.attach) if fence else None
+    return wire.Fence(lease=checked(fence).lease, token=fence.token, attach=fence.attach) if fence else None
 
 
 def condition(fence: Fence | None, if_version: int | None = None, if_absent: bool = False) -> wire.Condition:

@@ -1,8 +1,8 @@
 """A watch that goes on at its position when its node fails."""
 
+import threading
 from collections import deque
-from collections.abc import AsyncIterator
-from contextlib import AsyncExitStack, asynccontextmanager
+from collections.abc import Sequence
 from typing import Generic, Self
 
 from ._attempts import Effect
@@ -20,12 +20,12 @@ class Watch(Generic[V]):
     """Each change once, and those of one key in their order. After Unavailable, read again to continue."""
 
     def __init__(self, calls: Calls, view: View[V], request: wire.WatchRequest) -> None:
-        self._calls = calls
+        self._calls = calls.together()
         self._view = view
         self._request = request
         self._changes: deque[wire.Change] = deque()
         self._before_changes = request.position
-        self._open = AsyncExitStack()
+        self._reading = threading.Lock()
         self._answers: Answers | None = None
         self._stopped = False
 
@@ -42,13 +42,19 @@ class Watch(Generic[V]):
         return self
 
     async def __anext__(self) -> Change[V]:
-        while not self._stopped:
-            if self._changes:
-                return self._view.change(self._changes.popleft())
-            await self._fetch()
-        raise StopAsyncIteration
+        if not self._reading.acquire(blocking=False):
+            raise RuntimeError("nothing was read: another thread or task reads this watch; give each reader its own")
+        try:
+            while not self._stopped:
+                if self._changes:
+                    return self._view.change(self._changes.popleft())
+                self._changes.extend(await self._fetch())
+            raise StopAsyncIteration
+        finally:
+            self._reading.release()
 
-    async def _fetch(self) -> None:
+    async def _fetch(self) -> Sequence[wire.Change]:
+        """The changes of the next response. The first response of a watch has none."""
         # The time in which a frozen node is noticed must not use up the time to find another.
         deadline = self._calls.deadline() + (SILENCE_SECONDS if self._answers else 0)
         try:
@@ -57,40 +63,33 @@ class Watch(Generic[V]):
             if error.reason == "CLOSED":  # a reader who tried again would spin
                 raise Refused(error.reason, error.message) from None
             raise
-        if message:
-            page = wire.WatchResponse.FromString(message)
-            self._before_changes, self._request.position = self._request.position, page.position
-            self._changes.extend(page.changes)
+        if not message:
+            return ()
+        page = wire.WatchResponse.FromString(message)
+        self._before_changes, self._request.position = self._request.position, page.position
+        return page.changes
 
     async def _receive(self, until: float) -> bytes:
         if self._stopped:
             return b""
         try:
             if not (answers := self._answers):
-                stream = self._calls.nodes.stream("Watch", self._request, until)
-                answers = self._answers = await self._open.enter_async_context(stream)
+                answers = self._answers = await self._calls.stream("Watch", self._request, until)
                 if self._request.position:  # the first answer repeats it, and does not show that the shards answer
                     await answers.next(SILENCE_SECONDS)
             return await answers.next(SILENCE_SECONDS)
         except BaseException:
-            await self._drop()
+            self._drop()
             raise
         finally:
             if self._stopped:
-                await self._drop()
+                self._drop()
 
-    async def _drop(self) -> None:
-        self._answers = None
-        await self._open.aclose()
+    def _drop(self) -> None:
+        answers, self._answers = self._answers, None
+        if answers:
+            answers.close()
 
-
-@asynccontextmanager
-async def watching(calls: Calls, view: View[V], request: wire.WatchRequest) -> AsyncIterator[Watch[V]]:
-    watch = Watch(calls, view, request)
-    try:
-        if not request.position:
-            await watch._fetch()
-        yield watch
-    finally:
-        watch.stop()
-        await watch._drop()
+    def _close(self) -> None:
+        self.stop()
+        self._drop()

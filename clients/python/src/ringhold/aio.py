@@ -7,17 +7,19 @@ from typing import Self
 from . import _sql
 from ._available import Available
 from ._calls import Calls
+from ._holdings import release_all
 from ._lock import Lock
+from ._mirror import Mirror
 from ._nodes import Nodes
 from ._runtime import Tasks
 from ._settings import Login, Tls, settings
 from ._store import Store
 from ._transaction import R, Transaction, Work, transact
-from ._values import BYTES, STRINGS, Codec, Duration, V, seconds
+from ._values import BYTES, STRINGS, Codec, Duration, V, seconds, text
 from ._view import View
 from ._watch import Watch
 
-__all__ = ["Available", "Client", "Keyspace", "Lock", "Store", "Transaction", "Watch", "connect"]
+__all__ = ["Available", "Client", "Keyspace", "Lock", "Mirror", "Store", "Transaction", "Watch", "connect"]
 
 # Thousands of requests at once would all time out. A node works on at least 320.
 _REQUESTS_AT_ONCE = 256
@@ -32,7 +34,7 @@ class Keyspace:
         self._prefix = prefix
 
     def prefix(self, prefix: str) -> "Keyspace":
-        return Keyspace(self._calls, self._name, self._prefix + prefix)
+        return Keyspace(self._calls, self._name, self._prefix + text("a prefix", prefix))
 
     def strings(self) -> Store[str]:
         return self.codec(STRINGS)
@@ -55,7 +57,7 @@ class Client:
         self._calls = calls
 
     def keyspace(self, name: str) -> Keyspace:
-        return Keyspace(self._calls, name, "")
+        return Keyspace(self._calls, text("the name of a keyspace", name or ""), "")
 
     async def transact(self, work: "Work[R]") -> R:
         """Runs `work`, and applies all its writes or none, at a moment when all that it has read still holds.
@@ -71,8 +73,17 @@ class Client:
         return await _sql.run(self._calls, statement, parameters)
 
     async def close(self) -> None:
-        """Attempts that are under way still get their answers."""
-        await self._calls.nodes.close()
+        """Releases the client's locks and snapshots, and ends its watches and mirrors.
+
+        Other attempts that are under way still get their answers.
+        """
+        if not self._calls.nodes.forked:
+            # This comes first, so that no waiter of this client enters its block with a lock that is released here.
+            self._calls.nodes.closed = True
+            try:
+                await release_all(self._calls.nodes)
+            finally:
+                await self._calls.nodes.disconnect()
 
     async def __aenter__(self) -> Self:
         return self

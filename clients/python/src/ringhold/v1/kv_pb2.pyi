@@ -497,7 +497,7 @@ class ClusterMapRequest(_message.Message):
     def __init__(self) -> None: ...
 
 class ClusterMapResponse(_message.Message):
-    __slots__ = ("cluster", "epoch", "nodes", "shards", "arc_starts")
+    __slots__ = ("cluster", "epoch", "nodes", "shards", "arc_starts", "cluster_id")
     class Node(_message.Message):
         __slots__ = ("name", "address")
         NAME_FIELD_NUMBER: _ClassVar[int]
@@ -521,19 +521,21 @@ class ClusterMapResponse(_message.Message):
     NODES_FIELD_NUMBER: _ClassVar[int]
     SHARDS_FIELD_NUMBER: _ClassVar[int]
     ARC_STARTS_FIELD_NUMBER: _ClassVar[int]
+    CLUSTER_ID_FIELD_NUMBER: _ClassVar[int]
     cluster: str
     epoch: int
     nodes: _containers.RepeatedCompositeFieldContainer[ClusterMapResponse.Node]
     shards: _containers.RepeatedCompositeFieldContainer[ClusterMapResponse.Shard]
     arc_starts: _containers.RepeatedScalarFieldContainer[int]
-    def __init__(self, cluster: _Optional[str] = ..., epoch: _Optional[int] = ..., nodes: _Optional[_Iterable[_Union[ClusterMapResponse.Node, _Mapping]]] = ..., shards: _Optional[_Iterable[_Union[ClusterMapResponse.Shard, _Mapping]]] = ..., arc_starts: _Optional[_Iterable[int]] = ...) -> None: ...
+    cluster_id: str
+    def __init__(self, cluster: _Optional[str] = ..., epoch: _Optional[int] = ..., nodes: _Optional[_Iterable[_Union[ClusterMapResponse.Node, _Mapping]]] = ..., shards: _Optional[_Iterable[_Union[ClusterMapResponse.Shard, _Mapping]]] = ..., arc_starts: _Optional[_Iterable[int]] = ..., cluster_id: _Optional[str] = ...) -> None: ...
 
 class MapRequest(_message.Message):
     __slots__ = ()
     def __init__(self) -> None: ...
 
 class MapResponse(_message.Message):
-    __slots__ = ("cluster", "epoch", "nodes", "shards")
+    __slots__ = ("cluster", "epoch", "nodes", "shards", "cluster_id")
     class Node(_message.Message):
         __slots__ = ("name", "address")
         NAME_FIELD_NUMBER: _ClassVar[int]
@@ -556,11 +558,13 @@ class MapResponse(_message.Message):
     EPOCH_FIELD_NUMBER: _ClassVar[int]
     NODES_FIELD_NUMBER: _ClassVar[int]
     SHARDS_FIELD_NUMBER: _ClassVar[int]
+    CLUSTER_ID_FIELD_NUMBER: _ClassVar[int]
     cluster: str
     epoch: int
     nodes: _containers.RepeatedCompositeFieldContainer[MapResponse.Node]
     shards: _containers.RepeatedCompositeFieldContainer[MapResponse.Shard]
-    def __init__(self, cluster: _Optional[str] = ..., epoch: _Optional[int] = ..., nodes: _Optional[_Iterable[_Union[MapResponse.Node, _Mapping]]] = ..., shards: _Optional[_Iterable[_Union[MapResponse.Shard, _Mapping]]] = ...) -> None: ...
+    cluster_id: str
+    def __init__(self, cluster: _Optional[str] = ..., epoch: _Optional[int] = ..., nodes: _Optional[_Iterable[_Union[MapResponse.Node, _Mapping]]] = ..., shards: _Optional[_Iterable[_Union[MapResponse.Shard, _Mapping]]] = ..., cluster_id: _Optional[str] = ...) -> None: ...
 
 class AcquireLeaseRequest(_message.Message):
     __slots__ = ("keyspace", "key", "value", "ttl_ms", "wait_ms", "identity")

@@ -1,0 +1,72 @@
+"""A blocking channel of gRPC that also works under gevent, and while Python is ending."""
+
+import sys
+import threading
+from collections.abc import Sequence
+from typing import Any, TypeAlias
+
+import grpc
+
+from . import _gevent
+
+Headers: TypeAlias = tuple[tuple[str, str], ...]
+
+OPTIONS = (
+    ("grpc.max_receive_message_length", -1),
+    ("grpc.max_metadata_size", 1 << 20),  # errors quote keys
+    ("grpc.enable_http_proxy", 0),
+    # A new channel connects at once, and perhaps to another address of its host name.
+    ("grpc.use_local_subchannel_pool", 1),
+    ("grpc.service_config", '{"loadBalancingConfig": [{"pick_first": {"shuffleAddressList": true}}]}'),
+)
+
+
+def start(thread: threading.Thread) -> bool:
+    """False if Python starts no more threads. Python 3.12 can refuse them as soon as the main thread has ended."""
+    if sys.is_finalizing():
+        return False
+    thread.daemon = True
+    try:
+        thread.start()
+    except RuntimeError:
+        return False
+    return True
+
+
+class BlockingChannel:
+    def __init__(self, target: str, tls: grpc.ChannelCredentials | None) -> None:
+        self._target = target
+        self._tls = tls
+        _gevent.adapt_grpc()
+        self._usual = self._open(OPTIONS)
+        self._threadless: Any = None
+
+    def call(self, path: str, request: bytes, headers: Headers, seconds: float) -> bytes:
+        method = self._usual.unary_unary(path)
+        if sys.is_finalizing() or not _gevent.adapt_grpc():
+            return bytes(method(request, timeout=seconds, metadata=headers))
+        # Each plain call would occupy a thread of gevent's pool, while all futures of a channel share one.
+        future = method.future(request, timeout=seconds, metadata=headers)
+        try:
+            return bytes(future.result())
+        finally:
+            future.cancel()
+
+    def stream(self, path: str, request: bytes, headers: Headers, seconds: float) -> Any:
+        # gRPC starts a thread for its streams. If that fails, the channel can never be closed, so we try it first.
+        # Under gevent that thread is a greenlet, which must not block the others.
+        if (not _gevent.is_patched() or _gevent.adapt_grpc()) and start(threading.Thread()):
+            return self._usual.unary_stream(path)(request, metadata=headers)
+        # This kind of stream keeps some memory when it is cancelled, so it suits only a program that is ending.
+        self._threadless = self._threadless or self._open([*OPTIONS, ("SingleThreadedUnaryStream", 1)])
+        return self._threadless.unary_stream(path)(request, timeout=seconds, metadata=headers)
+
+    def close(self) -> None:
+        self._usual.close()
+        if self._threadless:
+            self._threadless.close()
+
+    def _open(self, options: Sequence[tuple[str, object]]) -> Any:
+        if self._tls:
+            return grpc.secure_channel(self._target, self._tls, options)
+        return grpc.insecure_channel(self._target, options)

@@ -1,0 +1,35 @@
+"""Makes gRPC cooperate with gevent. Otherwise a call that waits for a lock also stops the greenlet that holds it."""
+
+import sys
+from functools import cache
+from importlib import import_module
+
+THREADS_MIN = 4
+THREADS_MAX = 256
+
+
+def is_patched() -> bool:
+    monkey = sys.modules.get("gevent.monkey")
+    return bool(monkey and monkey.is_module_patched("threading"))
+
+
+def adapt_grpc() -> bool:
+    """Tells whether gRPC lets the other greenlets of the calling thread run while it waits."""
+    return is_patched() and adapted_hub() is import_module("gevent").get_hub()
+
+
+@cache
+def adapted_hub() -> object:
+    # gRPC waits on the pool that the hub has during `init_gevent`. The hub's own pool ends its idle threads, and
+    # Python 3.12 may start none for an exit handler. So gRPC gets a pool that keeps its threads.
+    hub, pool = import_module("gevent").get_hub(), import_module("gevent.threadpool").ThreadPool(THREADS_MAX)
+    try:
+        pool.size = THREADS_MIN
+    except RuntimeError:
+        return None
+    usual, hub.threadpool = hub.threadpool, pool
+    try:
+        import_module("grpc.experimental.gevent").init_gevent()
+    finally:
+        hub.threadpool = usual
+    return hub
