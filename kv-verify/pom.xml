@@ -76,6 +76,20 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- Also only for the order: ReleasedApisTest reads the class files of kv-testing. -->
+    <dependency>
+      <groupId>io.ringhold</groupId>
+      <artifactId>kv-testing</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
 
   <build>

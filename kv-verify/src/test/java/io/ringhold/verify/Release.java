@@ -24,7 +24,9 @@ record Release(String commit) {
               .filter(name -> name.matches("[0-9a-f]{8}"))
               .sorted()
               .toList();
-      assertThat(commits).as("the releases in compatibility/").contains("70cc97b6", "282af6ef");
+      assertThat(commits)
+          .as("the releases in compatibility/")
+          .contains("70cc97b6", "282af6ef", "e540eb60");
       return commits.stream().map(Release::new).toList();
     }
   }

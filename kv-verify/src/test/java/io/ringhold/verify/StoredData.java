@@ -21,9 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// A copy of all that a release has stored, as `compatibility/write-data` packed it.
-record StoredData(Path directory) {
-  private static final int NODES = 3;
-
+record StoredData(Path directory, int nodes) {
   static StoredData of(Release release, Path directory) throws IOException {
     try (FileSystem zip = FileSystems.newFileSystem(release.data().resolve("stored.zip"));
         Stream<Path> files = Files.walk(zip.getPath("/"))) {
@@ -31,7 +29,12 @@ record StoredData(Path directory) {
         Files.copy(file, directory.resolve(file.toString().substring(1)));
       }
     }
-    return new StoredData(directory);
+    return new StoredData(directory, 3);
+  }
+
+  /// The cluster of one node that was killed while transactions held its keys.
+  StoredData withIntents() {
+    return new StoredData(directory.resolve("intents"), 1);
   }
 
   /// For commands that need no cluster.
@@ -52,7 +55,7 @@ record StoredData(Path directory) {
   Answers start(Clusters clusters) throws Exception {
     var hosts = new ArrayList<String>();
     var ports = new ArrayList<Integer>();
-    for (int node = 0; node < NODES; node++) {
+    for (int node = 0; node < nodes; node++) {
       hosts.add("node-%d.archive.invalid".formatted(node));
       ports.add(Integer.valueOf(settings("node-" + node).getProperty("RINGHOLD_GRPC_PORT")));
       ports.add(Integer.valueOf(settings("node-" + node).getProperty("RINGHOLD_RAFT_PORT")));
@@ -63,7 +66,7 @@ record StoredData(Path directory) {
             directory.resolve("hosts"),
             List.of(address + " " + String.join(" ", hosts), "127.0.0.1 localhost"));
     Path certificates = certificates(hosts);
-    ProcessCluster cluster = clusters.prepare(NODES, 1);
+    ProcessCluster cluster = clusters.prepare(nodes, 1);
     var connectTo = new ArrayList<String>();
     for (ServerProcess node : cluster.nodes()) {
       settings(node.name()).forEach((name, value) -> node.set((String) name, (String) value));
@@ -88,7 +91,7 @@ record StoredData(Path directory) {
     await("all shards to be whole")
         .atMost(Duration.ofSeconds(90))
         .pollInterval(Duration.ofMillis(500))
-        .failFast("a node has ended", () -> cluster.pids().size() < NODES)
+        .failFast("a node has ended", () -> cluster.pids().size() < nodes)
         .until(answers::isHealthy);
     return answers;
   }

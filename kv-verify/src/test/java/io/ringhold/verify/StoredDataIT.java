@@ -24,6 +24,12 @@ class StoredDataIT {
     return releases().stream().filter(release -> !release.commit().equals("70cc97b6")).toList();
   }
 
+  static List<Release> releasesWithTransactions() throws IOException {
+    return releasesWithBackups().stream()
+        .filter(release -> !release.commit().equals("282af6ef"))
+        .toList();
+  }
+
   @ParameterizedTest
   @MethodSource("releases")
   void aClusterOpensAndAnExportLoads(Release release) throws Exception {
@@ -72,6 +78,14 @@ class StoredDataIT {
     }
 
     copyOf(release).in(empty).check(answers);
+  }
+
+  /// Only an intent has the second value of a committed transaction. The undecided ones are the
+  /// control: they have the same intents, and must leave no value.
+  @ParameterizedTest
+  @MethodSource("releasesWithTransactions")
+  void openTransactionsEndAsTheyWereDecided(Release release) throws Exception {
+    copyOf(release).withIntents().start(clusters).check(release.data().resolve("intents.txt"));
   }
 
   private StoredData copyOf(Release release) throws IOException {

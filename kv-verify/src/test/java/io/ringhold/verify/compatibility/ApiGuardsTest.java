@@ -32,20 +32,26 @@ final class ApiGuardsTest {
   private static final String SCHEMA = "/spec/versions/0/schema/openAPIV3Schema/properties";
 
   @ParameterizedTest
-  @CsvSource({"KvClient, admin", "Store, mirror"})
-  void aRemovedMethodOfTheClient(String type, String name) throws Exception {
-    var classes = ClientClasses.onClassPath();
+  @CsvSource({
+    "client, KvClient, admin",
+    "client, Store, mirror",
+    "testing, RingholdExtension, endpoint",
+    "testing, RingholdContainer, endpoint"
+  })
+  void aRemovedMethodOfALibrary(String library, String type, String name) throws Exception {
+    var classes =
+        library.equals("client") ? ClientClasses.onClassPath() : ClientClasses.ofTesting(CHECKOUT);
     byte[] whole = ClientClasses.jar(classes);
-    String client = "io/ringhold/client/" + type + ".class";
+    String file = "io/ringhold/%s/%s.class".formatted(library, type);
     var without =
         ClassTransform.dropping(
             part -> part instanceof MethodModel method && method.methodName().equalsString(name));
-    var model = ClassFile.of().parse(requireNonNull(classes.get(client)));
-    classes.put(client, ClassFile.of().transformClass(model, without));
+    var model = ClassFile.of().parse(requireNonNull(classes.get(file)));
+    classes.put(file, ClassFile.of().transformClass(model, without));
     byte[] less = ClientClasses.jar(classes);
 
     assertThat(ClientApi.breaks(whole, less))
-        .containsExactly("METHOD_REMOVED: io.ringhold.client.%s.%s()".formatted(type, name));
+        .containsExactly("METHOD_REMOVED: io.ringhold.%s.%s.%s()".formatted(library, type, name));
     assertThat(ClientApi.breaks(less, whole)).isEmpty();
   }
 

@@ -26,6 +26,7 @@ record Baseline(Path directory) {
     Path checkout = Path.of(arguments[0]);
     var baseline = new Baseline(Files.createDirectories(Path.of(arguments[1])));
     Files.write(baseline.client(), ClientClasses.jar(ClientClasses.onClassPath()));
+    Files.write(baseline.testing(), ClientClasses.jar(ClientClasses.ofTesting(checkout)));
     Files.write(baseline.protos(), Protos.lines(Protos.of(checkout)));
     Files.write(baseline.commands(), Commands.of(checkout));
     for (String file : documents(checkout)) {
@@ -61,6 +62,10 @@ record Baseline(Path directory) {
 
   Path client() {
     return directory.resolve("kv-client.jar");
+  }
+
+  Path testing() {
+    return directory.resolve("kv-testing.jar");
   }
 
   Path protos() {

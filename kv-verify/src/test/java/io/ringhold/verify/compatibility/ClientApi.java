@@ -13,15 +13,21 @@ import japicmp.model.JApiHasAccessModifier;
 import japicmp.model.JApiParameter;
 import japicmp.util.ModifierHelper;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// What keeps a program from linking or compiling with another jar of the client, says japicmp.
+/// What keeps a program from linking or compiling with another jar of a library, says japicmp.
 final class ClientApi {
   private ClientApi() {}
 
   static List<String> breaks(byte[] releasedJar, byte[] todaysJar) {
     var options = new JarArchiveComparatorOptions();
     options.setAccessModifier(AccessModifier.PROTECTED);
+    // An application that uses RingholdContainer brings its own Testcontainers.
+    options
+        .getIgnoreMissingClasses()
+        .setIgnoreMissingClassRegularExpression(
+            List.of(Pattern.compile("(org\\.testcontainers|com\\.github\\.dockerjava)\\..*")));
     return new JarArchiveComparator(options)
             .compare(
                 new JApiCmpArchive(releasedJar, "released", "kv-client"),

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
-/// The class files of the client library, by their names in a jar.
+/// The class files of the libraries for applications, by their names in a jar.
 final class ClientClasses {
   private ClientClasses() {}
 
@@ -21,16 +21,21 @@ final class ClientClasses {
     Path source =
         Path.of(KvClient.class.getProtectionDomain().getCodeSource().getLocation().toURI());
     if (Files.isDirectory(source)) {
-      return under(source);
+      return under(source, "client");
     }
     try (var jar = FileSystems.newFileSystem(source)) {
-      return under(jar.getPath("/"));
+      return under(jar.getPath("/"), "client");
     }
   }
 
-  private static SortedMap<String, byte[]> under(Path root) throws IOException {
+  /// They are read as files, because loading them would need Testcontainers.
+  static SortedMap<String, byte[]> ofTesting(Path checkout) throws IOException {
+    return under(checkout.resolve("kv-testing/target/classes"), "testing");
+  }
+
+  private static SortedMap<String, byte[]> under(Path root, String library) throws IOException {
     SortedMap<String, byte[]> classes = new TreeMap<>();
-    try (var files = Files.walk(root.resolve("io/ringhold/client"))) {
+    try (var files = Files.walk(root.resolve("io/ringhold/" + library))) {
       for (Path file : files.filter(path -> path.toString().endsWith(".class")).toList()) {
         classes.put(root.relativize(file).toString(), Files.readAllBytes(file));
       }

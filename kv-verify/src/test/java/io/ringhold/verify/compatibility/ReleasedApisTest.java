@@ -22,6 +22,20 @@ final class ReleasedApisTest {
     requireNone(release, "client", ClientApi.breaks(Files.readAllBytes(release.client()), today));
   }
 
+  /// The first two releases had no `kv-testing`.
+  static List<Baseline> releasesWithTesting() throws IOException {
+    return Baseline.all().stream()
+        .filter(release -> !List.of("70cc97b6", "282af6ef").contains(release.toString()))
+        .toList();
+  }
+
+  @ParameterizedTest
+  @MethodSource("releasesWithTesting")
+  void theTestingLibrary(Baseline release) throws Exception {
+    byte[] today = ClientClasses.jar(ClientClasses.ofTesting(CHECKOUT));
+    requireNone(release, "testing", ClientApi.breaks(Files.readAllBytes(release.testing()), today));
+  }
+
   @ParameterizedTest
   @MethodSource(RELEASES)
   void theProtos(Baseline release) throws Exception {
@@ -50,9 +64,12 @@ final class ReleasedApisTest {
   /// A baseline that is deleted would compare nothing, and pass.
   @Test
   void theBaselinesAreThere() throws IOException {
-    assertThat(Baseline.all()).extracting(Baseline::toString).contains("70cc97b6", "282af6ef");
+    assertThat(Baseline.all())
+        .extracting(Baseline::toString)
+        .contains("70cc97b6", "282af6ef", "e540eb60");
     assertThat(Baseline.documents(CHECKOUT.resolve("compatibility/70cc97b6/api"))).hasSize(5);
     assertThat(Baseline.documents(CHECKOUT.resolve("compatibility/282af6ef/api"))).hasSize(10);
+    assertThat(Baseline.documents(CHECKOUT.resolve("compatibility/e540eb60/api"))).hasSize(10);
   }
 
   private static void requireNone(Baseline release, String api, List<String> breaks)
