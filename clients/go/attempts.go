@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/peer"
 	"google.golang.org/protobuf/proto"
 
@@ -39,9 +40,16 @@ type policy struct {
 	first    *node         // nil: the current node
 }
 
+// An attempt sends a request to one node.
+type attempt func(context.Context, *node) (sent bool, err error)
+
 // retry makes attempts until one is answered or refused, or time is up. Once an attempt may have
 // been applied, every end but the shard's own answer is indeterminate.
-func (c *Client) retry(ctx context.Context, p policy, attempt func(context.Context, *node) (sent bool, err error)) error {
+func (c *Client) retry(ctx context.Context, p policy, attempt attempt) error {
+	ctx, err := c.begin(ctx)
+	if err != nil {
+		return err
+	}
 	ctx, cancel := withDeadline(ctx, c.timeout+p.grace)
 	defer cancel()
 	last := failure{reason: "INTERRUPTED", message: "the context ended before the request was sent"}
@@ -49,16 +57,17 @@ func (c *Client) retry(ctx context.Context, p policy, attempt func(context.Conte
 	var pauses pauses
 	missing := map[string]bool{}
 	patience := usualPatience
-	for to := cmp.Or(p.first, c.nodes.current.Load()); ctx.Err() == nil && c.life.Err() == nil; to = c.nodes.current.Load() {
+	for to := p.first; ctx.Err() == nil && c.life.Err() == nil; to = nil {
 		limited, cancel := context.WithTimeout(ctx, cmp.Or(p.patience, patience))
-		c.nodes.discover(limited, to)
-		sent, err := attempt(limited, to)
+		if to == nil {
+			to = c.nodes.choose(limited)
+		}
+		failed := c.try(limited, to, p.effect, attempt)
 		cancel()
-		if err == nil {
-			c.nodes.reached.Store(true)
+		if failed == nil {
 			return nil
 		}
-		last = diagnose(err, sent, to.address)
+		last = *failed
 		switch {
 		case last.verdict == refused && (doubt == nil || last.isJudged()):
 			return last.as(ErrRefused, nil)
@@ -80,15 +89,45 @@ func (c *Client) retry(ctx context.Context, p policy, attempt func(context.Conte
 			deadline, _ := ctx.Deadline()
 			patience = min(max(time.Until(deadline)-usualPatience, usualPatience), 3*usualPatience)
 		}
-		sleep(ctx, pauses.next(last.retryAfter))
+		select {
+		case <-time.After(pauses.next(last.retryAfter)):
+		case <-ctx.Done():
+		case <-c.life.Done():
+		}
 	}
 	if doubt != nil {
 		return doubt.as(ErrIndeterminate, ctx.Err())
 	}
 	if c.life.Err() != nil {
-		last = failure{reason: "CLOSED", message: "the client is closed; connect a new one"}
+		last = clientClosed
 	}
 	return last.as(ErrUnavailable, ctx.Err())
+}
+
+// try makes one attempt, if the node belongs to the cluster of the operation. It returns nil after an answer.
+func (c *Client) try(ctx context.Context, to *node, effect effect, attempt attempt) *failure {
+	operation := operationOf(ctx)
+	if operation.refusalIn(c.cluster.id()) != nil {
+		to.serves.Store(nil) // a fence from another process can be newer than what this client knows
+	}
+	id, failed := c.cluster.greet(ctx, to)
+	if failed = cmp.Or(failed, operation.refusalIn(id)); failed != nil {
+		return failed
+	}
+	if id = cmp.Or(id, operation.cluster()); id != "" {
+		ctx = metadata.AppendToOutgoingContext(ctx, clusterHeader, id)
+	}
+	sent, err := attempt(ctx, to)
+	if err != nil {
+		failed = new(diagnose(err, sent, to.address))
+	}
+	switch {
+	case failed == nil, failed.verdict == inDoubt && effect != reads:
+		operation.bind(id)
+	case failed.reason == WrongCluster:
+		to.serves.Store(nil)
+	}
+	return failed
 }
 
 func withDeadline(ctx context.Context, timeout time.Duration) (context.Context, context.CancelFunc) {
@@ -113,21 +152,18 @@ func call[Q proto.Message, R any](ctx context.Context, c *Client, p policy, m me
 }
 
 // write sets identity, which is a field of request, and sends the same one with every attempt.
-func write[Q proto.Message, R any](ctx context.Context, c *Client, m method[Q, R], request Q, identity **api.RequestIdentity) (R, error) {
-	ids := &c.writes
-	if _, waits := any(request).(*api.AcquireLeaseRequest); waits {
-		ids = &c.locks
+func write[Q proto.Message, R any](ctx context.Context, c *Client, m method[Q, R], request Q, identity **api.RequestIdentity, all ...terms) (response R, err error) {
+	if ctx, err = c.begin(ctx); err != nil {
+		return response, err
 	}
-	send := func() (R, error) {
-		opened, end := ids.open()
-		defer end()
-		*identity = opened
-		return call(ctx, c, policy{effect: writesOnce}, m, request)
+	for _, t := range all {
+		c.bindTerms(ctx, t)
 	}
-	response, err := send()
-	if isRefused(err, "SESSION_EXPIRED") { // a shard forgets its clients when its time jumps ahead
-		return send()
-	}
+	end, err := c.writes.send(identity, func() (err error) {
+		response, err = call(ctx, c, policy{effect: writesOnce}, m, request)
+		return err
+	})
+	end()
 	return response, err
 }
 

@@ -2,9 +2,12 @@ package ringhold
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"testing"
 	"time"
+
+	"ringhold.io/ringhold/internal/api"
 )
 
 func TestAWriteIsAppliedOnce(t *testing.T) {
@@ -90,4 +93,15 @@ func TestAnOpenRequestIsNeitherAcknowledgedNorCrowdedOut(t *testing.T) {
 	}
 	beyond, _ := ids.open()
 	same(t, slices.Equal(beyond.ClientId, stuck.ClientId), false)
+}
+
+func TestASecondIdentity(t *testing.T) {
+	for name, ahead := range map[string]time.Duration{"has the time of a shard that is ahead": 24 * time.Hour, "keeps its own later time": -time.Hour} {
+		onFake(t, name, func(t *testing.T, ctx context.Context, f *fake) {
+			expired := noWith("SESSION_EXPIRED", map[string]string{"shard_time_ms": fmt.Sprint(time.Now().Add(ahead).UnixMilli())})
+			f.plan("Txn", func(context.Context, func() error) error { return expired })
+			Must(exclaimIn(ctx, f, nothing))
+			same(t, f.last.(*api.TxnRequest).Identity.IssuedAtMs, time.Now().Add(max(ahead, 0)).UnixMilli())
+		})
+	}
 }

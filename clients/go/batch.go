@@ -11,6 +11,7 @@ import (
 type Batch[V any] struct {
 	store      Store[V]
 	operations []*api.BatchOperation
+	terms      []terms
 	err        error
 }
 
@@ -24,6 +25,7 @@ func (b *Batch[V]) Put(key string, value V, options ...Option) *Batch[V] {
 	// A copy, because the caller may fill the same buffer for the next put.
 	put := &api.BatchOperation_Put{Key: b.store.keys.absolute(key), Value: append([]byte(nil), data...), Condition: t.condition, TtlMs: t.ttlMs}
 	b.operations = append(b.operations, &api.BatchOperation{Operation: &api.BatchOperation_Put_{Put: put}})
+	b.terms = append(b.terms, t)
 	b.err = cmp.Or(b.err, termsErr, codecErr)
 	return b
 }
@@ -33,6 +35,7 @@ func (b *Batch[V]) Delete(key string, options ...Option) *Batch[V] {
 	t, err := termsOf(options, conditionOption)
 	deletion := &api.BatchOperation_Delete{Key: b.store.keys.absolute(key), Condition: t.condition}
 	b.operations = append(b.operations, &api.BatchOperation{Operation: &api.BatchOperation_Delete_{Delete: deletion}})
+	b.terms = append(b.terms, t)
 	b.err = cmp.Or(b.err, err)
 	return b
 }
@@ -43,6 +46,6 @@ func (b *Batch[V]) Commit(ctx context.Context) ([]uint64, error) {
 		return nil, b.err
 	}
 	request := &api.BatchRequest{Keyspace: b.store.keys.name, Operations: b.operations, Scope: api.BatchRequest_ATOMIC}
-	response, err := write(ctx, b.store.keys.client, api.KvClient.Batch, request, &request.Identity)
+	response, err := write(ctx, b.store.keys.client, api.KvClient.Batch, request, &request.Identity, b.terms...)
 	return response.GetVersions(), err
 }

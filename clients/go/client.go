@@ -14,14 +14,17 @@ import (
 	"context"
 	"fmt"
 	"time"
-
-	"google.golang.org/grpc"
 )
+
+// closePatience leaves time for a second node if the first is silent.
+const closePatience = usualPatience + 2*time.Second
 
 // A Client calls one cluster. It is safe for concurrent use, and a program needs only one.
 type Client struct {
-	nodes   *nodes
-	timeout time.Duration
+	nodes    *nodes
+	cluster  cluster
+	releases releases
+	timeout  time.Duration
 	// A request for a lock stays open for seconds, and must not make shards keep the answers to writes.
 	writes, locks requestIDs
 	life          context.Context
@@ -38,20 +41,31 @@ func Connect(endpoints ...string) (*Client, error) {
 }
 
 // Connect checks the settings and their files. The first call opens the connection.
-func (c Config) Connect() (*Client, error) { return c.connect() }
+func (c Config) Connect() (*Client, error) { return c.connect(systemNetwork()) }
 
-func (c Config) connect(options ...grpc.DialOption) (*Client, error) {
+func (c Config) connect(network network) (*Client, error) {
+	if c.Timeout < 0 {
+		return nil, refusal(Usage, "the Timeout is %v, so every call would fail; give a positive one, or zero for 10 s", c.Timeout)
+	}
 	life, end := context.WithCancel(context.Background())
-	nodes, err := newNodes(life, c, options)
+	nodes, err := newNodes(life, c, network)
 	if err != nil {
 		end()
 		return nil, &Error{Kind: ErrRefused, Reason: Usage, Message: fmt.Sprint("cannot connect: ", err), cause: err}
 	}
-	return &Client{nodes: nodes, timeout: cmp.Or(c.Timeout, 10*time.Second), life: life, end: end}, nil
+	client := &Client{nodes: nodes, timeout: cmp.Or(c.Timeout, 10*time.Second), life: life, end: end}
+	client.cluster = cluster{nodes: nodes, witnesses: map[string]bool{}}
+	client.releases.open, client.releases.beginClose = context.WithCancel(life)
+	return client, nil
 }
 
-// Close ends all calls and watches. Locks that are still held end after their time to live.
+// Close releases the client's locks and snapshots, and ends all calls, watches and mirrors. It waits
+// at most 5 s for the cluster. A lock that it could not release ends after its time to live.
 func (c *Client) Close() error {
+	if c == nil || c.nodes == nil {
+		return errNotConnected
+	}
+	c.releases.close(closePatience)
 	c.end()
 	c.nodes.close()
 	return nil

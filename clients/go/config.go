@@ -13,8 +13,8 @@ import (
 
 // Config says where a cluster is, and who calls it.
 type Config struct {
-	// Endpoints are HOST:PORT of one or more nodes. The client learns of the others only from a
-	// node that it calls at its advertised address.
+	// Endpoints are HOST:PORT of one or more nodes. The client learns of the others.
+	// They say which cluster is meant.
 	Endpoints []string
 	// CACertFile has the authority that signed the nodes' certificates. It turns TLS on.
 	CACertFile string

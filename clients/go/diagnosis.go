@@ -30,6 +30,8 @@ type failure struct {
 	retryAfter time.Duration
 }
 
+var clientClosed = failure{reason: "CLOSED", message: "the client is closed; connect a new one"}
+
 func (f failure) as(kind Kind, cause error) error {
 	return &Error{kind, f.reason, f.message, f.metadata, cause}
 }
@@ -58,7 +60,7 @@ func diagnose(err error, sent bool, address string) failure {
 	switch {
 	case f.reason == "":
 		return diagnoseTransport(answer, sent, address)
-	case mayRetry:
+	case mayRetry, f.reason == WrongCluster:
 		f.verdict = notNow
 	case f.reason == "DISK_FULL":
 		f.verdict = unable

@@ -33,6 +33,7 @@ const (
 	NotApplied       Reason = "NOT_APPLIED"       // conflicts have used up the time of a transaction
 	PartiallyApplied Reason = "PARTIALLY_APPLIED" // a delete of many keys, or a statement, stopped halfway
 	CodecFailed      Reason = "CODEC_FAILED"      // a value could not be encoded or decoded
+	WrongCluster     Reason = "WRONG_CLUSTER"     // the call relies on another cluster than the endpoints lead to
 	Usage            Reason = "USAGE"             // a setting or an argument is wrong
 )
 

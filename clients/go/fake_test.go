@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"net"
 	"path"
 	"slices"
 	"strconv"
@@ -29,16 +28,21 @@ import (
 // A fake is two nodes in memory, a:1 and b:1, with one shard. tunnel:1 also leads to a:1.
 type fake struct {
 	api.UnimplementedKvServer
-	servers map[string]*grpc.Server
-	dialer  grpc.DialOption
-	dials   atomic.Int32
-	client  *Client
-	store   Store[string]
+	servers   map[string]*grpc.Server
+	listeners map[string]*bufconn.Listener
+	dials     atomic.Int32
+	client    *Client
+	store     Store[string]
+
+	watchesSlowly bool // a watch sends one change a second
 
 	// For negative controls.
-	ignoresIdentities, ignoresPositions, ignoresRenewals, ignoresSnapshots bool
+	ignoresIdentities, ignoresPositions, ignoresRenewals, ignoresSnapshots, ignoresClusterIDs bool
 
 	mutex     sync.Mutex
+	clusters  map[string]string        // the cluster id of each node; an older node has none
+	served    map[string]int           // how many requests each node has carried out
+	delays    map[string]time.Duration // how long a new connection to each address takes
 	faults    map[string][]fault
 	entries   map[string]*api.Entry
 	history   []*api.Change
@@ -75,8 +79,10 @@ func refuses(reason Reason) fault {
 	return func(context.Context, func() error) error { return no(reason) }
 }
 
-func no(reason Reason) error {
-	return Must(status.New(codes.FailedPrecondition, "no").WithDetails(&errdetails.ErrorInfo{Domain: "ringhold.io", Reason: string(reason)})).Err()
+func no(reason Reason) error { return noWith(reason, nil) }
+
+func noWith(reason Reason, metadata map[string]string) error {
+	return Must(status.New(codes.FailedPrecondition, "no").WithDetails(&errdetails.ErrorInfo{Domain: "ringhold.io", Reason: string(reason), Metadata: metadata})).Err()
 }
 
 func always(f fault) []fault { return slices.Repeat([]fault{f}, 1000) }
@@ -87,19 +93,16 @@ func onFake(t *testing.T, name string, test func(*testing.T, context.Context, *f
 		synctest.Test(t, func(t *testing.T) {
 			f := &fake{servers: map[string]*grpc.Server{}, faults: map[string][]fault{}, entries: map[string]*api.Entry{}, answers: map[string]any{}}
 			f.snapshots = map[string]map[string]*api.Entry{}
-			listeners := map[string]*bufconn.Listener{"a:1": bufconn.Listen(1 << 16), "b:1": bufconn.Listen(1 << 16)}
-			for address, listener := range listeners {
-				server := grpc.NewServer(grpc.UnaryInterceptor(f.intercept))
+			f.clusters, f.served, f.delays = map[string]string{"a:1": "ours", "b:1": "ours"}, map[string]int{}, map[string]time.Duration{}
+			f.listeners = map[string]*bufconn.Listener{"a:1": bufconn.Listen(1 << 16), "b:1": bufconn.Listen(1 << 16)}
+			for address, listener := range f.listeners {
+				server := grpc.NewServer(f.asNode(address)...)
 				api.RegisterKvServer(server, f)
 				f.servers[address] = server
 				go server.Serve(listener)
 				defer server.Stop()
 			}
-			listeners["tunnel:1"] = listeners["a:1"]
-			f.dialer = grpc.WithContextDialer(func(ctx context.Context, address string) (net.Conn, error) {
-				f.dials.Add(1)
-				return listeners[address].DialContext(ctx)
-			})
+			f.listeners["tunnel:1"] = f.listeners["a:1"]
 			f.connect(t, Config{Endpoints: []string{"a:1"}})
 			ctx, cancel := context.WithCancel(t.Context())
 			defer time.AfterFunc(10*time.Minute, cancel).Stop()
@@ -109,7 +112,7 @@ func onFake(t *testing.T, name string, test func(*testing.T, context.Context, *f
 }
 
 func (f *fake) connect(t *testing.T, config Config) {
-	client := Must(config.connect(f.dialer))
+	client := Must(config.connect(network{f.lookup, f.dial, func(string) bool { return false }}))
 	t.Cleanup(func() { client.Close() })
 	f.client, f.store = client, client.Keyspace("default").Prefix("p/").Strings()
 }
@@ -208,8 +211,22 @@ func (f *fake) Get(_ context.Context, r *api.GetRequest) (*api.GetResponse, erro
 	return &api.GetResponse{Entry: f.entries[string(r.Key)]}, nil
 }
 
+func (f *fake) GetMany(_ context.Context, r *api.GetManyRequest) (*api.GetManyResponse, error) {
+	return &api.GetManyResponse{Answers: []*api.GetResponse{{Entry: f.entries[string(r.Keys[0])]}}}, nil
+}
+
+// Count only ends a snapshot.
+func (f *fake) Count(_ context.Context, r *api.CountRequest) (*api.RangeStep, error) {
+	delete(f.snapshots, r.GetSnapshot())
+	return &api.RangeStep{}, nil
+}
+
 func (f *fake) Put(_ context.Context, r *api.PutRequest) (*api.PutResponse, error) {
 	version, err := f.set(r.Key, append([]byte{}, r.Value...), r.Condition)
+	if err == nil && r.TtlMs > 0 {
+		at := time.Now().UnixMilli() + r.TtlMs
+		f.entries[string(r.Key)].ExpiresAtMs, f.history[version-1].ExpiresAtMs = at, at
+	}
 	return &api.PutResponse{Version: version}, err
 }
 
@@ -284,6 +301,10 @@ func (f *fake) RenewLease(_ context.Context, r *api.RenewLeaseRequest) (*api.Put
 
 // Scan breaks after each entry.
 func (f *fake) Scan(r *api.ScanRequest, out grpc.ServerStreamingServer[api.ScanPage]) error {
+	return f.nextFault("Scan")(out.Context(), func() error { return f.sendPage(r, out) })
+}
+
+func (f *fake) sendPage(r *api.ScanRequest, out grpc.ServerStreamingServer[api.ScanPage]) error {
 	f.mutex.Lock()
 	defer f.mutex.Unlock()
 	entries, snapshot := f.entries, ""
@@ -316,16 +337,28 @@ func (f *fake) Watch(r *api.WatchRequest, out grpc.ServerStreamingServer[api.Wat
 		defer f.mutex.Unlock()
 		return f.history
 	}
+	clusters := func() (ids string) {
+		f.locked(func() { ids = fmt.Sprint(f.clusters) })
+		return ids
+	}
+	began := clusters()
 	at, err := strconv.Atoi(r.Position)
-	if err != nil || f.ignoresPositions {
+	if err != nil || f.ignoresPositions || at > len(history()) {
 		at = len(history())
 	}
 	err = out.Send(&api.WatchResponse{Position: strconv.Itoa(at)})
 	return f.nextFault("Watch")(out.Context(), func() error {
 		for err == nil {
 			sleep(out.Context(), time.Second)
-			changes := history()[at:]
+			if clusters() != began {
+				return status.Error(codes.Unavailable, "the cluster is gone")
+			}
+			changes := slices.Clone(history()[at:])
+			if f.watchesSlowly {
+				changes = changes[:min(len(changes), 1)]
+			}
 			at += len(changes)
+			changes = slices.DeleteFunc(changes, func(c *api.Change) bool { return string(c.Key) < string(r.Start) || string(c.Key) >= string(r.End) })
 			err = cmp.Or(out.Context().Err(), out.Send(&api.WatchResponse{Changes: changes, Position: strconv.Itoa(at)}))
 		}
 		return err

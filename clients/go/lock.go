@@ -11,8 +11,8 @@ import (
 	"ringhold.io/ringhold/internal/api"
 )
 
-// A Lock is a key that one client holds. A goroutine renews it until [Lock.Unlock]. A paused
-// process can lose it without noticing, so only writes with its [Lock.Fence] are safe.
+// A Lock is a key that one client holds. A goroutine renews it until [Lock.Unlock] or [Client.Close].
+// A paused process can lose it without noticing, so only writes with its [Lock.Fence] are safe.
 type Lock struct {
 	keys  Keyspace
 	key   string
@@ -20,6 +20,11 @@ type Lock struct {
 	ttl   time.Duration
 	life  context.Context
 	end   context.CancelFunc
+	// The calls of the lock use this context. It never ends, and keeps them in the lock's cluster.
+	calls context.Context
+	// The goroutine of the lock closes released after it has set releaseErr.
+	released   chan struct{}
+	releaseErr error
 
 	mutex sync.Mutex
 	// Counted from before the request was sent, so it comes before the end on the shard.
@@ -63,36 +68,84 @@ func acquire(ctx context.Context, keys Keyspace, key string, ttl, wait time.Dura
 	host, _ := os.Hostname() // only for people who look at the key
 	holder := fmt.Appendf(nil, "%d@%s", os.Getpid(), host)
 	request := &api.AcquireLeaseRequest{Keyspace: keys.name, Key: keys.absolute(key), Value: holder, TtlMs: ttlMs, WaitMs: wait.Milliseconds()}
-	l := &Lock{keys: keys, key: key, ttl: ttl, validUntil: time.Now().Add(ttl)}
-	response, err := write(ctx, keys.client, api.KvClient.AcquireLease, request, &request.Identity)
+	client := keys.client
+	if ctx, err = client.begin(ctx); err != nil {
+		return nil, err
+	}
+	l := &Lock{keys: keys, key: key, ttl: ttl, calls: context.WithoutCancel(ctx), released: make(chan struct{}), validUntil: time.Now().Add(ttl)}
+	ctx, released, err := client.releases.hold(ctx)
 	if err != nil {
 		return nil, err
 	}
-	l.token = response.Version
-	// The wait uses up time that the holder counts on, and so do the retries of a renewal.
-	ctx, cancel := withDeadline(ctx, keys.client.timeout)
-	defer cancel()
-	for time.Until(l.validUntil) < ttl/2 {
-		if l.validUntil, err = l.renew(ctx); err != nil {
-			if failed, ok := errors.AsType[*Error](err); ok && !isNotOurs(err) {
-				failed.Kind = ErrIndeterminate // the key stays until its time to live ends
-			}
-			return nil, err
-		}
+	endRequest, err := client.locks.send(&request.Identity, func() error { return l.ask(ctx, request) })
+	if err == nil {
+		err = l.renewAfterWait(ctx)
 	}
-	l.life, l.end = context.WithCancel(keys.client.life)
-	go l.keepAlive()
+	if err != nil {
+		inDoubt := errors.Is(err, ErrIndeterminate)
+		go func() {
+			defer released()
+			defer endRequest()
+			if inDoubt {
+				l.withdraw(request)
+			}
+		}()
+		if failed, ok := errors.AsType[*Error](err); ok && client.releases.open.Err() != nil {
+			err = clientClosed.as(failed.Kind, nil)
+		}
+		return nil, err
+	}
+	endRequest()
+	l.life, l.end = context.WithCancel(client.releases.open)
+	go func() {
+		defer released()
+		defer close(l.released)
+		l.keepAlive()
+		l.releaseErr = l.release()
+	}()
 	return l, nil
+}
+
+func (l *Lock) ask(ctx context.Context, request *api.AcquireLeaseRequest) error {
+	response, err := call(ctx, l.keys.client, policy{effect: writesOnce}, api.KvClient.AcquireLease, request)
+	l.token = response.GetVersion()
+	return err
+}
+
+// renewAfterWait makes up for the time that the wait has used, and for that of its own retries.
+func (l *Lock) renewAfterWait(ctx context.Context) (err error) {
+	ctx, cancel := withDeadline(ctx, l.keys.client.timeout)
+	defer cancel()
+	for err == nil && time.Until(l.validUntil) < l.ttl/2 {
+		l.validUntil, err = l.renew(ctx)
+	}
+	if failed, ok := errors.AsType[*Error](err); ok && !isNotOurs(err) {
+		failed.Kind = ErrIndeterminate // the key stays taken unless withdraw succeeds
+	}
+	return err
+}
+
+// withdraw releases a lock that may have been granted to a caller who has left. The shard answers a
+// request with the same identity as it did before, which tells the token.
+func (l *Lock) withdraw(request *api.AcquireLeaseRequest) {
+	if request.WaitMs = 0; l.token != 0 || l.ask(l.calls, request) == nil {
+		l.release() // if this fails, the lock ends after its time to live
+	}
 }
 
 // Token is higher than that of each earlier holder.
 func (l *Lock) Token() uint64 { return l.token }
 
 // Fence is the option for writes that must fail once the lock has ended.
-func (l *Lock) Fence() Fence { return Fence{Key: string(l.keys.absolute(l.key)), Token: l.token} }
+func (l *Lock) Fence() Fence {
+	return Fence{Key: string(l.keys.absolute(l.key)), Token: l.token, ClusterID: operationOf(l.calls).cluster()}
+}
 
 // Held reports whether this process still has the lock, as far as it knows. Once false, it stays so.
 func (l *Lock) Held() bool {
+	if l == nil {
+		return false
+	}
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
 	if !time.Now().Before(l.validUntil) {
@@ -107,8 +160,24 @@ func (l *Lock) Lost() <-chan struct{} { return l.life.Done() }
 // Unlock releases the lock, unless it has ended already. If that fails, the lock ends after its time
 // to live. It takes no context, because it is most needed when the holder's has been canceled.
 func (l *Lock) Unlock() error {
-	l.end()
-	if _, err := l.keys.Bytes().Delete(context.Background(), l.key, IfVersion(l.token)); !isNotOurs(err) {
+	if l == nil {
+		return refusal(Usage, "the lock is nil, because it was not acquired; check the results of Lock or TryLock first")
+	}
+	select {
+	case <-l.released:
+		if l.releaseErr == nil {
+			return nil
+		}
+		return l.release()
+	default:
+		l.end()
+		<-l.released
+		return l.releaseErr
+	}
+}
+
+func (l *Lock) release() error {
+	if _, err := l.keys.Bytes().Delete(l.calls, l.key, IfVersion(l.token)); !isNotOurs(err) && !isRefused(err, WrongCluster) {
 		return err
 	}
 	return nil
@@ -118,7 +187,7 @@ func (l *Lock) Unlock() error {
 func (l *Lock) keepAlive() {
 	defer l.end()
 	for sleep(l.life, l.untilRenewal()); l.Held(); sleep(l.life, l.untilRenewal()) {
-		ctx, cancel := context.WithDeadline(l.life, l.validUntil)
+		ctx, cancel := context.WithDeadline(operationOf(l.calls).in(l.life), l.validUntil)
 		until, err := l.renew(ctx)
 		if errors.Is(err, ErrUnavailable) {
 			sleep(ctx, 100*time.Millisecond)

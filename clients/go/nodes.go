@@ -16,12 +16,28 @@ import (
 	"ringhold.io/ringhold/internal/api"
 )
 
+const (
+	// connectTimeMax limits the lookup, the connection and the handshake together.
+	connectTimeMax = 20 * time.Second
+	// connectingPatience is how long a call waits for a connection while another node has one.
+	connectingPatience = time.Second
+)
+
 type node struct {
 	address    string
 	connection *grpc.ClientConn
 	kv         api.KvClient
 	opened     time.Time
-	askAt      atomic.Int64 // when to ask it for the other nodes, in Unix milliseconds
+	trial      time.Duration // the connection is not replaced before it has this age
+
+	greeting chan struct{}          // is full while a call asks it for its cluster
+	serves   atomic.Pointer[string] // the id of the cluster whose requests it may get
+	foreign  atomic.Bool            // whether it has last answered for another cluster
+	askAt    atomic.Int64           // when to ask it for the other nodes, in Unix milliseconds
+}
+
+func (n *node) isUsable() bool {
+	return !n.foreign.Load() && n.connection.GetState() == connectivity.Ready
 }
 
 // nodes chooses whom to call. Any node answers any request, so it stays with one until that fails.
@@ -29,15 +45,17 @@ type nodes struct {
 	life      context.Context // the client's
 	endpoints []string
 	connectTo map[string]string
+	dialer    dialer
 	options   []grpc.DialOption
 	current   atomic.Pointer[node]
 	reached   atomic.Bool // whether any node has ever been there
 
-	mutex sync.Mutex
-	all   []*node
+	mutex   sync.Mutex
+	all     []*node
+	members []string // the advertised addresses that the client may call
 }
 
-func newNodes(life context.Context, config Config, options []grpc.DialOption) (*nodes, error) {
+func newNodes(life context.Context, config Config, network network) (*nodes, error) {
 	endpoints, err := config.addresses()
 	if err != nil {
 		return nil, err
@@ -46,17 +64,17 @@ func newNodes(life context.Context, config Config, options []grpc.DialOption) (*
 	if err != nil {
 		return nil, err
 	}
-	n := &nodes{life: life, endpoints: endpoints, connectTo: config.ConnectTo, options: append(slices.Concat(options, credentials),
+	n := &nodes{life: life, endpoints: endpoints, connectTo: config.ConnectTo, dialer: dialer{network: network}, options: append(credentials,
 		grpc.WithDisableRetry(),
 		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(16<<20)),
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 10 * time.Second, Timeout: 3 * time.Second}),
 		// By default gRPC would shun a restarted node for up to two minutes.
 		grpc.WithConnectParams(grpc.ConnectParams{
 			Backoff:           backoff.Config{BaseDelay: 100 * time.Millisecond, Multiplier: 2, Jitter: 0.2, MaxDelay: time.Second},
-			MinConnectTimeout: 5 * time.Second,
+			MinConnectTimeout: connectTimeMax,
 		}),
 	)}
-	if err := n.keep(endpoints); err != nil {
+	if err := n.keep(nil); err != nil {
 		n.close()
 		return nil, err
 	}
@@ -64,46 +82,28 @@ func newNodes(life context.Context, config Config, options []grpc.DialOption) (*
 	return n, nil
 }
 
-// discover asks a node for the members, unless it has told them lately.
-func (n *nodes) discover(ctx context.Context, from *node) {
-	now, due := time.Now(), from.askAt.Load()
-	if now.UnixMilli() < due || !from.askAt.CompareAndSwap(due, now.Add(time.Second).UnixMilli()) {
-		return
-	}
-	cluster, err := from.kv.ClusterMap(ctx, &api.ClusterMapRequest{})
-	if err != nil {
-		return // the call that follows will tell what is wrong
-	}
-	n.reached.Store(true)
-	addresses := append(slices.Clone(n.endpoints), from.address)
-	// On our side of a tunnel the members' addresses can lead to another cluster, even of the same name.
-	direct := n.connectTo[from.address] == "" &&
-		slices.ContainsFunc(cluster.Nodes, func(member *api.ClusterMapResponse_Node) bool { return member.Address == from.address })
-	for _, member := range cluster.Nodes {
-		if direct || n.connectTo[member.Address] != "" {
-			addresses = append(addresses, member.Address)
-		}
-	}
-	if n.keep(addresses) == nil {
-		from.askAt.Store(now.Add(time.Minute).UnixMilli())
-	}
+func (n *nodes) isEndpoint(candidate *node) bool {
+	return slices.Contains(n.endpoints, candidate.address)
 }
 
-func (n *nodes) keep(addresses []string) error {
+func (n *nodes) where(matches func(*node) bool) []*node {
 	n.mutex.Lock()
 	defer n.mutex.Unlock()
-	n.all = slices.DeleteFunc(n.all, func(known *node) bool {
-		gone := !slices.Contains(addresses, known.address)
-		if gone {
-			known.connection.Close()
-		}
-		return gone
-	})
+	return slices.DeleteFunc(slices.Clone(n.all), func(each *node) bool { return !matches(each) })
+}
+
+// keep makes the endpoints and these members the nodes that the client knows.
+func (n *nodes) keep(members []string) error {
+	n.mutex.Lock()
+	defer n.mutex.Unlock()
+	n.members = members
+	addresses := slices.Concat(n.endpoints, members)
+	n.remove(func(known *node) bool { return !slices.Contains(addresses, known.address) })
 	for _, address := range addresses {
 		if n.life.Err() != nil || slices.ContainsFunc(n.all, func(known *node) bool { return known.address == address }) {
 			continue
 		}
-		added, err := n.open(address)
+		added, err := n.open(address, usualPatience)
 		if err != nil {
 			return err
 		}
@@ -112,11 +112,58 @@ func (n *nodes) keep(addresses []string) error {
 	return nil
 }
 
-func (n *nodes) open(address string) (*node, error) {
-	// With passthrough each new connection looks the name up, and so finds a pod that has moved.
-	target := "passthrough:///" + cmp.Or(n.connectTo[address], address)
-	connection, err := grpc.NewClient(target, append(slices.Clone(n.options), grpc.WithAuthority(address))...)
-	return &node{address: address, connection: connection, kv: api.NewKvClient(connection), opened: time.Now()}, err
+// forget drops a node that is no endpoint, until a map names it again.
+func (n *nodes) forget(learned *node) {
+	n.mutex.Lock()
+	defer n.mutex.Unlock()
+	n.remove(func(known *node) bool { return known == learned })
+}
+
+// remove needs the mutex. It never removes the first node, which is an endpoint.
+func (n *nodes) remove(isGone func(*node) bool) {
+	for _, each := range n.all {
+		if isGone(each) {
+			n.current.CompareAndSwap(each, n.all[0])
+			go n.closeLater(each)
+		}
+	}
+	n.all = slices.DeleteFunc(n.all, isGone)
+}
+
+// closeLater lets the attempts that are under way get their answers.
+func (n *nodes) closeLater(old *node) {
+	sleep(n.life, 3*usualPatience)
+	old.connection.Close()
+}
+
+func (n *nodes) open(address string, trial time.Duration) (*node, error) {
+	target := cmp.Or(n.connectTo[address], address)
+	options := append(slices.Clone(n.options), grpc.WithAuthority(address))
+	// Only gRPC's own dialer follows HTTPS_PROXY. The proxy then looks the name up.
+	if !n.dialer.hasProxy(target) {
+		options = append(options, grpc.WithContextDialer(n.dialer.connect))
+	}
+	connection, err := grpc.NewClient("passthrough:///"+target, options...)
+	return &node{address: address, connection: connection, kv: api.NewKvClient(connection), opened: time.Now(), trial: trial, greeting: make(chan struct{}, 1)}, err
+}
+
+// choose returns the current node, unless that takes long to connect while another is connected.
+// A firewall can drop all packets to the members, and let only those to an endpoint through.
+func (n *nodes) choose(ctx context.Context) *node {
+	for {
+		chosen := n.current.Load()
+		state := chosen.connection.GetState()
+		if state != connectivity.Idle && state != connectivity.Connecting || ctx.Err() != nil {
+			return chosen
+		}
+		chosen.connection.Connect()
+		limited, cancel := context.WithTimeout(ctx, connectingPatience)
+		changed := chosen.connection.WaitForStateChange(limited, state)
+		cancel()
+		if usable := n.where((*node).isUsable); !changed && ctx.Err() == nil && len(usable) > 0 {
+			n.current.CompareAndSwap(chosen, usable[0])
+		}
+	}
 }
 
 // leave turns to the next node. It prefers a connected one, because trying those that are down in
@@ -124,25 +171,36 @@ func (n *nodes) open(address string) (*node, error) {
 func (n *nodes) leave(failed *node) {
 	n.mutex.Lock()
 	defer n.mutex.Unlock()
-	// A single address can be a load balancer, where only a new connection leads to another node.
-	if n.life.Err() == nil && len(n.all) == 1 && n.all[0] == failed && time.Since(failed.opened) >= usualPatience {
-		if fresh, err := n.open(failed.address); err == nil {
-			n.all[0] = fresh
-			go func() {
-				sleep(n.life, 3*usualPatience) // other attempts may still get their answers
-				failed.connection.Close()
-			}()
-		}
+	at := slices.Index(n.all, failed)
+	isAlternative := func(other *node) bool { return other != failed && other.isUsable() }
+	// Such an address can be a load balancer or a name of several nodes, where only a new connection leads to another node.
+	mayBeShared := len(n.all) == 1 || !slices.Contains(n.members, failed.address)
+	if at >= 0 && mayBeShared && !slices.ContainsFunc(n.all, isAlternative) {
+		n.all[at] = n.reopened(failed)
 	}
-	after := slices.Index(n.all, failed) + 1
-	order := slices.Concat(n.all[after:], n.all[:after])
+	order := slices.Concat(n.all[at+1:], n.all[:at+1])
 	for _, each := range order {
 		each.connection.Connect()
 	}
-	ready := slices.IndexFunc(order, func(other *node) bool {
-		return other != failed && other.connection.GetState() == connectivity.Ready
-	})
-	n.current.CompareAndSwap(failed, order[max(ready, 0)])
+	n.current.CompareAndSwap(failed, order[max(slices.IndexFunc(order, isAlternative), 0)])
+}
+
+// reopened returns the node with a new connection, if the present one has had its time.
+func (n *nodes) reopened(old *node) *node {
+	if n.life.Err() != nil || time.Since(old.opened) < old.trial {
+		return old
+	}
+	trial := usualPatience
+	// On a slow network no connection would ever be finished if each got the same time.
+	if old.serves.Load() == nil && old.connection.GetState() != connectivity.TransientFailure {
+		trial = min(2*old.trial, connectTimeMax)
+	}
+	fresh, err := n.open(old.address, trial)
+	if err != nil {
+		return old
+	}
+	go n.closeLater(old)
+	return fresh
 }
 
 // areWrong reports whether the endpoints are more likely mistaken than restarting.

@@ -22,9 +22,10 @@ const (
 )
 
 type terms struct {
-	ttlMs     int64
-	keepTTL   bool
-	condition *api.Condition
+	ttlMs        int64
+	keepTTL      bool
+	condition    *api.Condition
+	fenceCluster string
 }
 
 type option func(*terms) (optionKind, error)
@@ -69,10 +70,14 @@ type Fence struct {
 	Key    string // of the lock, with its prefix
 	Token  uint64
 	Attach bool // a key that is put is deleted when the lock ends
+	// ClusterID names the cluster of the lock. In any other, the write is refused with [WrongCluster].
+	// If it is empty, the fence is for the cluster that the client knows when the write begins.
+	ClusterID string
 }
 
 func (f Fence) apply(t *terms) (optionKind, error) {
 	t.condition.Fence = &api.Fence{Lease: []byte(f.Key), Token: f.Token, Attach: f.Attach}
+	t.fenceCluster = f.ClusterID
 	return fenceOption, nil
 }
 
@@ -81,6 +86,9 @@ func termsOf(options []Option, allowed ...optionKind) (terms, error) {
 	t := terms{condition: &api.Condition{}}
 	var seen []optionKind
 	for _, each := range options {
+		if each == nil {
+			return t, refusal(Usage, "an option is nil; leave it out")
+		}
 		kind, err := each.apply(&t)
 		switch {
 		case err != nil:

@@ -2,6 +2,8 @@ package ringhold
 
 import (
 	"crypto/rand"
+	"errors"
+	"strconv"
 	"sync"
 	"time"
 
@@ -21,6 +23,22 @@ type session struct {
 	id               [16]byte
 	next, lowestOpen uint64
 	ended            [window]bool
+}
+
+// send makes a call under a new identity. Call end when the request will not be sent again.
+func (r *requestIDs) send(identity **api.RequestIdentity, call func() error) (end func(), err error) {
+	*identity, end = r.open()
+	err = call()
+	// A shard whose time has jumped ahead forgets its clients, and takes our time for long past.
+	if refused, ok := errors.AsType[*Error](err); ok && isRefused(err, "SESSION_EXPIRED") {
+		end()
+		*identity, end = r.open()
+		if shardTime, err := strconv.ParseInt(refused.Metadata["shard_time_ms"], 10, 64); err == nil {
+			(*identity).IssuedAtMs = max((*identity).IssuedAtMs, shardTime)
+		}
+		err = call()
+	}
+	return end, err
 }
 
 // open returns a new identity, and a function to call when the request will not be sent again.

@@ -53,6 +53,9 @@ func (s Store[V]) Keys(ctx context.Context) iter.Seq2[string, error] {
 
 // Count returns how many keys Scan would find. The nodes visit each of them.
 func (s Store[V]) Count(ctx context.Context) (count int, err error) {
+	if ctx, err = s.keys.client.begin(ctx); err != nil {
+		return 0, err
+	}
 	request := &api.CountRequest{Keyspace: s.keys.name}
 	request.Start, request.End = s.keys.bounds()
 	for {
@@ -69,13 +72,23 @@ func (s Store[V]) Count(ctx context.Context) (count int, err error) {
 
 func (s Store[V]) pages(ctx context.Context, keys Range, wanted content) iter.Seq2[[]*api.Entry, error] {
 	return func(yield func([]*api.Entry, error) bool) {
+		ctx, err := s.keys.client.begin(ctx)
+		if err != nil {
+			yield(nil, err)
+			return
+		}
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
 		request := &api.ScanRequest{Keyspace: s.keys.name, Start: s.keys.absolute(keys.From), Reverse: keys.Reverse, KeysOnly: wanted == onlyKeys}
 		if _, request.End = s.keys.bounds(); keys.To != "" {
 			request.End = s.keys.absolute(keys.To)
 		}
+		snapshot := openSnapshot{keys: s.keys}
 		if wanted == ofSnapshot {
+			if err := snapshot.endWith(ctx); err != nil {
+				yield(nil, err)
+				return
+			}
 			request.Snapshot = new("")
 		}
 		pages := stream[api.ScanPage]{client: s.keys.client, life: ctx}
@@ -87,6 +100,8 @@ func (s Store[V]) pages(ctx context.Context, keys Range, wanted content) iter.Se
 			if wanted == ofSnapshot && err == nil {
 				if request.Snapshot = &page.Snapshot; page.Snapshot == "" {
 					page, err = nil, refusal("SNAPSHOT_UNSUPPORTED", "the node is too old for snapshots; upgrade all nodes, or use Scan")
+				} else {
+					snapshot.note(page)
 				}
 			}
 			if !yield(page.GetEntries(), err) || page.GetResume() == nil {

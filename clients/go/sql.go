@@ -38,6 +38,11 @@ func (c *Client) SQL(ctx context.Context, statement string, parameters ...any) (
 // SQLPages is like SQL for results too large to hold. The statement runs as far as the loop does.
 func (c *Client) SQLPages(ctx context.Context, statement string, parameters ...any) iter.Seq2[Result, error] {
 	return func(yield func(Result, error) bool) {
+		ctx, err := c.begin(ctx)
+		if err != nil {
+			yield(Result{}, err)
+			return
+		}
 		request, err := sqlRequest(statement, parameters)
 		if err != nil {
 			yield(Result{}, err)

@@ -69,7 +69,7 @@ func (s Store[V]) Put(ctx context.Context, key string, value V, options ...Optio
 		return response.GetVersion(), err
 	}
 	request := &api.PutRequest{Keyspace: s.keys.name, Key: s.keys.absolute(key), Value: data, Condition: t.condition, TtlMs: t.ttlMs}
-	response, err := write(ctx, s.keys.client, api.KvClient.Put, request, &request.Identity)
+	response, err := write(ctx, s.keys.client, api.KvClient.Put, request, &request.Identity, t)
 	return response.GetVersion(), err
 }
 
@@ -80,7 +80,7 @@ func (s Store[V]) Delete(ctx context.Context, key string, options ...Option) (ex
 		return false, err
 	}
 	request := &api.DeleteRequest{Keyspace: s.keys.name, Key: s.keys.absolute(key), Condition: t.condition}
-	response, err := write(ctx, s.keys.client, api.KvClient.Delete, request, &request.Identity)
+	response, err := write(ctx, s.keys.client, api.KvClient.Delete, request, &request.Identity, t)
 	return response.GetExisted(), err
 }
 
@@ -102,6 +102,12 @@ func (s Store[V]) UpdateOr(ctx context.Context, key string, initial V, change fu
 
 func (s Store[V]) update(ctx context.Context, key string, initial *string, change func(V) V, options []Option) (none V, err error) {
 	if _, err := termsOf(options); err != nil {
+		return none, err
+	}
+	if change == nil {
+		return none, refusal(Usage, "the function of the update is nil; pass one that returns the new value")
+	}
+	if ctx, err = s.keys.client.begin(ctx); err != nil {
 		return none, err
 	}
 	ctx, cancel := withDeadline(ctx, s.keys.client.timeout)
@@ -173,7 +179,7 @@ func (s Store[V]) get(ctx context.Context, key string) (*api.GetResponse, error)
 
 func (s Store[V]) edit(ctx context.Context, key string, t terms, request *api.EditRequest) (*api.EditResponse, error) {
 	request.Keyspace, request.Key, request.Condition = s.keys.name, s.keys.absolute(key), t.condition
-	return write(ctx, s.keys.client, api.KvClient.Edit, request, &request.Identity)
+	return write(ctx, s.keys.client, api.KvClient.Edit, request, &request.Identity, t)
 }
 
 func (s Store[V]) entry(wire *api.Entry) (Entry[V], error) {
@@ -191,6 +197,9 @@ func expiry(atMs int64) time.Time {
 }
 
 func (s Store[V]) encode(key string, value V) ([]byte, error) {
+	if s.codec.Encode == nil {
+		return nil, refusal(Usage, "the store has no Encode function; take it from Client.Keyspace, with a whole codec")
+	}
 	data, err := s.codec.Encode(value)
 	if err != nil {
 		return nil, refusal(CodecFailed, "the codec cannot encode the value for %q: %w", s.keys.absolute(key), err)
@@ -198,8 +207,11 @@ func (s Store[V]) encode(key string, value V) ([]byte, error) {
 	return data, nil
 }
 
-func (s Store[V]) decode(key string, data []byte) (V, error) {
-	value, err := s.codec.Decode(data)
+func (s Store[V]) decode(key string, data []byte) (value V, err error) {
+	if s.codec.Decode == nil {
+		return value, refusal(Usage, "the codec of the store has no Decode function; give it one")
+	}
+	value, err = s.codec.Decode(data)
 	if err != nil {
 		return value, refusal(CodecFailed, "the codec cannot decode the value of %q; look at it with Bytes: %w", s.keys.absolute(key), err)
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
 
 	"ringhold.io/ringhold/internal/api"
@@ -35,14 +36,29 @@ func (s *stream[R]) next() (response *R, err error) {
 		}
 		return sent, err
 	})
+	if err != nil {
+		s.drop()
+	}
 	return response, err
+}
+
+// drop ends the open call, if there is one.
+func (s *stream[R]) drop() {
+	if s.node != nil {
+		s.cancel()
+		s.node = nil
+	}
 }
 
 // receive ends the call if the attempt ends first. Otherwise the call outlives the attempt.
 func (s *stream[R]) receive(attempt context.Context, from *node) (response *R, sent bool, err error) {
+	if s.node != from {
+		s.drop()
+	}
 	var ctx context.Context
 	if s.node == nil {
-		ctx, s.cancel = context.WithCancel(s.life)
+		headers, _ := metadata.FromOutgoingContext(attempt)
+		ctx, s.cancel = context.WithCancel(metadata.NewOutgoingContext(s.life, headers))
 	}
 	stop := context.AfterFunc(attempt, s.cancel)
 	if s.node == nil {
@@ -53,8 +69,7 @@ func (s *stream[R]) receive(attempt context.Context, from *node) (response *R, s
 		response, err = s.responses.Recv()
 	}
 	if !stop() || err != nil {
-		s.cancel()
-		s.node = nil
+		s.drop()
 	}
 	return response, s.responses != nil, err
 }

@@ -7,15 +7,19 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"sync"
 	"time"
 
 	"ringhold.io/ringhold/internal/api"
 )
 
-// A Transaction is one run of the function of [Client.Transact]. Use it through [Store.In], in one goroutine.
+// A Transaction is one run of the function of [Client.Transact]. Use it through [Store.In].
+// Several goroutines may share it until the function returns.
 type Transaction struct {
 	client *Client
 	life   context.Context
+
+	mutex  sync.Mutex           // guards what follows until the run has ended; then nothing changes it
 	reads  map[place]*api.Entry // nil: the key was missing
 	writes map[place]*api.TxnRequest_Write
 	fences map[heldLock]bool
@@ -37,6 +41,13 @@ type heldLock struct {
 // on only if they still hold. If they do not, work runs again. If they cannot be checked, you get
 // the error of that check.
 func (c *Client) Transact(ctx context.Context, work func(*Transaction) error) error {
+	if work == nil {
+		return refusal(Usage, "the function of the transaction is nil; pass one that reads and writes")
+	}
+	ctx, err := c.begin(ctx)
+	if err != nil {
+		return err
+	}
 	ctx, cancel := withDeadline(ctx, c.timeout)
 	defer cancel()
 	deadline, _ := ctx.Deadline()
@@ -60,10 +71,10 @@ func (c *Client) Transact(ctx context.Context, work func(*Transaction) error) er
 func (tx *Transaction) run(work func(*Transaction) error) (stale bool, err error) {
 	panics := true
 	defer func() {
-		tx.err = errEnded
 		if !panics {
 			return
 		}
+		tx.end()
 		if err = tx.validate(); err != nil {
 			stale = isRefused(err, ConditionFailed)
 			err = fmt.Errorf("%w; before that, the function panicked: %v", err, recover())
@@ -71,7 +82,7 @@ func (tx *Transaction) run(work func(*Transaction) error) (stale bool, err error
 	}()
 	failure := work(tx)
 	panics = false
-	switch failure = cmp.Or(failure, tx.err); {
+	switch failure = cmp.Or(failure, tx.end()); {
 	case failure == nil:
 		err = tx.commit()
 	case errors.Is(failure, ErrUnavailable) || errors.Is(failure, ErrIndeterminate): // these do not follow from the data
@@ -83,6 +94,16 @@ func (tx *Transaction) run(work func(*Transaction) error) (stale bool, err error
 	}
 	return isRefused(err, ConditionFailed), err
 }
+
+// end refuses all further use, and returns the error of the first write that was refused.
+func (tx *Transaction) end() (refused error) {
+	tx.mutex.Lock()
+	defer tx.mutex.Unlock()
+	refused, tx.err = tx.err, errEnded
+	return refused
+}
+
+var errNoTransaction = refusal(Usage, "the transaction is nil; use the one that Transact passes to your function")
 
 var errEnded = refusal(Usage, "this run of the transaction has ended; use it only inside the function that got it")
 

@@ -31,16 +31,21 @@ func (v View[V]) Put(key string, value V, options ...Option) error {
 	t, termsErr := termsOf(options, ttlOption)
 	data, codecErr := v.store.encode(key, value)
 	put := &api.TxnRequest_Write{Change: &api.TxnRequest_Write_Put{Put: append([]byte{}, data...)}, TtlMs: t.ttlMs}
-	return v.write(key, put, t.condition.Fence, cmp.Or(termsErr, codecErr))
+	return v.write(key, put, t, cmp.Or(termsErr, codecErr))
 }
 
 // Delete deletes a key when the transaction commits. It takes a [Fence].
 func (v View[V]) Delete(key string, options ...Option) error {
 	t, err := termsOf(options)
-	return v.write(key, &api.TxnRequest_Write{Change: &api.TxnRequest_Write_Delete{Delete: true}}, t.condition.Fence, err)
+	return v.write(key, &api.TxnRequest_Write{Change: &api.TxnRequest_Write_Delete{Delete: true}}, t, err)
 }
 
 func (v View[V]) read(key string) (data []byte, found bool, err error) {
+	if v.tx == nil {
+		return nil, false, errNoTransaction
+	}
+	v.tx.mutex.Lock()
+	defer v.tx.mutex.Unlock()
 	at, err := v.place(key)
 	if err != nil {
 		return nil, false, err
@@ -49,16 +54,26 @@ func (v View[V]) read(key string) (data []byte, found bool, err error) {
 		return written.GetPut(), !written.GetDelete(), nil
 	}
 	if _, known := v.tx.reads[at]; !known {
+		v.tx.mutex.Unlock() // other goroutines can read their keys meanwhile
 		response, err := v.store.get(v.tx.life, key)
-		if err != nil {
+		v.tx.mutex.Lock()
+		if err = cmp.Or(v.tx.err, err); err != nil {
 			return nil, false, err
 		}
-		v.tx.reads[at] = response.Entry
+		if _, known := v.tx.reads[at]; !known {
+			v.tx.reads[at] = response.Entry
+		}
 	}
 	return v.tx.reads[at].GetValue(), v.tx.reads[at] != nil, nil
 }
 
-func (v View[V]) write(key string, change *api.TxnRequest_Write, fence *api.Fence, err error) error {
+func (v View[V]) write(key string, change *api.TxnRequest_Write, t terms, err error) error {
+	if v.tx == nil {
+		return errNoTransaction
+	}
+	v.tx.mutex.Lock()
+	defer v.tx.mutex.Unlock()
+	fence := t.condition.Fence
 	if fence.GetAttach() && !change.GetDelete() {
 		err = refusal(Usage, "a transaction cannot attach a key to a lock; put it outside of the transaction")
 	}
@@ -69,6 +84,7 @@ func (v View[V]) write(key string, change *api.TxnRequest_Write, fence *api.Fenc
 	change.Keyspace, change.Key = at.keyspace, []byte(at.key)
 	v.tx.writes[at] = change
 	if fence != nil {
+		v.tx.client.bindTerms(v.tx.life, t)
 		v.tx.fences[heldLock{place{at.keyspace, string(fence.Lease)}, fence.Token}] = true
 	}
 	return nil

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"iter"
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/grpc"
@@ -23,9 +24,12 @@ type Change[V any] struct {
 }
 
 // A Watch gives each change of a store once, and those of one key in their order. When its node
-// fails, it continues on another. One goroutine reads it; cancel its context to end it.
+// fails, it continues on another. One goroutine reads it; to end it, close it or cancel its context.
 type Watch[V any] struct {
 	store         Store[V]
+	start, end    []byte
+	cancel        context.CancelFunc
+	reading       atomic.Bool
 	responses     stream[api.WatchResponse]
 	pending       []*api.Change
 	before, after string // the positions around the last response
@@ -36,22 +40,57 @@ func (s Store[V]) Watch(ctx context.Context) (*Watch[V], error) { return s.Watch
 
 // WatchFrom continues at the [Watch.Position] of an earlier watch. An empty one means now.
 func (s Store[V]) WatchFrom(ctx context.Context, position string) (*Watch[V], error) {
-	w := &Watch[V]{store: s, after: position}
+	start, end := s.keys.bounds()
+	return s.watch(ctx, start, end, position)
+}
+
+// WatchKey is like Watch for exactly one key: a watch of "ada" does not see "adam".
+func (s Store[V]) WatchKey(ctx context.Context, key string) (*Watch[V], error) {
+	return s.WatchKeyFrom(ctx, key, "")
+}
+
+// WatchKeyFrom is like WatchFrom for exactly one key.
+func (s Store[V]) WatchKeyFrom(ctx context.Context, key, position string) (*Watch[V], error) {
+	if s.keys.prefix+key == "" {
+		return nil, refusal("EMPTY_KEY", "no key is empty, so the watch would see nothing; name a key, or use Watch")
+	}
+	return s.watch(ctx, s.keys.absolute(key), s.keys.absolute(key+"\x00"), position)
+}
+
+func (s Store[V]) watch(ctx context.Context, start, end []byte, position string) (*Watch[V], error) {
+	ctx, err := s.keys.client.begin(ctx)
+	if err != nil {
+		return nil, err
+	}
+	w := &Watch[V]{store: s, start: start, end: end, after: position}
+	ctx, w.cancel = context.WithCancel(ctx)
 	w.responses = stream[api.WatchResponse]{client: s.keys.client, life: ctx, grace: longPatience, open: w.open}
 	if err := w.receive(); err != nil {
+		w.Close()
 		return nil, err
 	}
 	return w, nil
+}
+
+// Close ends the watch. Any goroutine may call it, also while another waits in [Watch.Next].
+func (w *Watch[V]) Close() {
+	if w != nil {
+		w.cancel()
+	}
 }
 
 // Next waits for a change. After [ErrUnavailable] it can be called again, and misses nothing.
 // After [HistoryGone] you need a new watch. Once the context has ended or the client is closed,
 // it is refused with the reason CLOSED.
 func (w *Watch[V]) Next() (change Change[V], err error) {
+	if !w.reading.CompareAndSwap(false, true) {
+		return change, refusal(Usage, "another goroutine is reading this watch; give each its own")
+	}
+	defer w.reading.Store(false)
 	for len(w.pending) == 0 {
 		if err := w.receive(); err != nil {
 			if cause := w.responses.life.Err(); cause != nil {
-				err = refusal("CLOSED", "the watch has ended with its context; begin a new one: %w", cause)
+				err = refusal("CLOSED", "the watch is closed, or its context has ended; begin a new one: %w", cause)
 			} else if w.responses.client.life.Err() != nil {
 				err = refusal("CLOSED", "the client is closed; connect a new one")
 			}
@@ -97,8 +136,7 @@ func (w *Watch[V]) receive() error {
 }
 
 func (w *Watch[V]) open(ctx context.Context, kv api.KvClient) (grpc.ServerStreamingClient[api.WatchResponse], error) {
-	start, end := w.store.keys.bounds()
-	responses, err := kv.Watch(ctx, &api.WatchRequest{Keyspace: w.store.keys.name, Start: start, End: end, Position: w.after})
+	responses, err := kv.Watch(ctx, &api.WatchRequest{Keyspace: w.store.keys.name, Start: w.start, End: w.end, Position: w.after})
 	if err == nil && w.after != "" {
 		_, err = responses.Recv() // it only repeats our position, and so does not show that the shards answer
 	}

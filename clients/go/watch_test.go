@@ -56,6 +56,18 @@ func TestAWatchResumes(t *testing.T) {
 }
 
 func TestAWatch(t *testing.T) {
+	onFake(t, "of one key sees no longer key, and can be closed while it waits", func(t *testing.T, ctx context.Context, f *fake) {
+		watch := Must(f.store.WatchKey(ctx, "ada"))
+		position := watch.Position()
+		for _, key := range []string{"adam", "ada\x00", "ada"} {
+			Must(f.store.Put(ctx, key, "v"))
+		}
+		same(t, Must(watch.Next()).Key, "ada")
+		same(t, Must(Must(f.store.WatchKeyFrom(ctx, "ada", position)).Next()).Key, "ada")
+		time.AfterFunc(time.Minute, watch.Close)
+		is(t, errorOf(watch.Next()), ErrRefused, Reason("CLOSED"))
+		same(t, ctx.Err(), nil)
+	})
 	onFake(t, "that has ended does not invite another try", func(t *testing.T, ctx context.Context, f *fake) {
 		short, cancel := context.WithCancel(ctx)
 		canceled, closed := Must(f.store.Watch(short)), Must(f.store.Watch(ctx))

@@ -21,8 +21,10 @@
 //                                  NOT_LEADER or another reason that is safe to retry. For clients that find the leader themselves.
 //   ringhold-store-id    request   The id of the disk that the request is for, as Admin.Status returns it. A node with another disk refuses
 //                                  with NOT_READY. Nodes use it among themselves.
-//   ringhold-cluster-id  request   The id of the cluster that the request is for, as Admin.Cluster returns it. Required with
-//                                  ringhold-store-id, and ignored without it.
+//   ringhold-cluster-id  request   The id of the cluster that the request is for, as ClusterMap returns it. A node of another
+//                                  cluster does nothing, and refuses with WRONG_CLUSTER. An older node ignores it without
+//                                  ringhold-store-id, which requires it.
+//                        response  The id of the node's cluster, in the headers and the trailers. Sent only if the request names none.
 //
 // A node also obeys the deadline of the call (`grpc-timeout`). A call without one gets 10 s, and a scan 10 s for each page.
 
@@ -2567,7 +2569,9 @@ type ClusterMapResponse struct {
 	Shards []*ClusterMapResponse_Shard `protobuf:"bytes,4,rep,name=shards,proto3" json:"shards,omitempty"`
 	// Where the arc of each shard begins on the ring of 64-bit key hashes, in the order of the shards. An arc ends where the next one begins.
 	// Empty as long as no shard was split: then all arcs are equally long.
-	ArcStarts     []uint64 `protobuf:"fixed64,5,rep,packed,name=arc_starts,json=arcStarts,proto3" json:"arc_starts,omitempty"`
+	ArcStarts []uint64 `protobuf:"fixed64,5,rep,packed,name=arc_starts,json=arcStarts,proto3" json:"arc_starts,omitempty"`
+	// Chosen at random when the cluster was created. Send it in the header ringhold-cluster-id. Empty from an older node.
+	ClusterId     string `protobuf:"bytes,6,opt,name=cluster_id,json=clusterId,proto3" json:"cluster_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2637,6 +2641,13 @@ func (x *ClusterMapResponse) GetArcStarts() []uint64 {
 	return nil
 }
 
+func (x *ClusterMapResponse) GetClusterId() string {
+	if x != nil {
+		return x.ClusterId
+	}
+	return ""
+}
+
 type MapRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -2681,6 +2692,7 @@ type MapResponse struct {
 	Nodes   []*MapResponse_Node    `protobuf:"bytes,3,rep,name=nodes,proto3" json:"nodes,omitempty"`
 	// The shard of each of so many equal arcs, in the order of the ring. After a split, a shard can be listed several times.
 	Shards        []*MapResponse_Shard `protobuf:"bytes,4,rep,name=shards,proto3" json:"shards,omitempty"`
+	ClusterId     string               `protobuf:"bytes,5,opt,name=cluster_id,json=clusterId,proto3" json:"cluster_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2741,6 +2753,13 @@ func (x *MapResponse) GetShards() []*MapResponse_Shard {
 		return x.Shards
 	}
 	return nil
+}
+
+func (x *MapResponse) GetClusterId() string {
+	if x != nil {
+		return x.ClusterId
+	}
+	return ""
 }
 
 type AcquireLeaseRequest struct {
@@ -4774,14 +4793,16 @@ const file_ringhold_v1_kv_proto_rawDesc = "" +
 	"\x04json\x18\x06 \x01(\tH\x00R\x04json\x12\x18\n" +
 	"\adecimal\x18\a \x01(\tR\adecimalB\x06\n" +
 	"\x04kind\"\x13\n" +
-	"\x11ClusterMapRequest\"\xfb\x02\n" +
+	"\x11ClusterMapRequest\"\x9a\x03\n" +
 	"\x12ClusterMapResponse\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\x04R\x05epoch\x12:\n" +
 	"\x05nodes\x18\x03 \x03(\v2$.ringhold.v1.ClusterMapResponse.NodeR\x05nodes\x12=\n" +
 	"\x06shards\x18\x04 \x03(\v2%.ringhold.v1.ClusterMapResponse.ShardR\x06shards\x12\x1d\n" +
 	"\n" +
-	"arc_starts\x18\x05 \x03(\x06R\tarcStarts\x1a4\n" +
+	"arc_starts\x18\x05 \x03(\x06R\tarcStarts\x12\x1d\n" +
+	"\n" +
+	"cluster_id\x18\x06 \x01(\tR\tclusterId\x1a4\n" +
 	"\x04Node\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
 	"\aaddress\x18\x02 \x01(\tR\aaddress\x1ae\n" +
@@ -4791,12 +4812,14 @@ const file_ringhold_v1_kv_proto_rawDesc = "" +
 	"\x06leader\x18\x03 \x01(\tR\x06leader\x12\x12\n" +
 	"\x04term\x18\x04 \x01(\x04R\x04term\"\f\n" +
 	"\n" +
-	"MapRequest\"\xc7\x02\n" +
+	"MapRequest\"\xe6\x02\n" +
 	"\vMapResponse\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\x04R\x05epoch\x123\n" +
 	"\x05nodes\x18\x03 \x03(\v2\x1d.ringhold.v1.MapResponse.NodeR\x05nodes\x126\n" +
-	"\x06shards\x18\x04 \x03(\v2\x1e.ringhold.v1.MapResponse.ShardR\x06shards\x1a4\n" +
+	"\x06shards\x18\x04 \x03(\v2\x1e.ringhold.v1.MapResponse.ShardR\x06shards\x12\x1d\n" +
+	"\n" +
+	"cluster_id\x18\x05 \x01(\tR\tclusterId\x1a4\n" +
 	"\x04Node\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
 	"\aaddress\x18\x02 \x01(\tR\aaddress\x1ae\n" +

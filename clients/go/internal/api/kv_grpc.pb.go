@@ -21,8 +21,10 @@
 //                                  NOT_LEADER or another reason that is safe to retry. For clients that find the leader themselves.
 //   ringhold-store-id    request   The id of the disk that the request is for, as Admin.Status returns it. A node with another disk refuses
 //                                  with NOT_READY. Nodes use it among themselves.
-//   ringhold-cluster-id  request   The id of the cluster that the request is for, as Admin.Cluster returns it. Required with
-//                                  ringhold-store-id, and ignored without it.
+//   ringhold-cluster-id  request   The id of the cluster that the request is for, as ClusterMap returns it. A node of another
+//                                  cluster does nothing, and refuses with WRONG_CLUSTER. An older node ignores it without
+//                                  ringhold-store-id, which requires it.
+//                        response  The id of the node's cluster, in the headers and the trailers. Sent only if the request names none.
 //
 // A node also obeys the deadline of the call (`grpc-timeout`). A call without one gets 10 s, and a scan 10 s for each page.
 

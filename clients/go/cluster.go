@@ -1,0 +1,197 @@
+package ringhold
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/metadata"
+	"google.golang.org/grpc/peer"
+
+	"ringhold.io/ringhold/internal/api"
+)
+
+const clusterHeader = "ringhold-cluster-id"
+
+// A cluster knows which cluster the endpoints lead to, and which nodes belong to it. docs/clients.md
+// has the rules.
+type cluster struct {
+	nodes *nodes
+	known atomic.Value // the id, which changes only under the mutex
+
+	mutex     sync.Mutex
+	witnesses map[string]bool // the endpoints that have answered with this id
+	direct    map[string]bool // the members that no tunnel seems to hide
+	poll      chan struct{}   // is closed when the endpoints have been asked; nil if nobody asks them
+}
+
+// id is empty until an endpoint has told one. Older nodes tell none.
+func (c *cluster) id() string {
+	id, _ := c.known.Load().(string)
+	return id
+}
+
+func (c *cluster) includes(n *node) (id string, included bool) {
+	id, served := c.id(), n.serves.Load()
+	return id, served != nil && *served == id
+}
+
+// greet returns the id that a request to the node must name, or why it must not get the request.
+// Once a minute it also asks the node for the members.
+func (c *cluster) greet(ctx context.Context, to *node) (string, *failure) {
+	if _, included := c.includes(to); included {
+		now, due := time.Now(), to.askAt.Load()
+		if now.UnixMilli() >= due && to.askAt.CompareAndSwap(due, now.Add(time.Second).UnixMilli()) {
+			c.ask(ctx, to) // if this fails, the request that follows will tell what is wrong
+		}
+	}
+	if id, included := c.includes(to); included {
+		return id, nil
+	}
+	select {
+	case to.greeting <- struct{}{}:
+		defer func() { <-to.greeting }()
+	case <-ctx.Done(): // the question below then fails at once
+	}
+	if id, included := c.includes(to); included {
+		return id, nil
+	}
+	other, failed := c.ask(ctx, to)
+	if failed == nil && to.foreign.Load() && c.nodes.isEndpoint(to) {
+		select {
+		case <-c.pollEndpoints():
+		case <-ctx.Done():
+		}
+	}
+	if id, included := c.includes(to); included {
+		return id, nil
+	}
+	if failed == nil {
+		message := fmt.Sprintf("%s is not known to be a node of the cluster %s; check the endpoints", to.address, c.id())
+		failed = &failure{verdict: notNow, reason: WrongCluster, message: message, metadata: map[string]string{"cluster_id": other.ClusterId}}
+	}
+	// A refusal at a learned address may come from a stranger, so it does not end the call.
+	if !c.nodes.isEndpoint(to) && (failed.verdict == refused || failed.reason == WrongCluster || failed.reason == "NOT_RINGHOLD") {
+		c.nodes.forget(to)
+		failed.verdict = notNow
+	}
+	return "", failed
+}
+
+// ask gets the map of a node, and notes what it shows.
+func (c *cluster) ask(ctx context.Context, from *node) (*api.ClusterMapResponse, *failure) {
+	answer, failed := mapOf(ctx, from)
+	// Another cluster may refuse our login. It still tells its id to a request that names ours.
+	if id := c.id(); failed != nil && failed.verdict == refused && id != "" {
+		answer, failed = mapOf(metadata.AppendToOutgoingContext(ctx, clusterHeader, id), from)
+		if failed != nil && failed.reason == WrongCluster && failed.metadata["cluster_id"] != "" {
+			answer, failed = &api.ClusterMapResponse{ClusterId: failed.metadata["cluster_id"]}, nil
+		}
+	}
+	if failed != nil {
+		return nil, failed
+	}
+	c.nodes.reached.Store(true)
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	c.note(from, answer)
+	return answer, nil
+}
+
+func mapOf(ctx context.Context, from *node) (*api.ClusterMapResponse, *failure) {
+	var receiver peer.Peer
+	answer, err := from.kv.ClusterMap(ctx, &api.ClusterMapRequest{}, grpc.Peer(&receiver))
+	if err != nil {
+		failed := diagnose(err, receiver.Addr != nil, from.address)
+		if failed.verdict == inDoubt {
+			failed.verdict = notNow // the caller's own request has not been sent
+		}
+		return nil, &failed
+	}
+	return answer, nil
+}
+
+// note needs the mutex.
+func (c *cluster) note(from *node, answer *api.ClusterMapResponse) {
+	isEndpoint := c.nodes.isEndpoint(from)
+	if isEndpoint && c.id() == "" {
+		c.known.Store(answer.ClusterId)
+	}
+	id := c.id()
+	// Without two ids to compare, the client calls only addresses that no tunnel can have confused.
+	hasIDs := id != "" && answer.ClusterId != ""
+	belongs := hasIDs && answer.ClusterId == id || !hasIDs && (isEndpoint || c.direct[from.address])
+	if from.foreign.Store(!belongs); !belongs {
+		from.serves.Store(nil)
+		return
+	}
+	from.serves.Store(&id)
+	if isEndpoint && hasIDs {
+		c.witnesses[from.address] = true
+	}
+	atOwnAddress := (isEndpoint || c.direct[from.address]) && c.nodes.connectTo[from.address] == "" &&
+		slices.ContainsFunc(answer.Nodes, func(member *api.ClusterMapResponse_Node) bool { return member.Address == from.address })
+	var members []string
+	c.direct = map[string]bool{}
+	for _, member := range answer.Nodes {
+		c.direct[member.Address] = atOwnAddress || c.nodes.connectTo[member.Address] != ""
+		if hasIDs || c.direct[member.Address] {
+			members = append(members, member.Address)
+		}
+	}
+	if c.nodes.keep(members) == nil {
+		from.askAt.Store(time.Now().Add(time.Minute).UnixMilli())
+	}
+}
+
+// pollEndpoints runs apart from the call, whose short deadline could make a healthy endpoint look silent.
+func (c *cluster) pollEndpoints() <-chan struct{} {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	if c.poll == nil {
+		c.poll = make(chan struct{})
+		go c.followEndpoints()
+	}
+	return c.poll
+}
+
+// followEndpoints changes to another cluster if the endpoints lead there now.
+func (c *cluster) followEndpoints() {
+	ctx, cancel := context.WithTimeout(c.nodes.life, usualPatience)
+	defer cancel()
+	endpoints := c.nodes.where(c.nodes.isEndpoint)
+	answers := make([]*api.ClusterMapResponse, len(endpoints))
+	var questions sync.WaitGroup
+	for i, endpoint := range endpoints {
+		questions.Go(func() { answers[i], _ = c.ask(ctx, endpoint) })
+	}
+	questions.Wait()
+
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	defer close(c.poll)
+	c.poll = nil
+	mayBeOurs := func(answer *api.ClusterMapResponse) bool {
+		return answer != nil && (answer.ClusterId == c.id() || answer.ClusterId == "")
+	}
+	if slices.ContainsFunc(answers, mayBeOurs) {
+		return
+	}
+	for i, answer := range answers {
+		// One mistaken endpoint must not take the client away while the right ones are down.
+		if answer != nil && (c.witnesses[endpoints[i].address] || !slices.Contains(answers, nil)) {
+			c.known.Store(answer.ClusterId)
+			clear(c.witnesses)
+			for j, endpoint := range endpoints {
+				if answers[j] != nil {
+					c.note(endpoint, answers[j])
+				}
+			}
+			return
+		}
+	}
+}

@@ -1,0 +1,93 @@
+package ringhold
+
+import (
+	"context"
+	"io"
+	"net"
+	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/metadata"
+
+	"ringhold.io/ringhold/internal/api"
+)
+
+// lookup knows one name with several addresses, which always come in the same order.
+func (f *fake) lookup(ctx context.Context, host string) ([]string, error) {
+	var delay time.Duration
+	f.locked(func() { delay = f.delays[host+":1"] })
+	if sleep(ctx, delay); host == "service" {
+		return []string{"frozen", "dropping", "tunnel"}, nil
+	}
+	return []string{host}, ctx.Err()
+}
+
+func (f *fake) dial(ctx context.Context, _, address string) (net.Conn, error) {
+	f.dials.Add(1)
+	switch address {
+	case "dropping:1":
+		return nil, hangs(ctx, nil)
+	case "frozen:1":
+		near, far := net.Pipe()
+		go io.Copy(io.Discard, far)
+		return near, nil
+	}
+	return f.listeners[address].DialContext(ctx)
+}
+
+// silenceMembers leaves only the way through the tunnel.
+func (f *fake) silenceMembers() {
+	f.locked(func() { f.delays["a:1"], f.delays["b:1"] = time.Hour, time.Hour })
+}
+
+// recreate puts a new, empty cluster at the same addresses.
+func (f *fake) recreate() {
+	f.locked(func() {
+		f.clusters["a:1"], f.clusters["b:1"], f.history = "new", "new", nil
+		clear(f.entries)
+		clear(f.answers)
+		clear(f.served)
+	})
+}
+
+func (f *fake) requestsAt(address string) (count int) {
+	f.locked(func() { count = f.served[address] })
+	return count
+}
+
+// asNode makes a server tell its cluster id, and refuse requests for another.
+func (f *fake) asNode(address string) []grpc.ServerOption {
+	admit := func(ctx context.Context, request any) error {
+		f.mutex.Lock()
+		defer f.mutex.Unlock()
+		for _, meant := range metadata.ValueFromIncomingContext(ctx, "ringhold-cluster-id") {
+			if own := f.clusters[address]; own != "" && own != meant && !f.ignoresClusterIDs {
+				return noWith(WrongCluster, map[string]string{"cluster_id": own})
+			}
+		}
+		if f.clusters[address] == "secured" {
+			return no("UNAUTHENTICATED")
+		}
+		if _, greets := request.(*api.ClusterMapRequest); !greets {
+			f.served[address]++
+		}
+		return nil
+	}
+	unary := func(ctx context.Context, request any, info *grpc.UnaryServerInfo, handle grpc.UnaryHandler) (any, error) {
+		if err := admit(ctx, request); err != nil {
+			return nil, err
+		}
+		response, err := f.intercept(ctx, request, info, handle)
+		if answer, ok := response.(*api.ClusterMapResponse); ok {
+			f.locked(func() { answer.ClusterId = f.clusters[address] })
+		}
+		return response, err
+	}
+	streams := func(server any, stream grpc.ServerStream, _ *grpc.StreamServerInfo, handle grpc.StreamHandler) error {
+		if err := admit(stream.Context(), nil); err != nil {
+			return err
+		}
+		return handle(server, stream)
+	}
+	return []grpc.ServerOption{grpc.UnaryInterceptor(unary), grpc.StreamInterceptor(streams)}
+}
