@@ -12,6 +12,7 @@ import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.ringhold.operator.api.KvCluster;
+import io.ringhold.operator.objects.ArgoCd;
 import io.ringhold.operator.objects.Kube;
 import io.ringhold.operator.objects.Names;
 import io.ringhold.operator.objects.Objects;
@@ -82,7 +83,7 @@ record Converged(KvCluster cluster) {
             List.of(),
             List.of(),
             pods,
-            List.of(new Kube.Volume(0, "", "", false, false, null, null, bytes, bytes)),
+            List.of(new Kube.Volume(0, "", "", false, false, null, null, bytes, bytes, false)),
             List.of(new Kube.Machine(MACHINE, MACHINE, "", true, false)),
             true,
             new Kube.Tls(null, issuers, stage(), Kube.Tls.SPREAD, List.of()));
@@ -135,7 +136,8 @@ record Converged(KvCluster cluster) {
         .withName("data-" + member(ordinal))
         .withNamespace(cluster.getMetadata().getNamespace())
         .withLabels(Names.selector(cluster))
-        .addToAnnotations(Names.STORE, "disk of " + member(ordinal))
+        .addToAnnotations(ArgoCd.SYNC_OPTIONS, "Prune=false,Delete=false")
+.addToAnnotations(Names.STORE, "disk of " + member(ordinal))
         .endMetadata()
         .withNewSpec()
         .withNewResources()

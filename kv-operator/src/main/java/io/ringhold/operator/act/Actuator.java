@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.policy.v1.Eviction;
 import io.fabric8.kubernetes.api.model.policy.v1.EvictionBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.utils.Serialization;
@@ -19,17 +20,23 @@ import io.ringhold.api.admin.v1.RebalanceRequest;
 import io.ringhold.api.admin.v1.ReplaceNodeRequest;
 import io.ringhold.operator.admin.AdminClient;
 import io.ringhold.operator.admin.AdminRefusal;
+import io.ringhold.operator.objects.ArgoCd;
 import io.ringhold.operator.objects.Names;
 import io.ringhold.operator.observe.Observed;
 import io.ringhold.operator.observe.Observer;
 import io.ringhold.operator.observe.UnchangedObjects;
 import io.ringhold.operator.plan.Action;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.net.HttpURLConnection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
 /// Does one step. Every step can be done twice, and fails when what it was decided on has changed.
 public final class Actuator {
+  private static final Logger LOG = System.getLogger(Actuator.class.getName());
   private static final PatchContext CREATE = applying(false);
   private static final PatchContext CHANGE = applying(true);
 
@@ -71,6 +78,8 @@ public final class Actuator {
               name,
               uid,
               claim -> claim.getMetadata().setAnnotations(with(claim, Names.STORE, storeId)));
+      case Action.ProtectVolume(var name, var uid) ->
+          editVolume(namespace, name, uid, claim -> protect(claim, ArgoCd.FOR_CLAIMS));
       case Action.GrowVolume(var name, var uid, var size) ->
           editVolume(
               namespace,
@@ -78,10 +87,12 @@ public final class Actuator {
               uid,
               claim ->
                   claim.getSpec().getResources().getRequests().put("storage", new Quantity(size)));
-      case Action.ForgetSet(var name, var uid) ->
-          delete(
-              "/apis/apps/v1/namespaces/%s/statefulsets/%s".formatted(namespace, name),
-              new DeleteOptionsBuilder(only(uid)).withPropagationPolicy("Orphan").build());
+      case Action.ForgetSet(var name, var uid) -> {
+        seen.kube().pods().forEach(pod -> protectPod(namespace, pod.name()));
+        delete(
+            "/apis/apps/v1/namespaces/%s/statefulsets/%s".formatted(namespace, name),
+            new DeleteOptionsBuilder(only(uid)).withPropagationPolicy("Orphan").build());
+      }
       case Action.DrainMember(var name, var epoch) ->
           admin.call(stub -> stub.drainNode(node(name, epoch)));
       case Action.UndrainMember(var name, var epoch) ->
@@ -154,6 +165,36 @@ public final class Actuator {
     // The client's own way to evict keeps a refusal, and its reason, to itself.
     client.raw(
         "/api/v1/namespaces/%s/pods/%s/eviction".formatted(namespace, name), "POST", eviction);
+  }
+
+  /// The annotation is not in the template of the pods, because a new template restarts them.
+  private void protectPod(String namespace, String name) {
+    try {
+      client
+          .pods()
+          .inNamespace(namespace)
+          .withName(name)
+          .accept(pod -> protect(pod, ArgoCd.FOR_PODS));
+    } catch (KubernetesClientException e) {
+      if (e.getCode() == HttpURLConnection.HTTP_NOT_FOUND) {
+        return;
+      }
+      // A Role that was written for an earlier operator lacks this right, and repairs would wait.
+      if (e.getCode() != HttpURLConnection.HTTP_FORBIDDEN) {
+        throw e;
+      }
+      LOG.log(
+          Level.WARNING,
+          "Pod {0}/{1} cannot be annotated, so Argo CD may restart it while its stateful set is replaced. Its data stays. Allow the operator to patch pods",
+          namespace,
+          name);
+    }
+  }
+
+  private static void protect(HasMetadata object, List<String> options) {
+    object
+        .getMetadata()
+        .setAnnotations(with(object, ArgoCd.SYNC_OPTIONS, ArgoCd.syncOptions(object, options)));
   }
 
   private static Map<String, String> with(HasMetadata object, String key, String value) {

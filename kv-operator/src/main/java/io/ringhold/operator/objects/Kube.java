@@ -108,6 +108,7 @@ public record Kube(
   ///   such, or when nobody has to know because its pod runs
   /// @param storeId the disk that was seen on it last; null before one was
   /// @param lost Kubernetes says that what was behind it is gone
+  /// @param unprotected see [ArgoCd#mayDelete]
   public record Volume(
       int ordinal,
       String name,
@@ -117,7 +118,7 @@ public record Kube(
       @Nullable String boundTo,
       @Nullable String storeId,
       long requestedBytes,
-      long capacityBytes) {}
+      long capacityBytes, boolean unprotected) {}
 
   /// @param hostname by which volumes are bound to it
   /// @param outOfService somebody has said that it will not come back as it was

@@ -322,6 +322,7 @@ public final class StatefulSets {
         .withNewMetadata()
         .withName(Names.VOLUME)
         .withLabels(Names.selector(cluster))
+        .addToAnnotations(ArgoCd.SYNC_OPTIONS, String.join(",", ArgoCd.FOR_CLAIMS))
         .endMetadata()
         .withNewSpec()
         .withAccessModes("ReadWriteOnce")

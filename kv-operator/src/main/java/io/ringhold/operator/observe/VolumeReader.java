@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import io.ringhold.operator.api.KvCluster;
+import io.ringhold.operator.objects.ArgoCd;
 import io.ringhold.operator.objects.Kube;
 import io.ringhold.operator.objects.Names;
 import java.util.List;
@@ -43,7 +44,8 @@ final class VolumeReader {
             ? null
             : claim.getMetadata().getAnnotations().get(Names.STORE),
         bytes(claim.getSpec().getResources().getRequests()),
-        bytes(claim.getStatus().getCapacity()));
+        bytes(claim.getStatus().getCapacity()),
+        ArgoCd.mayDelete(claim));
   }
 
   private @Nullable String boundTo(PersistentVolumeClaim claim, int ordinal) {

@@ -17,6 +17,7 @@ public sealed interface Action {
           EvictPod _,
           GrowVolume _,
           NoteDisk _,
+          ProtectVolume _,
           ForgetSet _,
           DrainMember _,
           UndrainMember _,
@@ -49,6 +50,9 @@ public sealed interface Action {
 
   /// Writes on a volume which disk of the cluster is on it.
   record NoteDisk(String name, String uid, String storeId) implements Action {}
+
+  /// Annotates a claim so that Argo CD does not delete it.
+  record ProtectVolume(String name, String uid) implements Action {}
 
   record GrowVolume(String name, String uid, String size) implements Action {}
 

@@ -15,6 +15,7 @@ public final class Planner {
 
   static {
     STEPS.put("leave alone what is paused or being deleted", Preconditions::notPaused);
+    STEPS.put("protect volumes from Argo CD", Upkeep::protectVolumes);
     STEPS.put("hibernate and wake", Hibernation::next);
     STEPS.put("make the objects what they should be", Upkeep::objects);
     STEPS.put("make new volumes as large as they should be", Growth::template);

@@ -30,6 +30,21 @@ public final class Upkeep {
     return takenNames(seen).or(() -> around(seen)).or(() -> set(seen));
   }
 
+  /// The volume template of a stateful set cannot be changed, so a set that an earlier operator has
+  /// made goes on making claims without the annotation.
+  static Optional<Plan> protectVolumes(Observed seen) {
+    return seen.kube().volumes().stream()
+        .filter(volume -> volume.unprotected() && !volume.terminating())
+        .findFirst()
+        .map(volume ->
+            Plan.act(
+                new Action.ProtectVolume(volume.name(), volume.uid()),
+                Operation.Type.Repair,
+                volume.name(),
+                "ProtectVolume",
+                "annotates %s so that Argo CD does not delete it".formatted(volume.name())));
+  }
+
   /// Nothing is made before all names are free: the cluster may get another one.
   private static Optional<Plan> takenNames(Observed seen) {
     String strangers =

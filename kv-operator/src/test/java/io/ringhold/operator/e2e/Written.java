@@ -15,6 +15,7 @@ import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.events.v1.Event;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.client.utils.Serialization;
+import io.ringhold.operator.objects.ArgoCd;
 import io.ringhold.operator.objects.Names;
 import java.time.Duration;
 import java.util.List;
@@ -35,7 +36,8 @@ final class Written {
     assertThat(names(cluster, Service.class)).contains(NAME, NAME + "-peers", NAME + "-ready");
     assertThat(all(cluster, PersistentVolumeClaim.class))
         .isNotEmpty()
-        .allMatch(claim -> claim.getMetadata().getAnnotations().containsKey(Names.STORE));
+        .allMatch(claim -> claim.getMetadata().getAnnotations().containsKey(Names.STORE))
+        .noneMatch(ArgoCd::mayDelete);
     assertThat(Operators.lease(cluster.client).getSpec().getRenewTime()).isNotNull();
     requireThoseOfOtherResources(cluster);
   }

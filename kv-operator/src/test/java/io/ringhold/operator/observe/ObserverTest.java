@@ -17,6 +17,7 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.ringhold.operator.act.Actuator;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.deploy.Rights;
+import io.ringhold.operator.objects.ArgoCd;
 import io.ringhold.operator.objects.Kube;
 import io.ringhold.operator.objects.Names;
 import io.ringhold.operator.objects.StatefulSets;
@@ -335,5 +336,46 @@ final class ObserverTest {
         .doesNotHaveDuplicates()
         .anyMatch(path -> path.endsWith("/services/orders-ready"))
         .anyMatch(path -> path.endsWith("/statefulsets/orders"));
+  }
+
+  @Test
+  void ourClaimsAreProtectedFromArgoCdAndKeepTheirOtherOptions() throws Exception {
+    PersistentVolumeClaim foreign = claim("data-orders-0", "fast");
+    foreign.getMetadata().setLabels(Map.of("app", "shop"));
+    kubernetes.put("persistentvolumeclaims", foreign);
+    PersistentVolumeClaim ours = claim("data-orders-1", "fast");
+    ours.getMetadata().setAnnotations(Map.of(ArgoCd.SYNC_OPTIONS, "Validate=false, Prune=false"));
+    kubernetes.put("persistentvolumeclaims", ours);
+
+    step();
+
+    assertThat(kubernetes.applied)
+        .singleElement()
+        .asString()
+        .contains("/data-orders-1", "Validate=false,Prune=false,Delete=false");
+  }
+
+  @Test
+  void podsAreProtectedFromArgoCdBeforeTheyLoseTheirSet() throws Exception {
+    kubernetes.put("statefulsets", set());
+    kubernetes.put("pods", pod("orders-0", "the uid of the set"));
+
+    new Actuator(kubernetes.client(), unchanged).act(look(), new Action.ForgetSet("orders", "uid"));
+
+    assertThat(kubernetes.takeCalls())
+        .map(Call::what)
+        .containsSubsequence("patch pods", "delete statefulsets");
+    assertThat(kubernetes.applied).singleElement().asString().contains("Prune=false");
+  }
+
+  @Test
+  void aSetIsReplacedAlsoWithoutTheRightToPatchPods() throws Exception {
+    kubernetes.put("statefulsets", set());
+    kubernetes.put("pods", pod("orders-0", "the uid of the set"));
+    kubernetes.refuse("/pods/orders-0", 403, "forbidden");
+
+    new Actuator(kubernetes.client(), unchanged).act(look(), new Action.ForgetSet("orders", "uid"));
+
+    assertThat(look().kube().set()).isEmpty();
   }
 }

@@ -162,6 +162,26 @@ final class PeopleTest {
         .contains("orders-1", machine, "2026-", "replaceDisks", stores(run).get(1));
   }
 
+  @Test
+  void theVolumesOfAnEarlierOperatorAreProtectedWithoutARestartAndInHibernation() {
+    Run run = founded(3);
+    var template = run.world.set().getSpec().getVolumeClaimTemplates().getFirst().getMetadata();
+    assertThat(template.getAnnotations()).containsValue("Prune=false,Delete=false");
+    template.setAnnotations(null);
+    var set = run.world.set();
+    run.world.disks.values().forEach(disk -> disk.unprotected = true);
+    run.converge();
+    assertThat(run.world.disks.values()).noneMatch(disk -> disk.unprotected);
+    assertThat(run.world.set()).isSameAs(set);
+    assertThat(run.taken).isEmpty();
+
+    run.world.cluster.getSpec().hibernated = true;
+    run.converge();
+    run.world.disks.values().forEach(disk -> disk.unprotected = true);
+    run.converge();
+    assertThat(run.world.disks.values()).noneMatch(disk -> disk.unprotected);
+  }
+
   private static Run founded(int replicas) {
     Run run = new Run(new World(replicas));
     run.converge();

@@ -45,6 +45,7 @@ final class World {
     @Nullable String storeId;
     @Nullable String noted;
     boolean terminating;
+    boolean unprotected;
     long bytes;
 
     Disk(String uid, long bytes) {
@@ -156,6 +157,12 @@ final class World {
         Disk disk = disks.get(Names.ordinal(name));
         if (disk != null && disk.uid.equals(uid)) {
           disk.noted = storeId;
+        }
+      }
+      case Action.ProtectVolume(var name, var uid) -> {
+        Disk disk = disks.get(Names.ordinal(name));
+        if (disk != null && disk.uid.equals(uid)) {
+          disk.unprotected = false;
         }
       }
       case Action.GrowVolume(var name, var uid, var size) -> {
@@ -559,7 +566,8 @@ final class World {
                     isHomeless(e.getKey()) ? e.getValue().machine : null,
                     e.getValue().noted,
                     e.getValue().bytes,
-                    e.getValue().bytes))
+                    e.getValue().bytes,
+                    e.getValue().unprotected))
             .toList();
     List<Kube.Machine> machinesSeen =
         machines.stream().map(m -> new Kube.Machine(m, m, "zone-" + m, true, false)).toList();

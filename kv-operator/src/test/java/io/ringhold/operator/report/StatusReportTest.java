@@ -38,7 +38,7 @@ final class StatusReportTest {
 
   private static Kube.Volume volume(long requestedBytes, long capacityBytes) {
     return new Kube.Volume(
-        0, "data", "uid", false, false, null, null, requestedBytes, capacityBytes);
+        0, "data", "uid", false, false, null, null, requestedBytes, capacityBytes, false);
   }
 
   @ParameterizedTest
