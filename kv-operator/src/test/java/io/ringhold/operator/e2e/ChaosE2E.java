@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
@@ -103,10 +104,12 @@ final class ChaosE2E {
     }
     cluster.await(file + " over, until available", _ -> cluster.is("Available"));
     cluster.awaitReady("and until ready");
-    String verdict = cluster.requireVerdict();
+    JsonNode summary = cluster.requireVerdict();
     if (file.equals(MAJORITY)) {
       // Or nothing was cut off.
-      assertThat(verdict).containsPattern("pause of a shard's writes (\\d\\d s|\\d+ min)");
+      assertThat(summary.path("longest_write_pause_ms"))
+          .as("the pause of each shard")
+          .anyMatch(pause -> pause.asLong() >= 10_000);
     }
     cluster.requireWhole();
     assertThat(volumes()).isEqualTo(volumes);

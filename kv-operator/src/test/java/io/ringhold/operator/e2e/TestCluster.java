@@ -2,6 +2,7 @@ package io.ringhold.operator.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.Affinity;
 import io.fabric8.kubernetes.api.model.AffinityBuilder;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
@@ -11,6 +12,7 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.ExecWatch;
 import io.fabric8.kubernetes.client.dsl.Resource;
+import io.fabric8.kubernetes.client.utils.Serialization;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.api.KvClusterSpec;
 import io.ringhold.operator.api.KvClusterStatus;
@@ -34,6 +36,10 @@ import org.awaitility.Awaitility;
 final class TestCluster implements AutoCloseable {
   static final String NAME = "orders";
   private static final String CHECKER = "verify";
+
+  /// With several, transactions, scans and backups cross shards, and each member leads one.
+  private static final int SHARDS = 3;
+
   private static final int OWN_RECORDS = 20_000;
   private static final int GIVEN_RECORDS = 63_666;
   private static final Duration TIMEOUT = Duration.ofMinutes(8);
@@ -86,6 +92,7 @@ final class TestCluster implements AutoCloseable {
     spec.version = tag();
     spec.image.repository = image("kv-server");
     spec.replicas = replicas;
+    spec.shards = SHARDS;
     spec.storage.size = new Quantity("1Gi");
     spec.failover.afterSeconds = 10;
     spec.pod.assignedUser = true; // deploy/e2e assigns one
@@ -263,8 +270,8 @@ final class TestCluster implements AutoCloseable {
 
   /// Ends the load, and fails unless the checker's verdict is OK.
   ///
-  /// @return its last words
-  String requireVerdict() {
+  /// @return the checker's `summary.json`
+  JsonNode requireVerdict() {
     Awaitility.await("enough operations for a verdict")
         .atMost(TIMEOUT)
         .pollInterval(Duration.ofSeconds(2))
@@ -276,12 +283,17 @@ final class TestCluster implements AutoCloseable {
         .pollInterval(Duration.ofSeconds(2))
         .ignoreExceptions()
         .until(() -> !in(CHECKER, CHECKER, "cat /tmp/exit 2>/dev/null || true").isBlank());
-    String log = in(CHECKER, CHECKER, "tail -n 4 /tmp/log").strip();
+    String log = in(CHECKER, CHECKER, "tail -n 30 /tmp/log").strip();
     System.out.println("e2e: " + log.replace("\n", "\ne2e: "));
-    if (!log.contains("OK: 0 violations")) {
+    // A checker that has crashed leaves no summary.
+    JsonNode summary =
+        Serialization.unmarshal(
+            in(CHECKER, CHECKER, "cat /tmp/out/summary.json 2>/dev/null || echo '{}'"),
+            JsonNode.class);
+    if (!summary.path("verdict").asText().equals("OK")) {
       throw new AssertionError(log + "; the history is in " + keepEvidence());
     }
-    return log;
+    return summary;
   }
 
   /// How many operations the checker has recorded so far.
