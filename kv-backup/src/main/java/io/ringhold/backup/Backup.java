@@ -38,6 +38,7 @@ public final class Backup {
   private static final int ATTEMPTS = 3;
   private static final int PART_BYTES = 4 << 20;
   private static final Duration PAGE_TIMEOUT_MAX = Duration.ofSeconds(20);
+  private static final Duration PAUSE_MAX = Duration.ofMillis(500);
 
   /// The shards record their changes while the checkpoints are made.
   private static final Duration RECORD = Duration.ofSeconds(30);
@@ -209,26 +210,50 @@ public final class Backup {
   private void align(HistoryReader history) throws IOException, InterruptedException {
     long presentMs =
         HistoryReader.newestAtMs(new HistoryReader(nodes, RECORD.toMillis()).read(0).build());
+    long reachedMs = 0;
+    long advancedAtMs = repository.clock.millis();
     while (true) {
       Segment segment = history.read(0).build();
-      String name = Repository.PARTS + manifest.getId() + ".changes-" + manifest.getSegmentsCount();
-      write(name, segment.toByteArray());
-      manifest.addSegments(name);
-      history.continueAfter(segment);
-      long behindMs = manifest.getTakenAtMs() - HistoryReader.completeAtMs(segment);
-      if (behindMs < 0
-          && (!HistoryReader.hasMore(segment) || HistoryReader.completeAtMs(segment) > presentMs)) {
+      long completeAtMs = HistoryReader.completeAtMs(segment);
+      boolean hasMore = HistoryReader.hasMore(segment);
+      long behindMs = manifest.getTakenAtMs() - completeAtMs;
+      boolean isAligned = behindMs < 0 && (!hasMore || completeAtMs > presentMs);
+      // While the backup only waits, it stores nothing, and reads the same changes again.
+      if (isAligned || hasMore) {
+        String name =
+            Repository.PARTS + manifest.getId() + ".changes-" + manifest.getSegmentsCount();
+        write(name, segment.toByteArray());
+        manifest.addSegments(name);
+        history.continueAfter(segment);
+      }
+      if (isAligned) {
         return;
       }
-      if (!HistoryReader.hasMore(segment)) {
-        if (behindMs > RECORD.toMillis()) {
-          throw new BackupException(
-              "no backup was made, because the time of a shard is %d s ahead. Correct the clocks, and wait that long"
-                  .formatted(behindMs / 1_000));
+      long nowMs = repository.clock.millis();
+      if (completeAtMs > reachedMs) {
+        reachedMs = completeAtMs;
+        advancedAtMs = nowMs;
+      } else if (nowMs - advancedAtMs > RECORD.toMillis()) {
+        if (reachedMs > nowMs) {
+          throw timeIsAhead(reachedMs - nowMs);
         }
-        Thread.sleep(behindMs + 1);
+        throw new IOException(
+            "a shard has not reached the moment of the backup, because a transaction stays open or its time stands still. See: kv health");
+      }
+      if (!hasMore) {
+        if (behindMs > RECORD.toMillis()) {
+          throw timeIsAhead(behindMs);
+        }
+        progress.accept("waiting until all shards have reached the moment of the backup");
+        Thread.sleep(behindMs + Math.clamp(nowMs - advancedAtMs, 1, PAUSE_MAX.toMillis()));
       }
     }
+  }
+
+  private static BackupException timeIsAhead(long aheadMs) {
+    return new BackupException(
+        "no backup was made, because the time of a shard is %d s ahead. Correct the clocks, and wait that long. Keep kv backup follow running: its log has the writes of that time"
+            .formatted(aheadMs / 1_000));
   }
 
   private void write(String name, byte[] content) throws IOException {

@@ -60,6 +60,14 @@ final class Coverage {
     return missing;
   }
 
+  /// False if a gap lies before this page.
+  boolean hasTaken(HistoryPage page) {
+    Arc arc = arc(page.getArc());
+    return pieces.entrySet().stream()
+        .filter(piece -> arc.contains(piece.getKey()))
+        .allMatch(piece -> piece.getValue().version() >= page.getVersion());
+  }
+
   private static boolean continues(HistoryPage page, Reached reached) {
     return page.getAfterVersion() <= reached.version();
   }

@@ -33,6 +33,11 @@ public final class LogShipper implements AutoCloseable {
   private SegmentName last = new SegmentName(0, 0, 0, writer);
   private long notedMs;
 
+  /// The nodes publish this time, and an alert fires when it is old. It is not later than the last
+  /// upload, because a shard whose time is ahead would otherwise hide that the uploads have
+  /// stopped.
+  private long archivedAtMs;
+
   /// @param until the repository has all changes up to this time
   /// @param more the next call has changes to ship at once
   public record Shipped(Instant until, long changes, boolean more) {}
@@ -91,6 +96,7 @@ public final class LogShipper implements AutoCloseable {
   private void continueAfter(Segment segment) {
     reader = new HistoryReader(nodes, 0);
     reader.continueAfter(segment);
+    archivedAtMs = Math.min(HistoryReader.completeAtMs(segment), segment.getKeyspacesAtMs());
   }
 
   private Segment.Builder read() throws IOException, InterruptedException {
@@ -129,7 +135,7 @@ public final class LogShipper implements AutoCloseable {
   private Segment.@Nullable Builder readOn(HistoryReader from)
       throws IOException, InterruptedException {
     try {
-      return from.read(last.completeAtMs());
+      return from.read(archivedAtMs);
     } catch (Nodes.HistoryGone _) {
       return null;
     }

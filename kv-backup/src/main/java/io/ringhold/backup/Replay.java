@@ -45,6 +45,8 @@ public final class Replay implements AutoCloseable {
   private final Consumer<String> progress;
   final Manifest backup;
   final long atMs;
+  private final Cut cut;
+  private boolean lacksMisdatedWrites;
   final List<SavedShard> shards = new ArrayList<>();
   final Waves waves;
   private final Restore.Selection selection;
@@ -52,12 +54,17 @@ public final class Replay implements AutoCloseable {
   /// Those that existed at the moment, by name.
   final Map<String, Keyspace> keyspaces = new TreeMap<>();
 
-  /// Which moment to rebuild. With neither of the two, it is the last one that the repository has.
+  /// Which moment to rebuild. With none of these, it is the last one that the repository has.
   ///
   /// @param backup null for the last backup before `at`
   /// @param at null for the moment of `backup`
-  public record Moment(@Nullable String backup, @Nullable Instant at) {
+  /// @param segment in place of `at`, the name of the last segment of the log to apply
+  public record Moment(@Nullable String backup, @Nullable Instant at, @Nullable String segment) {
     public static final Moment LATEST = new Moment(null, null);
+
+    public Moment(@Nullable String backup, @Nullable Instant at) {
+      this(backup, at, null);
+    }
   }
 
   private Replay(
@@ -70,26 +77,9 @@ public final class Replay implements AutoCloseable {
     this.repository = repository;
     this.selection = selection;
     this.progress = progress;
-    long askedMs = moment.at() == null ? Long.MAX_VALUE : moment.at().toEpochMilli();
-    List<Manifest> candidates =
-        moment.backup() == null
-            ? repository.manifests(Repository.BACKUPS)
-            : List.of(Manifest.parseFrom(repository.read(repository.existing(moment.backup()))));
-    backup =
-        candidates.reversed().stream()
-            .filter(one -> one.getTakenAtMs() <= askedMs)
-            .findFirst()
-            .orElseThrow(() ->
-                new BackupException(
-                    "found no backup%s in %s; see: kv backup list"
-                        .formatted(
-                            moment.at() == null ? "" : " from before " + moment.at(),
-                            repository.bucket)));
-    long logEndMs =
-        moment.equals(Moment.LATEST)
-            ? new LogEnd(repository).lastMomentMs(backup.getTakenAtMs())
-            : 0;
-    atMs = moment.at() == null ? Math.max(backup.getTakenAtMs(), logEndMs) : askedMs;
+    cut = Cut.of(repository, moment);
+    backup = cut.backup();
+    atMs = cut.atMs();
     scratch = new Scratch(scratchParent);
     try {
       openBackup();
@@ -167,6 +157,21 @@ public final class Replay implements AutoCloseable {
     return Instant.ofEpochMilli(atMs);
   }
 
+  /// The value of `--to` that rebuilds the same data again.
+  public String to() {
+    return cut.segment() instanceof SegmentName end ? end.toString() : at().toString();
+  }
+
+  /// Whether writes from before the moment may be missing, because a shard's time was ahead.
+  public boolean lacksMisdatedWrites() {
+    return lacksMisdatedWrites;
+  }
+
+  /// This can be true only if [Moment#segment] was given.
+  public boolean maySplitTransactions() {
+    return cut.maySplitTransactions();
+  }
+
   private void openBackup() throws IOException {
     backup.getKeyspacesList().forEach(this::add);
     for (int place = 0; place < backup.getCheckpointsCount(); place++) {
@@ -176,7 +181,7 @@ public final class Replay implements AutoCloseable {
       Segment segment = Segment.parseFrom(repository.read(name));
       for (SavedShard shard : shards) {
         shard.takeBeforeDigest(segment);
-        shard.take(segment, atMs);
+        shard.take(segment, cut.untilMs());
       }
     }
   }
@@ -240,23 +245,21 @@ public final class Replay implements AutoCloseable {
   /// Returns the keyspaces that the log lists after the moment.
   private List<Keyspace> readLog() throws IOException {
     Set<Keyspace> afterwards = new LinkedHashSet<>();
-    List<SegmentName> log =
-        repository.log().stream()
-            .filter(name -> name.newestAtMs() >= backup.getTakenAtMs())
-            .toList();
+    List<SegmentName> log = repository.log().stream().filter(cut::mayNeed).toList();
     try (var objects =
         new Ahead<SegmentName, byte[]>(
             log, SEGMENTS_AHEAD, name -> repository.read(name.toString()))) {
       for (SegmentName name : log) {
-        if (completeAtMs() > atMs) {
+        if (completeAtMs() > cut.untilMs()) {
           break;
         }
         progress.accept("fetching the log of " + Instant.ofEpochMilli(name.newestAtMs()));
         Segment segment = Segment.parseFrom(objects.next());
         for (SavedShard shard : shards) {
-          shard.take(segment, atMs);
+          shard.take(segment, cut.untilMs());
         }
-        if (Math.max(name.newestAtMs(), segment.getKeyspacesAtMs()) <= atMs) {
+        lacksMisdatedWrites |= name.newestAtMs() > cut.untilMs() && LogTail.isAhead(name, segment);
+        if (Math.max(name.newestAtMs(), segment.getKeyspacesAtMs()) <= cut.untilMs()) {
           keyspaces.clear();
           segment.getKeyspacesList().forEach(this::add);
         } else {
@@ -265,12 +268,20 @@ public final class Replay implements AutoCloseable {
         }
       }
     }
-    if (completeAtMs() <= atMs) {
+    if (!hasReachedTheCut()) {
       throw new BackupException(
           "%s cannot be restored, because the log after backup %s ends earlier or has a gap. The last moment that can be restored from it is: --to %s"
-              .formatted(at(), backup.getId(), Instant.ofEpochMilli(completeAtMs() - 1)));
+              .formatted(to(), backup.getId(), Instant.ofEpochMilli(completeAtMs() - 1)));
     }
     return List.copyOf(afterwards);
+  }
+
+  private boolean hasReachedTheCut() throws IOException {
+    if (cut.segment() instanceof SegmentName end) {
+      Segment last = new LogTail(repository).read(end);
+      return shards.stream().allMatch(shard -> shard.hasTaken(last));
+    }
+    return completeAtMs() > atMs;
   }
 
   private void add(Keyspace keyspace) {

@@ -126,7 +126,7 @@ public final class Restore {
           KvException.Kind.INDETERMINATE,
           "PARTIALLY_APPLIED",
           "the restore stopped halfway. To finish it, repeat the command and add --backup %s --to %s. The cause: %s"
-              .formatted(replay.backupId(), replay.at(), e.getMessage()),
+              .formatted(replay.backupId(), replay.to(), e.getMessage()),
           Map.of(),
           e);
     }

@@ -85,6 +85,10 @@ final class SavedShard {
     return coverage.completeAtMs();
   }
 
+  boolean hasTaken(Segment segment) {
+    return segment.getPagesList().stream().allMatch(coverage::hasTaken);
+  }
+
   void takeBeforeDigest(Segment segment) throws IOException {
     take(
         segment,

@@ -25,6 +25,10 @@ record SegmentName(long newestAtMs, long number, long completeAtMs, String write
         : Optional.empty();
   }
 
+  boolean isAfter(SegmentName other) {
+    return toString().compareTo(other.toString()) > 0;
+  }
+
   @Override
   public String toString() {
     return String.format(

@@ -80,6 +80,15 @@ final class FakeCluster implements AutoCloseable {
   /// As from feature level 10 on. Nothing may be written during such a backup.
   volatile boolean digestsOnRequest;
 
+  /// As after a clock error, the time of the shards stands still until the clock has reached this.
+  volatile long timeMinMs;
+
+  /// With more than one, the history is served as after a split. No backup can be made then.
+  volatile int shards = 1;
+
+  /// What the log shipper has reported last.
+  volatile long archivedAtMs;
+
   private final AtomicLong nowMs;
   private final Scratch disk;
   private final Shard shard;
@@ -152,7 +161,7 @@ final class FakeCluster implements AutoCloseable {
   /// @param change may have an expiry time or a lease
   synchronized void write(
       String keyspace, String key, @Nullable String value, Change.Builder change) {
-    change.setWrittenAtMs(nowMs.incrementAndGet());
+    change.setWrittenAtMs(tick());
     requireNonNull(contents.get(keyspace)).compute(key, (_, _) -> value);
     Keyspace target = requireNonNull(keyspaces.get(keyspace));
     if (target.hasAvailable()) {
@@ -173,6 +182,10 @@ final class FakeCluster implements AutoCloseable {
         change.setKey(ByteString.copyFrom(stored.array())).setVersion(shard.write(batch)).build());
   }
 
+  private long tick() {
+    return Math.max(timeMinMs, nowMs.incrementAndGet());
+  }
+
   private synchronized ClusterResponse describe() {
     var cluster = ClusterResponse.newBuilder().setClusterId(id).addAllKeyspaces(keyspaces.values());
     cluster
@@ -185,6 +198,7 @@ final class FakeCluster implements AutoCloseable {
   }
 
   private synchronized @Nullable HistoryPage page(ReadHistoryRequest request) {
+    archivedAtMs = request.getArchivedAtMs();
     long after = request.hasAfterVersion() ? request.getAfterVersion() : version();
     if (after < forgottenVersion) {
       return null;
@@ -196,8 +210,14 @@ final class FakeCluster implements AutoCloseable {
         .setArc(request.getArc())
         .setAfterVersion(after)
         .setVersion(more ? after + 1 : version())
-        .addAllChanges(more ? next.subList(0, 1) : next)
-        .setCompleteAtMs(more ? next.getLast().getWrittenAtMs() : nowMs.incrementAndGet())
+        .addAllChanges(
+            next.stream()
+                .limit(1)
+                .filter(one ->
+                    Coverage.arc(request.getArc())
+                        .contains(Coverage.hash(one.getKey().toByteArray())))
+                .toList())
+        .setCompleteAtMs(more ? next.getLast().getWrittenAtMs() : tick())
         .setMore(more)
         .build();
   }
@@ -210,7 +230,7 @@ final class FakeCluster implements AutoCloseable {
             .setVersion(version())
             .setDigestOnRequest(digestsOnRequest)
             .setDigestVersion(version())
-            .setDigestAtMs(nowMs.get());
+            .setDigestAtMs(Math.max(timeMinMs, nowMs.get()));
     Path directory = disk.directory.resolve(described.getId());
     shard.flush(Bytes.EMPTY);
     shard.checkpoint(directory);
@@ -321,7 +341,9 @@ final class FakeCluster implements AutoCloseable {
     public void clusterMap(ClusterMapRequest request, StreamObserver<ClusterMapResponse> caller) {
       var map = ClusterMapResponse.newBuilder().setCluster("fake").setEpoch(1);
       map.addNodesBuilder().setName("a").setAddress(address());
-      map.addShardsBuilder().addReplicas("a").setLeader("a");
+      for (int i = 0; i < shards; i++) {
+        map.addShardsBuilder().addReplicas("a").setLeader("a");
+      }
       answer(caller, map.build());
     }
 

@@ -52,6 +52,19 @@ public final class BackupCommand {
     return warning -> console.say("kv: " + warning);
   }
 
+  /// Says what the data of a moment may lack, and returns the exit code.
+  static int warnOfMoment(Console console, Replay replay) {
+    if (replay.lacksMisdatedWrites()) {
+      console.say("kv: the time of a shard was ahead, so writes from before %s may have a later time, and are left out. To get all writes, leave out --to".formatted(replay.at()));
+    }
+    int exitCode = warnOfUnfinishedRestores(console, replay.at(), replay.unfinishedRestores());
+    if (replay.maySplitTransactions()) {
+      console.say("kv: a transaction that was being committed at %s may have only some of its writes in this data. Check the keys that your applications wrote last".formatted(replay.at()));
+      return ExitCode.UNAVAILABLE;
+    }
+    return exitCode;
+  }
+
   /// Returns the exit code.
   static int warnOfUnfinishedRestores(Console console, Instant at, List<String> markers) {
     if (markers.isEmpty()) {

@@ -68,10 +68,8 @@ final class BackupRestoreCommand implements Callable<Integer> {
               Interruption.then(() ->
                   console.say(
                       "kv: the restore is unfinished; repeat the command and add --backup %s --to %s"
-                          .formatted(replay.backupId(), replay.at())))) {
-        int exitCode =
-            BackupCommand.warnOfUnfinishedRestores(
-                console, replay.at(), replay.unfinishedRestores());
+                          .formatted(replay.backupId(), replay.to())))) {
+        int exitCode = BackupCommand.warnOfMoment(console, replay);
         long keys = Restore.run(replay, selection, client, steps, BackupCommand.warnings(console));
         warnOfAvailableKeyspaces(replay);
         console.line(

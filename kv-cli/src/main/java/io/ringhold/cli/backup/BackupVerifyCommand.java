@@ -34,7 +34,7 @@ final class BackupVerifyCommand implements Callable<Integer> {
               : "OK: the data of %s can be restored from backup %s"
                   .formatted(replay.at(), replay.backupId()));
       return Math.max(
-          BackupCommand.warnOfUnfinishedRestores(console, replay.at(), replay.unfinishedRestores()),
+          BackupCommand.warnOfMoment(console, replay),
           BackupCommand.warnOfLeftOut(console, replay));
     }
   }

@@ -16,13 +16,14 @@ import picocli.CommandLine.Option;
 
 /// Which moment is rebuilt, and where.
 final class MomentOption {
+  private static final Pattern SEGMENT = Pattern.compile("log/[^@]+");
   private static final Pattern WRITE = Pattern.compile("(.+)@(\\d{1,18})");
 
   @Option(
       names = "--to",
       paramLabel = "MOMENT",
       description =
-          "A time such as 2026-12-17T07:00:00Z, or KEY@VERSION for the time of that write (default: the last moment).")
+          "A time such as 2026-12-17T07:00:00Z, KEY@VERSION for the time of that write, or a segment log/... that kv has named (default: the last moment).")
   private @Nullable String to;
 
   @Option(
@@ -40,7 +41,10 @@ final class MomentOption {
 
   Replay replay(Repository repository, Restore.Selection selection, Steps steps)
       throws IOException {
-    var moment = new Replay.Moment(backup, to == null ? null : time(to, repository));
+    var moment =
+        to != null && SEGMENT.matcher(to).matches()
+            ? new Replay.Moment(backup, null, to)
+            : new Replay.Moment(backup, to == null ? null : time(to, repository));
     return Replay.of(repository, moment, selection, scratch, steps);
   }
 

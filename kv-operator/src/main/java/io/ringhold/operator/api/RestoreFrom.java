@@ -1,5 +1,6 @@
 package io.ringhold.operator.api;
 
+import io.fabric8.generator.annotation.Pattern;
 import io.fabric8.generator.annotation.Required;
 import io.fabric8.generator.annotation.Size;
 import org.jspecify.annotations.Nullable;
@@ -17,4 +18,10 @@ public final class RestoreFrom {
   public @Nullable String backup;
 
   public @Nullable ScratchVolume scratch;
+
+  /// The last segment of the log to restore; time is then ignored. You need it only after a clock
+  /// error; the log of the job then names it.
+  @Pattern("^log/[-0-9a-z]+$")
+  @Size(max = 100)
+  public @Nullable String segment;
 }

@@ -35,9 +35,12 @@ public record Restores(KubernetesClient client) {
 
   private void runJob(Observed seen, RestoreFrom from, KvClusterStatus status) {
     List<String> options = new ArrayList<>();
-    if (from.time != null) {
+    if (from.segment != null) {
+      options.add("--to=" + from.segment);
+    } else if (from.time != null) {
       options.add("--to=" + from.time);
     }
+
     if (from.backup != null) {
       options.add("--backup=" + from.backup);
     }

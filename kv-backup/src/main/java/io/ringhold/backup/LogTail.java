@@ -1,0 +1,74 @@
+package io.ringhold.backup;
+
+import io.ringhold.api.admin.v1.HistoryPage;
+import io.ringhold.api.backup.v1.Segment;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/// The changes in the log that are dated after the last moment that all shards have reached.
+///
+/// Normally they are the writes of a few milliseconds. But the time of a shard never runs
+/// backwards. After a clock error it stands still in the future, and all writes since then have
+/// that one time. No moment has them, so a restore has to end at a segment instead.
+record LogTail(Repository repository) {
+  private static final Duration CLOCKS_DIFFER_MAX = Duration.ofSeconds(5);
+
+  /// Whether the time of a shard was ahead of the shipper's clock. Old segments lack that clock.
+  static boolean isAhead(SegmentName name, Segment segment) {
+    return segment.getKeyspacesAtMs() > 0
+        && name.newestAtMs() - segment.getKeyspacesAtMs() > CLOCKS_DIFFER_MAX.toMillis();
+  }
+
+  /// The segment at which a restore of the newest data ends. Empty if it can end at the last
+  /// moment.
+  ///
+  /// @throws BackupException if either end may lose something, so that a person has to choose
+  Optional<SegmentName> defaultEnd(long lastMomentMs) throws IOException {
+    List<SegmentName> log = repository.log();
+    if (log.isEmpty() || log.getLast().newestAtMs() <= lastMomentMs) {
+      return Optional.empty();
+    }
+    SegmentName last = log.getLast();
+    if (!isAhead(last, read(last))) {
+      return Optional.empty();
+    }
+    if (maySplitTransactions(last)) {
+      throw new BackupException(
+          "the time of a shard was ahead of the clock of kv backup follow, so the newest writes in %s belong to no moment. Nothing was changed. To get all writes, add: --to %s. A transaction that was being committed during that last upload may then be restored in part. To get whole transactions only, without the writes since the clock error, add: --to %s"
+              .formatted(repository.bucket, last, Instant.ofEpochMilli(lastMomentMs)));
+    }
+    return Optional.of(last);
+  }
+
+  /// Whether the log up to a segment may have only some writes of a transaction. Shards are read
+  /// one after the other, and only their time shows that none of them has a part left to write.
+  boolean maySplitTransactions(SegmentName end) throws IOException {
+    Segment last = read(end);
+    if (last.getPagesList().stream().map(HistoryPage::getArc).distinct().count() == 1
+        && !HistoryReader.hasMore(last)) {
+      return false;
+    }
+    for (SegmentName name : repository.log().reversed()) {
+      if (!name.isAfter(end)
+          && name.newestAtMs() >= end.completeAtMs()
+          && hasTransactionFrom(end.completeAtMs(), read(name))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean hasTransactionFrom(long fromMs, Segment segment) {
+    return segment.getPagesList().stream()
+        .flatMap(page -> page.getChangesList().stream())
+        .anyMatch(
+            change -> !change.getTransaction().isEmpty() && change.getWrittenAtMs() >= fromMs);
+  }
+
+  Segment read(SegmentName name) throws IOException {
+    return Segment.parseFrom(repository.read(name.toString()));
+  }
+}
