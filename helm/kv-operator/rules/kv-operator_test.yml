@@ -89,3 +89,18 @@ tests:
   promql_expr_test:
   - {expr: 'count by (schedule) (ALERTS{alertname="RingholdRestoreUnverified", alertstate="firing"})', eval_time: 9m, exp_samples: []}
   - {expr: 'count by (schedule) (ALERTS{alertname="RingholdRestoreUnverified", alertstate="firing"})', eval_time: 20m, exp_samples: [{labels: '{schedule="bad"}', value: 1}]}
+
+- name: the log has no pod, or a pod that never uploads
+  interval: 1m
+  input_series:
+  - {series: 'ringhold_operator_backup_follow_available{namespace="n", cluster="no-pod", schedule="s"}', values: '0x10'}
+  - {series: 'ringhold_operator_backup_follow_available{namespace="n", cluster="silent", schedule="s"}', values: '1x10'}
+  - {series: 'ringhold_operator_backup_follow_available{namespace="n", cluster="good", schedule="s"}', values: '0x2 1x8'}
+  - {series: 'ringhold_operator_backup_follow_available{namespace="n", cluster="off", schedule="s"}', values: 'NaN NaN NaN NaN NaN NaN NaN NaN NaN'}
+  - {series: 'ringhold_backup_archived_timestamp_seconds{namespace="n", cluster="silent", pod="a"}', values: '0x10'}
+  - {series: 'ringhold_backup_archived_timestamp_seconds{namespace="n", cluster="good", pod="a"}', values: '0x10'}
+  - {series: 'ringhold_backup_archived_timestamp_seconds{namespace="n", cluster="good", pod="b"}', values: '0+60x10'}
+  - {series: 'ringhold_backup_archived_timestamp_seconds{namespace="n", cluster="off", pod="a"}', values: '0x10'}
+  promql_expr_test:
+  - {expr: 'count by (cluster) (ALERTS{alertname="RingholdBackupLogStopped", alertstate="firing"})', eval_time: 4m, exp_samples: []}
+  - {expr: 'count by (cluster) (ALERTS{alertname="RingholdBackupLogStopped", alertstate="firing"})', eval_time: 8m, exp_samples: [{labels: '{cluster="no-pod"}', value: 1}, {labels: '{cluster="silent"}', value: 1}]}

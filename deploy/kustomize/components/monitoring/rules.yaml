@@ -112,6 +112,19 @@ spec:
           The cluster is not affected, but its backups may be useless. An object may be missing or damaged, the log may
           have a gap, or the pod may lack disk space.
         runbook: docs/operations.md#ringholdrestoreunverified
+    - alert: RingholdBackupLogStopped
+      expr: >-
+        max by (namespace, cluster, schedule) (ringhold_operator_backup_follow_available) == 0
+        or (max by (namespace, cluster, schedule) (ringhold_operator_backup_follow_available) == 1
+        and on (namespace, cluster) max by (namespace, cluster) (ringhold_backup_archived_timestamp_seconds) == 0)
+      for: 5m
+      labels: {severity: warning}
+      annotations:
+        summary: "{{ $labels.namespace }}/{{ $labels.schedule }}: the log of {{ $labels.cluster }} is not being uploaded"
+        description: >-
+          If the cluster is lost now, the changes since its last backup may be lost too. The pod of `kv backup follow` does
+          not run, or it has reported no upload since the nodes started. Read the events and the log of that pod.
+        runbook: docs/operations.md#ringholdbackuplogstopped
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule

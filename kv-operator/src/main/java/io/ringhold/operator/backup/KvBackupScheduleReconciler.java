@@ -2,6 +2,7 @@ package io.ringhold.operator.backup;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJobStatus;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -22,7 +23,9 @@ import io.ringhold.operator.observe.UnchangedObjects;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +39,9 @@ public final class KvBackupScheduleReconciler implements Reconciler<KvBackupSche
   private final UnchangedObjects unchanged = new UnchangedObjects();
   private final Workloads workloads;
   private final MeterRegistry registry;
+
+  /// Whether the pod that uploads the log is available, for each schedule that should have one.
+  private final Map<ResourceID, Boolean> shippers = new ConcurrentHashMap<>();
 
   KvBackupScheduleReconciler(KubernetesClient client, MeterRegistry registry) {
     workloads = new Workloads(client);
@@ -55,6 +61,7 @@ public final class KvBackupScheduleReconciler implements Reconciler<KvBackupSche
         schedule,
         context,
         status -> status.lastVerifiedRestore);
+    publishShipper(schedule, context);
     return Workloads.report(schedule, new KvBackupSchedule(), status -> apply(schedule, status))
         .rescheduleAfter(PERIOD);
   }
@@ -64,7 +71,7 @@ public final class KvBackupScheduleReconciler implements Reconciler<KvBackupSche
     KvCluster cluster = workloads.cluster(schedule, spec.cluster);
     boolean hibernated = cluster.getSpec().hibernated;
     var objects = new BackupObjects(schedule, cluster, spec.repository);
-    var _ = workloads.apply(objects.logShipper(spec.continuous && !hibernated), unchanged);
+    boolean lacksShipper = !applyShipper(schedule, objects, spec.continuous && !hibernated);
     CronJob create =
         workloads.apply(
             objects.cronJob(
@@ -82,7 +89,56 @@ public final class KvBackupScheduleReconciler implements Reconciler<KvBackupSche
     lastSuccess(verify).ifPresent(time -> status.lastVerifiedRestore = time);
     requireNoFailure(create);
     requireNoFailure(verify);
+    if (lacksShipper) {
+      throw new Workloads.Unfinished(
+          "no pod uploads the log, so the changes since the last backup may be in no repository. See: kubectl describe deployments,pods -l app.kubernetes.io/component=%s-follow"
+              .formatted(schedule.getMetadata().getName()));
+    }
     return status.lastBackup == null ? "scheduled, but there is no backup yet" : "scheduled";
+  }
+
+  /// Returns false if a pod should upload the log, and none is available.
+  private boolean applyShipper(KvBackupSchedule schedule, BackupObjects objects, boolean wanted)
+      throws Workloads.Unfinished {
+    boolean available = false;
+    try {
+      Deployment shipper = workloads.apply(objects.logShipper(wanted), unchanged);
+      available =
+          shipper.getStatus() != null
+              && requireNonNullElse(shipper.getStatus().getAvailableReplicas(), 0) > 0;
+      return available || !wanted;
+    } finally {
+      // The alert must also fire if the API server refuses the Deployment.
+      if (wanted) {
+        shippers.put(ResourceID.fromResource(schedule), available);
+      } else {
+        shippers.remove(ResourceID.fromResource(schedule));
+      }
+    }
+  }
+
+  /// The gauge shows NaN while no pod should upload the log of this cluster.
+  private void publishShipper(KvBackupSchedule schedule, Context<KvBackupSchedule> context) {
+    var schedules = context.getPrimaryCache();
+    ResourceID id = ResourceID.fromResource(schedule);
+    String cluster = schedule.getSpec().cluster;
+    Gauge.builder(
+            "ringhold_operator_backup_follow_available",
+            () ->
+                schedules
+                    .get(id)
+                    .filter(now -> now.getSpec().cluster.equals(cluster))
+                    .map(_ -> shippers.get(id))
+                    .map(available -> available ? 1.0 : 0.0)
+                    .orElse(Double.NaN))
+        .tags(
+            "namespace",
+            schedule.getMetadata().getNamespace(),
+            "schedule",
+            id.getName(),
+            "cluster",
+            cluster)
+        .register(registry);
   }
 
   private static Optional<String> lastSuccess(CronJob job) {

@@ -73,6 +73,28 @@ final class KvBackupScheduleReconcilerTest {
     kubernetes.put("cronjobs", job);
   }
 
+  private void shippersAvailable(int pods) throws IOException {
+    var shipper =
+        kubernetes
+            .client()
+            .apps()
+            .deployments()
+            .inNamespace("shop")
+            .withName("nightly-follow")
+            .require();
+    kubernetes.put(
+        "deployments",
+        shipper.edit().withNewStatus().withAvailableReplicas(pods).endStatus().build());
+  }
+
+  private double shipperGauge() {
+    return meters
+        .get("ringhold_operator_backup_follow_available")
+        .tag("cluster", "orders")
+        .gauge()
+        .value();
+  }
+
   private Instant published() {
     return Instant.ofEpochSecond(
         (long) meters.get("ringhold_operator_last_backup_timestamp_seconds").gauge().value());
@@ -80,6 +102,8 @@ final class KvBackupScheduleReconcilerTest {
 
   @Test
   void nothingIsVerifiedBeforeTheFirstBackup() throws IOException {
+    reconcile();
+    shippersAvailable(1);
     assertThat(reconcile()).isEqualTo("True: scheduled, but there is no backup yet");
     assertThat(spec("create").toString()).contains("--keep=7");
     assertThat(spec("verify").path("suspend").asBoolean()).isTrue();
@@ -146,5 +170,31 @@ final class KvBackupScheduleReconcilerTest {
     assertThat(spec("verify").findPath("ephemeral").findPath("storage").asText()).isEqualTo("20Gi");
     assertThat(spec("create").findValues("ephemeral")).isEmpty();
     assertThat(spec("follow").findValues("ephemeral")).isEmpty();
+  }
+
+  @Test
+  void aScheduleWhoseLogNobodyUploadsIsNotReady() throws IOException {
+    assertThat(reconcile()).startsWith("False: no pod uploads the log").endsWith("nightly-follow");
+    assertThat(shipperGauge()).isZero();
+
+    shippersAvailable(1);
+    assertThat(reconcile()).startsWith("True");
+    assertThat(shipperGauge()).isOne();
+
+    shippersAvailable(0);
+    backedUp(MONDAY, MONDAY);
+    assertThat(reconcile()).startsWith("False: no pod uploads the log");
+    assertThat(schedule.getStatus().lastBackup).isEqualTo(MONDAY);
+
+    schedule.getSpec().continuous = false;
+    assertThat(reconcile()).startsWith("True");
+    assertThat(shipperGauge()).isNaN();
+  }
+
+  @Test
+  void aRefusedDeploymentCountsAsUnavailable() {
+    kubernetes.refuse("/deployments", 403, "exceeded quota");
+    assertThat(reconcile()).isEqualTo("False: exceeded quota");
+    assertThat(shipperGauge()).isZero();
   }
 }
