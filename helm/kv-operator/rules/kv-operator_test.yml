@@ -104,3 +104,12 @@ tests:
   promql_expr_test:
   - {expr: 'count by (cluster) (ALERTS{alertname="RingholdBackupLogStopped", alertstate="firing"})', eval_time: 4m, exp_samples: []}
   - {expr: 'count by (cluster) (ALERTS{alertname="RingholdBackupLogStopped", alertstate="firing"})', eval_time: 8m, exp_samples: [{labels: '{cluster="no-pod"}', value: 1}, {labels: '{cluster="silent"}', value: 1}]}
+
+- name: a namespace is forbidden for good, or for a moment
+  interval: 1m
+  input_series:
+  - {series: 'ringhold_operator_namespace_watched{namespace="gone"}', values: '0x20'}
+  - {series: 'ringhold_operator_namespace_watched{namespace="shop"}', values: '0x3 1x17'}
+  promql_expr_test:
+  - {expr: 'count by (namespace) (ALERTS{alertname="KvOperatorNamespaceUnwatched", alertstate="firing"})', eval_time: 9m, exp_samples: []}
+  - {expr: 'count by (namespace) (ALERTS{alertname="KvOperatorNamespaceUnwatched", alertstate="firing"})', eval_time: 15m, exp_samples: [{labels: '{namespace="gone"}', value: 1}]}

@@ -125,6 +125,16 @@ spec:
           If the cluster is lost now, the changes since its last backup may be lost too. The pod of `kv backup follow` does
           not run, or it has reported no upload since the nodes started. Read the events and the log of that pod.
         runbook: docs/operations.md#ringholdbackuplogstopped
+    - alert: KvOperatorNamespaceUnwatched
+      expr: max by (namespace) (ringhold_operator_namespace_watched) == 0
+      for: 10m
+      labels: {severity: warning}
+      annotations:
+        summary: "The operator cannot watch the namespace {{ $labels.namespace }}"
+        description: >-
+          Clusters in this namespace keep their data, but nothing repairs them or renews their certificates. Other
+          namespaces are not affected. Give the operator its Role there again, or remove the namespace from watchNamespaces.
+        runbook: docs/operations.md#kvoperatornamespaceunwatched
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule

@@ -30,6 +30,8 @@ final class Watches {
 
   void open(HttpExchange call, int after, BiPredicate<String, JsonNode> wants) throws IOException {
     call.sendResponseHeaders(200, 0);
+    // Over plain HTTP, the client counts a watch as working only from its first byte.
+    call.getResponseBody().write(' ');
     call.getResponseBody().flush();
     Watch watch = new Watch(call, wants);
     open.add(watch);
