@@ -86,7 +86,7 @@ record Converged(KvCluster cluster) {
             List.of(new Kube.Volume(0, "", "", false, false, null, null, bytes, bytes, false)),
             List.of(new Kube.Machine(MACHINE, MACHINE, "", true, false)),
             true,
-            new Kube.Tls(null, issuers, stage(), Kube.Tls.SPREAD, List.of()));
+            new Kube.Tls(null, issuers, stage(), Kube.Tls.SPREAD, List.of(), List.of()));
     all.addAll(TlsObjects.of(cluster, kube, NOW));
     all.addAll(Objects.around(cluster, kube.machines(), "id"));
     cluster.setStatus(
@@ -137,7 +137,7 @@ record Converged(KvCluster cluster) {
         .withNamespace(cluster.getMetadata().getNamespace())
         .withLabels(Names.selector(cluster))
         .addToAnnotations(ArgoCd.SYNC_OPTIONS, "Prune=false,Delete=false")
-.addToAnnotations(Names.STORE, "disk of " + member(ordinal))
+        .addToAnnotations(Names.STORE, "disk of " + member(ordinal))
         .endMetadata()
         .withNewSpec()
         .withNewResources()

@@ -14,6 +14,7 @@ import io.ringhold.operator.admin.AdminClient;
 import io.ringhold.operator.admin.AdminRefusal;
 import io.ringhold.operator.api.AccessStatus;
 import io.ringhold.operator.api.KvCluster;
+import io.ringhold.operator.objects.AuthorityCopy;
 import io.ringhold.operator.objects.Names;
 import io.ringhold.operator.observe.TlsReader;
 import io.ringhold.operator.report.ReadyCondition;
@@ -29,9 +30,6 @@ import org.jspecify.annotations.Nullable;
 /// @param address `host:port` of a cluster
 record AccessChanges(KubernetesClient client, Function<KvCluster, String> address) {
   private static final Logger LOG = System.getLogger(AccessChanges.class.getName());
-
-  /// Short enough to copy a new certificate authority before the nodes use it.
-  private static final Duration PERIOD = Duration.ofMinutes(1);
 
   private static final Duration AFTER_FAILURE = Duration.ofSeconds(5);
 
@@ -69,7 +67,7 @@ record AccessChanges(KubernetesClient client, Function<KvCluster, String> addres
         status.conditions.equals(before)
             ? UpdateControl.noUpdate()
             : UpdateControl.patchStatus(patch);
-    return update.rescheduleAfter(problem == null ? PERIOD : AFTER_FAILURE);
+    return update.rescheduleAfter(problem == null ? AuthorityCopy.PERIOD : AFTER_FAILURE);
   }
 
   /// The resource stays until the change is made, or its cluster is deleted.

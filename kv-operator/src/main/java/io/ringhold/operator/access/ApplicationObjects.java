@@ -17,6 +17,7 @@ import io.ringhold.operator.objects.TlsObjects;
 import io.ringhold.operator.observe.TlsReader;
 import java.net.HttpURLConnection;
 import java.security.SecureRandom;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
@@ -32,9 +33,6 @@ record ApplicationObjects(KubernetesClient client, KvUser user) {
   /// commas.
   private static final String CLUSTERS = "ringhold.io/clusters";
 
-  /// Owner references cannot name an owner in another namespace.
-  private static final String OWNER = "ringhold.io/owner";
-
   private static final String PASSWORD = "RINGHOLD_PASSWORD";
   private static final int PASSWORD_BYTES = 24;
 
@@ -47,7 +45,7 @@ record ApplicationObjects(KubernetesClient client, KvUser user) {
     return namespace(user).equals(user.getMetadata().getNamespace());
   }
 
-  void copyAuthority(KvCluster cluster) throws NotReady {
+  void copyAuthority(KvCluster cluster, Instant now) throws NotReady {
     Secret nodes = TlsReader.certificate(client, cluster);
     if (nodes == null) {
       throw new NotReady(
@@ -65,6 +63,7 @@ record ApplicationObjects(KubernetesClient client, KvUser user) {
     if (there == null) {
       client.resource(wanted).create();
     } else if (!wanted.getData().equals(there.getData())) {
+      wanted.getMetadata().getAnnotations().put(Names.CHANGE_TIME, now.toString());
       wanted.getMetadata().setResourceVersion(there.getMetadata().getResourceVersion());
       client.resource(wanted).fieldManager(Names.OPERATOR).forceConflicts().serverSideApply();
     }
@@ -119,7 +118,7 @@ record ApplicationObjects(KubernetesClient client, KvUser user) {
     return new ObjectMetaBuilder()
         .withNamespace(namespace(user))
         .withName(name)
-        .addToAnnotations(OWNER, owner)
+        .addToAnnotations(Names.OWNER, owner)
         .build();
   }
 
@@ -148,7 +147,7 @@ record ApplicationObjects(KubernetesClient client, KvUser user) {
   }
 
   private static boolean hasSameOwner(HasMetadata there, HasMetadata wanted) {
-    return annotation(there, OWNER).equals(annotation(wanted, OWNER));
+    return annotation(there, Names.OWNER).equals(annotation(wanted, Names.OWNER));
   }
 
   private static String annotation(HasMetadata object, String name) {

@@ -11,6 +11,7 @@ import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
 import io.javaoperatorsdk.operator.processing.retry.GradualRetry;
 import io.ringhold.operator.api.KvUser;
 import jakarta.inject.Inject;
+import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -26,15 +27,17 @@ public final class KvUserReconciler implements Reconciler<KvUser>, Cleaner<KvUse
 
   private final KubernetesClient client;
   private final AccessChanges changes;
+  private final InstantSource clock;
 
   @Inject
   KvUserReconciler(KubernetesClient client) {
-    this(new AccessChanges(client));
+    this(new AccessChanges(client), InstantSource.system());
   }
 
-  KvUserReconciler(AccessChanges changes) {
+  KvUserReconciler(AccessChanges changes, InstantSource clock) {
     this.client = changes.client();
     this.changes = changes;
+    this.clock = clock;
   }
 
   @Override
@@ -54,13 +57,18 @@ public final class KvUserReconciler implements Reconciler<KvUser>, Cleaner<KvUse
                 "the KvUser %s already describes this service account; delete one of the two"
                     .formatted(older.get()));
           }
-          List<String> missing = access.setUser(name(user), user.getSpec());
           ApplicationObjects objects = new ApplicationObjects(client, user);
+          List<String> missing;
+          try {
+            missing = access.setUser(name(user), user.getSpec());
 
-          if (user.getSpec().serviceAccount == null) {
-            access.setPassword(name(user), objects.password(cluster));
+            if (user.getSpec().serviceAccount == null) {
+              access.setPassword(name(user), objects.password(cluster));
+            }
+          } finally {
+            // A running application needs a new authority even if its user cannot be changed now.
+            objects.copyAuthority(cluster, clock.instant());
           }
-          objects.copyAuthority(cluster);
           if (!missing.isEmpty()) {
             throw new NotReady(
                 "these roles do not exist: %s. Create a KvRole for each"

@@ -39,16 +39,18 @@ public record Kube(
   /// @param lowest of all pods and their template; the last stage if there are none
   /// @param spread how long a changed Secret or ConfigMap needs to reach all pods
   /// @param problems what could not be read, what that means, and what to do
+  /// @param copies they are read only while the nodes have a certificate of an earlier authority
   public record Tls(
       @Nullable Secret certificate,
       @Nullable String issuers,
       TlsStage lowest,
       Duration spread,
-      List<String> problems) {
+      List<String> problems,
+      List<AuthorityCopy> copies) {
     /// With its default settings, Kubernetes renews the files in pods within two minutes.
     public static final Duration SPREAD = Duration.ofMinutes(5);
 
-    public static final Tls NONE = new Tls(null, null, TlsStage.OFF, SPREAD, List.of());
+    public static final Tls NONE = new Tls(null, null, TlsStage.OFF, SPREAD, List.of(), List.of());
   }
 
   /// What there is of an object.
@@ -118,7 +120,8 @@ public record Kube(
       @Nullable String boundTo,
       @Nullable String storeId,
       long requestedBytes,
-      long capacityBytes, boolean unprotected) {}
+      long capacityBytes,
+      boolean unprotected) {}
 
   /// @param hostname by which volumes are bound to it
   /// @param outOfService somebody has said that it will not come back as it was

@@ -28,6 +28,13 @@ public final class Names {
   /// On a volume claim: the store id of the disk that is on it.
   public static final String STORE = "ringhold.io/store-id";
 
+  /// On the objects of an application: whose they are. Owner references cannot name an owner in
+  /// another namespace.
+  public static final String OWNER = "ringhold.io/owner";
+
+  /// On an application's copy of the authorities: when the operator last changed it.
+  public static final String CHANGE_TIME = "ringhold.io/change-time";
+
   /// The volume claim of a member is `data-MEMBER`.
   public static final String VOLUME = "data";
 

@@ -11,6 +11,7 @@ import io.ringhold.operator.tls.Identity;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Base64;
@@ -57,7 +58,7 @@ public final class TlsObjects {
     if (cluster.getSpec().tls.secretName != null) {
       return List.of(trust(cluster, trusted(kube.tls().certificate(), kube)));
     }
-    Identity known = identity(kube, Names.trust(cluster));
+    Identity known = identity(kube.objects(), Names.trust(cluster));
     Authority authority =
         known != null && new Authority(known).isGood(rotated(cluster, now), now)
             ? new Authority(known)
@@ -77,6 +78,29 @@ public final class TlsObjects {
         trust(cluster, trusted(nodes, kube)));
   }
 
+  /// Whether the nodes still have a certificate of an earlier authority of the operator.
+  public static boolean isChangingAuthority(KvCluster cluster, List<HasMetadata> objects) {
+    return identity(objects, Names.trust(cluster)) instanceof Identity authority
+        && identity(objects, Names.certificate(cluster)) instanceof Identity nodes
+        && !nodes.isFrom(authority.certificate());
+  }
+
+  /// The namespaces whose applications should trust the present authority by now, and may not. One
+  /// more period is allowed for, so that a copy that was a few seconds late is not reported.
+  public static List<String> lateCopies(KvCluster cluster, Kube kube, Instant now) {
+    Duration spread = kube.tls().spread();
+    if (kube.tls().copies().isEmpty()
+        || !(identity(kube.objects(), Names.trust(cluster)) instanceof Identity authority)
+        || now.isBefore(
+            Authority.madeAt(authority.certificate()).plus(spread).plus(AuthorityCopy.PERIOD))) {
+      return List.of();
+    }
+    return kube.tls().copies().stream()
+        .filter(copy -> !copy.hasSpread(authority.certificate(), spread, now))
+        .map(AuthorityCopy::namespace)
+        .toList();
+  }
+
   /// `spec.tls.rotateTime`, once it has come. Certificates know only whole seconds.
   private static Instant rotated(KvCluster cluster, Instant now) {
     return Optional.ofNullable(cluster.getSpec().tls)
@@ -91,13 +115,13 @@ public final class TlsObjects {
   /// a certificate of it.
   private static List<X509Certificate> authorities(
       KvCluster cluster, Kube kube, Authority present, Instant now) {
-    Identity inUse = identity(kube, Names.certificate(cluster));
+    Identity inUse = identity(kube.objects(), Names.certificate(cluster));
     Instant oldest =
         inUse != null && present.hasTakenOver(inUse, kube.tls().spread(), now)
             ? rotated(cluster, now)
             : Instant.MIN;
     Stream<X509Certificate> earlier =
-        secret(kube, Names.certificate(cluster))
+        secret(kube.objects(), Names.certificate(cluster))
             .map(nodes -> Identity.certificates(text(nodes, AUTHORITIES)))
             .orElse(List.of())
             .stream()
@@ -112,12 +136,18 @@ public final class TlsObjects {
       Authority authority,
       List<X509Certificate> authorities,
       Instant now) {
+    private boolean isCopied() {
+      return kube.tls().copies().stream()
+          .allMatch(
+              copy -> copy.hasSpread(authority.own().certificate(), kube.tls().spread(), now));
+    }
+
     /// @param role `node` or `admin`
     Secret secret(String name, String role, List<String> hosts) {
-      Identity issued = identity(kube, name);
+      Identity issued = identity(kube.objects(), name);
       if (issued == null
           || !authority.isGood(
-              issued, authorities, rotated(cluster, now), kube.tls().spread(), now)) {
+              issued, authorities, isCopied(), rotated(cluster, now), kube.tls().spread(), now)) {
         String uri = "ringhold://" + Names.clusterName(cluster) + "/" + role;
         issued = authority.issue(name, List.of(uri), hosts, now);
       }
@@ -183,16 +213,16 @@ public final class TlsObjects {
         .orElse(null);
   }
 
-  private static Optional<Secret> secret(Kube kube, String name) {
-    return kube.objects().stream()
+  private static Optional<Secret> secret(List<HasMetadata> objects, String name) {
+    return objects.stream()
         .filter(Secret.class::isInstance)
         .map(Secret.class::cast)
         .filter(object -> object.getMetadata().getName().equals(name))
         .findFirst();
   }
 
-  private static @Nullable Identity identity(Kube kube, String name) {
-    Secret secret = secret(kube, name).orElse(null);
+  private static @Nullable Identity identity(List<HasMetadata> objects, String name) {
+    Secret secret = secret(objects, name).orElse(null);
     try {
       return secret == null ? null : Identity.read(text(secret, CERTIFICATE), text(secret, KEY));
     } catch (GeneralSecurityException _) {

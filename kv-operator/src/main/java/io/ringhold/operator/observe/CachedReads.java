@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.ringhold.operator.api.KvCluster;
+import io.ringhold.operator.objects.AuthorityCopy;
 import io.ringhold.operator.objects.Kube;
 import io.ringhold.operator.objects.Names;
 import io.ringhold.operator.objects.TlsObjects;
@@ -123,5 +124,11 @@ final class CachedReads implements Reads {
       documents.put(path, document);
     }
     return document;
+  }
+
+  /// Copies can only delay a write, and each write is planned again with fresh reads.
+  @Override
+  public List<AuthorityCopy> authorityCopies(KvCluster cluster) {
+    return List.of();
   }
 }

@@ -2,14 +2,20 @@ package io.ringhold.operator.observe;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.ringhold.operator.api.KvCluster;
+import io.ringhold.operator.api.KvUser;
+import io.ringhold.operator.objects.AuthorityCopy;
 import io.ringhold.operator.objects.Kube;
 import io.ringhold.operator.objects.Names;
+import java.net.HttpURLConnection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -71,5 +77,39 @@ record FreshReads(KubernetesClient client) implements Reads {
   @Override
   public String document(String path) {
     return requireNonNullElse(client.raw(path), "{}");
+  }
+
+  @Override
+  public List<AuthorityCopy> authorityCopies(KvCluster cluster) {
+    return client
+        .resources(KvUser.class)
+        .inNamespace(cluster.getMetadata().getNamespace())
+        .list()
+        .getItems()
+        .stream()
+        .filter(user ->
+            !user.isMarkedForDeletion()
+                && user.getSpec().cluster.equals(cluster.getMetadata().getName()))
+        .flatMap(user -> Optional.ofNullable(user.getSpec().applicationNamespace).stream())
+        .distinct()
+        .sorted()
+        .flatMap(namespace -> copyIn(namespace, cluster).stream())
+        .toList();
+  }
+
+  private Optional<AuthorityCopy> copyIn(String namespace, KvCluster cluster) {
+    try {
+      return Optional.ofNullable(get(ConfigMap.class, namespace, Names.trust(cluster)))
+          .filter(copy ->
+              Names.clusterName(cluster)
+                  .equals(copy.getMetadata().getAnnotations().get(Names.OWNER)))
+          .map(AuthorityCopy::of);
+    } catch (KubernetesClientException e) {
+      // The namespace was deleted or is not watched, so the operator keeps no copy there.
+      if (e.getCode() == HttpURLConnection.HTTP_FORBIDDEN) {
+        return Optional.empty();
+      }
+      throw e;
+    }
   }
 }

@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.ringhold.operator.api.KvCluster;
+import io.ringhold.operator.objects.AuthorityCopy;
 import io.ringhold.operator.objects.Kube;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,9 @@ sealed interface Reads permits FreshReads, CachedReads {
   List<PersistentVolumeClaim> claims(KvCluster cluster);
 
   List<Kube.Machine> machines();
+
+  /// The copies of the cluster's authorities that the applications of its KvUsers have.
+  List<AuthorityCopy> authorityCopies(KvCluster cluster);
 
   /// JSON that the API server has at a path; `{}` if there is none.
   String document(String path);

@@ -61,7 +61,13 @@ public final class TlsReader {
             .map(TlsStage::of)
             .min(Comparator.naturalOrder())
             .orElse(TlsStage.REFUSE);
-    return new Kube.Tls(certificate, issuers, lowest, spread, List.copyOf(problems));
+    return new Kube.Tls(
+        certificate,
+        issuers,
+        lowest,
+        spread,
+        List.copyOf(problems),
+        TlsObjects.isChangingAuthority(cluster, ours) ? reads.authorityCopies(cluster) : List.of());
   }
 
   /// The Secret that the nodes use; null when there is none.

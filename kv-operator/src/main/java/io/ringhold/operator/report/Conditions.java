@@ -3,6 +3,7 @@ package io.ringhold.operator.report;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.ConditionBuilder;
 import io.ringhold.operator.objects.Kube;
+import io.ringhold.operator.objects.TlsObjects;
 import io.ringhold.operator.observe.KvView;
 import io.ringhold.operator.observe.KvView.Level;
 import io.ringhold.operator.observe.Observed;
@@ -130,6 +131,15 @@ final class Conditions {
 
   private Condition tlsDegraded() {
     List<String> problems = seen.kube().tls().problems();
+    List<String> late = TlsObjects.lateCopies(seen.cluster(), seen.kube(), seen.now());
+    if (problems.isEmpty() && !late.isEmpty()) {
+      return condition(
+          TLS_DEGRADED,
+          "True",
+          "AuthorityNotCopied",
+          "the new authority has not reached the applications in these namespaces: %s. The members keep their certificates, and the old authority stays trusted. `kubectl get kvusers` says why. To go on without an application, delete its KvUser"
+              .formatted(String.join(", ", late)));
+    }
     return problems.isEmpty()
         ? condition(TLS_DEGRADED, "False", "Readable", "nothing that TLS needs is unreadable")
         : condition(TLS_DEGRADED, "True", "TlsUnreadable", String.join("; ", problems));

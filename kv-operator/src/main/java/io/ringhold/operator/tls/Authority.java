@@ -117,14 +117,16 @@ public record Authority(Identity own) {
   /// everybody trusts it.
   ///
   /// @param authorities one of them has issued the certificate, or it is no good
+  /// @param isCopied whether the applications in other namespaces trust this authority
   /// @param spread how long a new certificate needs to reach all pods
   public boolean isGood(
       Identity issued,
       List<X509Certificate> authorities,
+      boolean isCopied,
       Instant rotated,
       Duration spread,
       Instant now) {
-    if (!hasSpread(own, spread, now)) {
+    if (!isCopied || !hasSpread(own, spread, now)) {
       return issued.isValidFor(spread, now) && authorities.stream().anyMatch(issued::isFrom);
     }
     return issued.isValidFor(RENEWED_BEFORE, now)

@@ -43,7 +43,7 @@ public record Identity(X509Certificate certificate, PrivateKey key) {
     return certificate.getNotAfter().toInstant().isAfter(now.plus(time));
   }
 
-  boolean isFrom(X509Certificate authority) {
+  public boolean isFrom(X509Certificate authority) {
     try {
       certificate.verify(authority.getPublicKey());
       return true;

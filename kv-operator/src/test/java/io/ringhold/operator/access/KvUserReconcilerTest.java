@@ -22,6 +22,7 @@ import io.ringhold.operator.deploy.Rights;
 import io.ringhold.operator.objects.TlsObjects;
 import io.ringhold.operator.observe.ApiServer;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
@@ -30,7 +31,8 @@ import org.junit.jupiter.api.Test;
 final class KvUserReconcilerTest {
   @AutoClose private final ApiServer kubernetes = new ApiServer().heldTo(Rights.in("shop", "web"));
   @AutoClose private final Node node = new Node(kubernetes);
-  private final KvUserReconciler reconciler = new KvUserReconciler(node.changes);
+  private final KvUserReconciler reconciler =
+      new KvUserReconciler(node.changes, () -> Instant.EPOCH);
   private final List<KvUser> all = new ArrayList<>();
   private final KvUser ada = user("ada");
 
@@ -144,6 +146,22 @@ final class KvUserReconcilerTest {
                 .require()
                 .getData())
         .containsOnlyKeys("ca.crt");
+  }
+
+  @Test
+  void aNewAuthorityIsCopiedWhileTheClusterDoesNotAnswer() throws IOException {
+    ada.getSpec().applicationNamespace = "web";
+    annotateWeb("shop.orders");
+    reconcile(ada);
+    var copy = kubernetes.client().configMaps().inNamespace("web").withName("orders-ca").require();
+    kubernetes.put("configmaps", copy.edit().addToData("ca.crt", "old").build());
+    node.close();
+
+    assertThat(reconcile(ada)).startsWith("False");
+    assertThat(kubernetes.applied)
+        .singleElement()
+        .asString()
+        .contains("/web/configmaps/orders-ca", "BEGIN CERTIFICATE", Instant.EPOCH.toString());
   }
 
   private void annotateWeb(String clusters) throws IOException {

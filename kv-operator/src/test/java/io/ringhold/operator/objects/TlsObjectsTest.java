@@ -46,7 +46,9 @@ final class TlsObjectsTest {
 
   private List<HasMetadata> next(List<HasMetadata> there, Instant at) {
     return TlsObjects.of(
-        cluster, kube(there, new Kube.Tls(null, "{}", TlsStage.REFUSE, spread, List.of())), at);
+        cluster,
+        kube(there, new Kube.Tls(null, "{}", TlsStage.REFUSE, spread, List.of(), List.of())),
+        at);
   }
 
   private static Identity identity(HasMetadata secret) throws Exception {
@@ -157,7 +159,9 @@ final class TlsObjectsTest {
     assertThat(
             TlsObjects.of(
                 cluster,
-                kube(List.of(), new Kube.Tls(theirs, null, TlsStage.REFUSE, spread, List.of())),
+                kube(
+                    List.of(),
+                    new Kube.Tls(theirs, null, TlsStage.REFUSE, spread, List.of(), List.of())),
                 now))
         .singleElement()
         .isInstanceOfSatisfying(

@@ -1,15 +1,20 @@
 package io.ringhold.operator.observe;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.api.KvClusterSpec;
+import io.ringhold.operator.api.KvUser;
+import io.ringhold.operator.api.KvUserSpec;
 import io.ringhold.operator.deploy.Rights;
 import io.ringhold.operator.objects.Kube;
+import io.ringhold.operator.objects.Names;
 import io.ringhold.operator.objects.TlsObjects;
 import io.ringhold.operator.plan.Action;
 import io.ringhold.operator.plan.Operation;
@@ -17,6 +22,7 @@ import io.ringhold.operator.plan.Plan;
 import io.ringhold.operator.plan.Planner;
 import io.ringhold.operator.report.StatusReport;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -28,8 +34,9 @@ final class TlsReaderTest {
   private static final Instant NOW = Instant.parse("2026-12-17T07:00:00Z");
   private static final String KEYS = "/openid/v1/jwks";
 
-  @AutoClose private final ApiServer kubernetes = new ApiServer().heldTo(Rights.in("shop"));
+  @AutoClose private final ApiServer kubernetes = new ApiServer().heldTo(Rights.in("shop", "web"));
   private final KvCluster cluster = new KvCluster();
+  private Instant now = NOW;
 
   TlsReaderTest() throws IOException {
     cluster.getMetadata().setName("orders");
@@ -47,7 +54,7 @@ final class TlsReaderTest {
 
   private Observed look() {
     return new Observer(
-            kubernetes.client(), InstantSource.fixed(NOW), new UnchangedObjects(), Kube.Tls.SPREAD)
+            kubernetes.client(), InstantSource.fixed(now), new UnchangedObjects(), Kube.Tls.SPREAD)
         .observe("shop", "orders")
         .orElseThrow();
   }
@@ -100,5 +107,69 @@ final class TlsReaderTest {
         new SecretBuilder(look().kube().tls().certificate()).removeFromData("tls.key").build());
 
     assertThat(problems()).singleElement().asString().contains("Secret orders-tls");
+  }
+
+  @Test
+  void aRotationWaitsUntilTheApplicationsHaveTheNewAuthority() throws IOException {
+    String old = beginRotationWithAnApplication();
+    assertThat(certificateAfter(Duration.ofHours(1))).isEqualTo(old);
+    assertThat(problems()).singleElement().asString().contains("these namespaces: web.");
+
+    copyToWeb();
+    assertThat(certificateAfter(Duration.ofMinutes(3))).isEqualTo(old);
+    assertThat(certificateAfter(Duration.ofMinutes(1))).isNotEqualTo(old);
+    assertThat(problems()).isEmpty();
+  }
+
+  @Test
+  void aRotationDoesNotWaitForADeletedNamespace() throws IOException {
+    String old = beginRotationWithAnApplication();
+    kubernetes.refuse("/namespaces/web/", 403, "forbidden");
+    assertThat(certificateAfter(Kube.Tls.SPREAD)).isNotEqualTo(old);
+  }
+
+  @Test
+  void aRotationDoesNotWaitUntilTheCertificatesHaveExpired() throws IOException {
+    String old = beginRotationWithAnApplication();
+    assertThat(certificateAfter(Duration.ofDays(90).minusMinutes(4))).isNotEqualTo(old);
+  }
+
+  private String beginRotationWithAnApplication() throws IOException {
+    KvUser user = Resources.named(new KvUser(), "ada");
+    user.setSpec(new KvUserSpec());
+    user.getSpec().cluster = "orders";
+    user.getSpec().applicationNamespace = "web";
+    kubernetes.put("kvusers", user);
+    copyToWeb();
+    requireNonNull(cluster.getSpec().tls).rotateTime = now.plusSeconds(1).toString();
+    return certificateAfter(Duration.ofSeconds(1));
+  }
+
+  private void copyToWeb() throws IOException {
+    kubernetes.put(
+        "configmaps",
+        new ConfigMapBuilder()
+            .withNewMetadata()
+            .withNamespace("web")
+            .withName("orders-ca")
+            .addToAnnotations(Names.OWNER, "shop.orders")
+            .addToAnnotations(Names.CHANGE_TIME, now.toString())
+            .endMetadata()
+            .addToData("ca.crt", ofNodes("ca.crt"))
+            .build());
+  }
+
+  /// Lets time pass, writes what the operator then wants, and returns the certificate of the nodes.
+  private String certificateAfter(Duration time) throws IOException {
+    now = now.plus(time);
+    for (HasMetadata object : TlsObjects.of(cluster, look().kube(), now)) {
+      kubernetes.put(object.getPlural(), object);
+    }
+    return ofNodes("tls.crt");
+  }
+
+  private String ofNodes(String file) {
+    return TlsObjects.text(
+        requireNonNull(TlsReader.certificate(kubernetes.client(), cluster)), file);
   }
 }
