@@ -8,6 +8,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +36,10 @@ final class S3Bucket implements Bucket {
   private static final Duration ATTEMPT_MAX = Duration.ofMinutes(2);
   private static final int ATTEMPTS = 5;
 
+  /// The size of an object is unknown before its download, so each gets the time of a very large
+  /// one. A download that stalls ends much earlier, after [#SILENCE_MAX].
+  private static final Duration DOWNLOAD_MAX = transferTime(256 << 20);
+
   /// In the SDK's message, each source of credentials stands in front of its failure.
   private static final Pattern SOURCE = Pattern.compile("(?: : \\[|, )\\w+Provider\\(.*?\\): ");
 
@@ -48,26 +53,32 @@ final class S3Bucket implements Bucket {
   private final String prefix;
 
   S3Bucket(String location, Map<String, String> environment) {
-    this(location, environment, SILENCE_MAX);
+    this(location, environment, SILENCE_MAX, ATTEMPT_MAX);
   }
 
-  S3Bucket(String location, Map<String, String> environment, Duration silenceMax) {
+  S3Bucket(
+      String location, Map<String, String> environment, Duration silenceMax, Duration attemptMax) {
     String[] parts =
         (location.substring("s3://".length()).replaceAll("/+$", "") + "/").split("/", 2);
     bucket = parts[0];
     prefix = parts[1];
+    var http = UrlConnectionHttpClient.builder().socketTimeout(silenceMax);
+    if (environment.get("AWS_CA_BUNDLE") instanceof String file && !file.isEmpty()) {
+      var trust = CaBundle.trust(Path.of(file));
+      http.tlsTrustManagersProvider(() -> trust);
+    }
     var client =
         S3Client.builder()
             .region(Region.of(environment.getOrDefault("AWS_REGION", "us-east-1")))
             // With it, the JDK's client would drop the text of an error.
             .serviceConfiguration(service -> service.expectContinueEnabled(false))
-            .httpClientBuilder(UrlConnectionHttpClient.builder().socketTimeout(silenceMax))
+            .httpClientBuilder(http)
             // Many stores do not know Amazon's newer checksums. Our encryption detects damage.
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
             .overrideConfiguration(calls ->
                 calls
-                    .apiCallAttemptTimeout(ATTEMPT_MAX)
+                    .apiCallAttemptTimeout(attemptMax)
                     .retryStrategy(retries -> retries.maxAttempts(ATTEMPTS)));
     if (environment.get("AWS_ENDPOINT_URL") instanceof String endpoint) {
       if (!endpoint.matches("https?://[-\\w.:/\\[\\]]+")) {
@@ -115,10 +126,14 @@ final class S3Bucket implements Bucket {
     }
   }
 
+  /// Several tables share a link that may be slow.
+  private static Duration transferTime(int bytes) {
+    return ATTEMPT_MAX.plusMinutes(bytes >> 20);
+  }
+
   /// A bucket with Object Lock refuses an upload without a checksum. All stores know this one.
   private PutObjectResponse upload(String name, byte[] content, @Nullable String ifNoneMatch) {
-    // Several tables share a link that may be slow.
-    Duration timeout = ATTEMPT_MAX.plusMinutes(content.length >> 20);
+    Duration timeout = transferTime(content.length);
     return s3.putObject(
         put ->
             put.bucket(bucket)
@@ -138,7 +153,11 @@ final class S3Bucket implements Bucket {
         () -> {
           try {
             return Optional.of(
-                s3.getObjectAsBytes(get -> get.bucket(bucket).key(prefix + name))
+                s3.getObjectAsBytes(get ->
+                        get.bucket(bucket)
+                            .key(prefix + name)
+                            .overrideConfiguration(
+                                call -> call.apiCallAttemptTimeout(DOWNLOAD_MAX)))
                     .asByteArrayUnsafe());
           } catch (NoSuchKeyException _) {
             return Optional.empty();
@@ -177,6 +196,9 @@ final class S3Bucket implements Bucket {
   }
 
   private static String why(String message) {
+    if (message.contains("PKIX path building failed")) {
+      return "the certificate of the server is from an unknown authority. Set AWS_CA_BUNDLE to a PEM file with that authority; on Kubernetes, set repository.caConfigMapName";
+    }
     int failures = message.indexOf(" : [");
     if (!message.startsWith("Unable to load credentials") || failures < 0) {
       return message;

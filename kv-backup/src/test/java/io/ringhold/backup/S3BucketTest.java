@@ -2,14 +2,21 @@ package io.ringhold.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStore;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,9 +26,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -107,11 +118,117 @@ class S3BucketTest {
           }
         });
     var variables = Map.of("AWS_ENDPOINT_URL", endpoint);
-    try (var bucket = new S3Bucket("s3://bucket/orders", variables, Duration.ofMillis(500))) {
+    try (var bucket =
+        new S3Bucket(
+            "s3://bucket/orders", variables, Duration.ofMillis(500), Duration.ofMinutes(2))) {
       bucket.put("a", new byte[1]);
     }
     assertThat(hung).isTrue();
     assertThat(requests).isNotEmpty();
+  }
+
+  @Test
+  void aDownloadMayTakeLongerThanOtherCalls() throws IOException {
+    Duration otherCalls = Duration.ofMillis(20);
+    server.createContext(
+        "/bucket/",
+        exchange -> {
+          try (exchange) {
+            exchange.sendResponseHeaders(200, 10);
+            for (int i = 0; i < 10; i++) {
+              // The SDK has its own timer. A slow machine only makes the download longer.
+              LockSupport.parkNanos(otherCalls.toNanos());
+              exchange.getResponseBody().write(i);
+              exchange.getResponseBody().flush();
+            }
+          }
+        });
+    var variables = Map.of("AWS_ENDPOINT_URL", endpoint);
+    try (var bucket =
+        new S3Bucket("s3://bucket/orders", variables, Duration.ofMinutes(1), otherCalls)) {
+      assertThat(bucket.get("a").orElseThrow()).hasSize(10);
+    }
+  }
+
+  @Test
+  void aPrivateAuthorityIsTrustedOnlyWithItsBundle(@TempDir Path home) throws Exception {
+    Path bundle = switchToTls(home);
+    try (Bucket bucket = bucket()) {
+      assertThatThrownBy(() -> bucket.put("a", new byte[1])).hasMessageContaining("AWS_CA_BUNDLE");
+    }
+    var variables = Map.of("AWS_ENDPOINT_URL", endpoint, "AWS_CA_BUNDLE", bundle.toString());
+    try (Bucket bucket = Bucket.at("s3://bucket/orders", variables)) {
+      bucket.put("a", new byte[1]);
+    }
+    assertThat(requests).hasSize(1);
+
+    Files.writeString(bundle, "no certificate");
+    assertThatThrownBy(() -> Bucket.at("s3://bucket/orders", variables))
+        .hasMessageContaining("cannot read certificates");
+  }
+
+  /// Returns the file with the self-signed certificate of the new server.
+  private Path switchToTls(Path home) throws Exception {
+    var command =
+        new ArrayList<>(
+            List.of(Path.of(System.getProperty("java.home"), "bin", "keytool").toString()));
+    command.addAll(
+        List.of(
+            "-genkeypair -alias s3 -keyalg EC -dname CN=s3 -ext san=ip:127.0.0.1 -keystore keys -storepass secret"
+                .split(" ")));
+    assertThat(new ProcessBuilder(command).directory(home.toFile()).start().waitFor()).isZero();
+    var store = KeyStore.getInstance(home.resolve("keys").toFile(), "secret".toCharArray());
+    var keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+    keys.init(store, "secret".toCharArray());
+    var tls = SSLContext.getInstance("TLS");
+    tls.init(keys.getKeyManagers(), null, null);
+    var secure =
+        HttpsServer.create(
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/", this::serve);
+    secure.setHttpsConfigurator(new HttpsConfigurator(tls));
+    server.stop(0);
+    server = secure;
+    server.start();
+    endpoint = "https://127.0.0.1:" + server.getAddress().getPort();
+    return Files.writeString(
+        home.resolve("ca.crt"),
+        "-----BEGIN CERTIFICATE-----\n"
+            + Base64.getMimeEncoder().encodeToString(store.getCertificate("s3").getEncoded())
+            + "\n-----END CERTIFICATE-----\n");
+  }
+
+  /// The operator relies on this for `repository.proxy`.
+  @Test
+  void theProxyOfTheJvmIsUsed(@TempDir Path home) throws Exception {
+    try (var proxy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      var asked = new CompletableFuture<String>();
+      Thread.startVirtualThread(() -> {
+        try (proxy;
+            var connection = proxy.accept()) {
+          asked.complete(
+              new BufferedReader(new InputStreamReader(connection.getInputStream(), UTF_8))
+                  .readLine());
+          connection.getOutputStream().write("HTTP/1.1 403 Forbidden\r\n\r\n".getBytes(UTF_8));
+        } catch (IOException e) {
+          asked.completeExceptionally(e);
+        }
+      });
+      String store = "127.0.0.1:" + server.getAddress().getPort();
+      var _ =
+          uploadInAProcess(
+              home,
+              Map.of(
+                  "AWS_ACCESS_KEY_ID",
+                  "test",
+                  "AWS_SECRET_ACCESS_KEY",
+                  "test",
+                  "AWS_ENDPOINT_URL",
+                  "https://" + store,
+                  "JDK_JAVA_OPTIONS",
+                  "-Dhttp.nonProxyHosts= -Dhttps.proxyHost=127.0.0.1 -Dhttps.proxyPort="
+                      + proxy.getLocalPort()));
+      assertThat(asked).isCompletedWithValue("CONNECT " + store + " HTTP/1.1");
+    }
   }
 
   @Test
@@ -208,7 +325,7 @@ class S3BucketTest {
             "true",
             "AWS_REGION",
             "eu-west-1"));
-    SERVICES.forEach(service -> environment.put("AWS_ENDPOINT_URL" + service, endpoint));
+    SERVICES.forEach(service -> environment.putIfAbsent("AWS_ENDPOINT_URL" + service, endpoint));
     try (var output = command.redirectErrorStream(true).start().getInputStream()) {
       return new String(output.readAllBytes(), UTF_8);
     }

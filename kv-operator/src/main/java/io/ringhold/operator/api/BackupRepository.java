@@ -26,4 +26,16 @@ public final class BackupRepository {
   @Pattern(ObjectName.OR_EMPTY)
   @Size(max = 253)
   public @Nullable String serviceAccountName;
+
+  /// A ConfigMap whose ca.crt has the authority of the store's certificate, as PEM. Set it if that
+  /// authority is a private one.
+  @Pattern(ObjectName.PATTERN)
+  @Size(min = 1, max = 253)
+  public @Nullable String caConfigMapName;
+
+  /// HOST:PORT of an HTTP proxy that needs no login. The pods use it for HTTPS, except for names
+  /// that end in .svc or .cluster.local.
+  @Pattern("^[-.0-9A-Za-z]+:[0-9]{1,5}$")
+  @Size(max = 259)
+  public @Nullable String proxy;
 }

@@ -45,7 +45,8 @@ public record BackupObjects(
     BackupRepository repository,
     @Nullable ScratchVolume scratch) {
   private static final String TLS_DIR = "/etc/ringhold-tls";
-  private static final int RETRIES = 3;
+  private static final String STORE_CA_DIR = "/etc/ringhold-store-ca";
+private static final int RETRIES = 3;
   private static final List<String> OPTIONAL_SECRETS =
       List.of(
           "AWS_ACCESS_KEY_ID",
@@ -136,7 +137,8 @@ public record BackupObjects(
             .withImagePullSecrets(
                 spec.image.pullSecrets.stream().distinct().map(LocalObjectReference::new).toList())
             .withVolumes(tmp());
-    if (!verb.equals("verify")) {
+    reachStore(pod, container);
+if (!verb.equals("verify")) {
       connect(
           pod,
           container,
@@ -151,7 +153,21 @@ public record BackupObjects(
         .build();
   }
 
-  private Volume tmp() {
+  private void reachStore(PodSpecBuilder pod, ContainerBuilder container) {
+ if (repository.caConfigMapName != null) {
+   pod.addNewVolume().withName("store-ca").withNewConfigMap().withName(repository.caConfigMapName).endConfigMap().endVolume();
+   container.addNewVolumeMount().withName("store-ca").withMountPath(STORE_CA_DIR).withReadOnly(true).endVolumeMount()
+     .addToEnv(new EnvVar("AWS_CA_BUNDLE", STORE_CA_DIR + "/" + TlsObjects.AUTHORITIES, null));
+ }
+ if (repository.proxy != null) {
+   // The JVM's own setting also covers the calls that fetch credentials. gRPC follows it too, so
+   // the members are excepted. The pattern of the field keeps other options out.
+   String[] address = repository.proxy.split(":", 2);
+   container.addToEnv(new EnvVar("JDK_JAVA_OPTIONS", "-Dhttps.proxyHost=%s -Dhttps.proxyPort=%s -Dhttp.nonProxyHosts=*.svc|*.cluster.local".formatted(address[0], address[1]), null));
+ }
+}
+
+private Volume tmp() {
     var volume = new VolumeBuilder().withName("tmp");
     if (scratch == null) {
       return volume.withNewEmptyDir().endEmptyDir().build();

@@ -23,4 +23,26 @@ final class BackupObjectsTest {
     assertThat(kv.getCommand()).endsWith("s3://a/$$(RINGHOLD_BACKUP_KEY)");
     assertThat(kv.getArgs()).containsExactly("--backup=$$(AWS_REGION)");
   }
+
+@Test
+void everyPodGetsTheAuthorityAndTheProxyOfTheStore() {
+ var repository = new BackupRepository();
+ repository.caConfigMapName = "company";
+ repository.proxy = "proxy.example:3128";
+ var objects = objects(repository);
+
+ for (var pod : List.of(objects.job("verify", List.of()).getSpec().getTemplate(), objects.logShipper(true).getSpec().getTemplate())) {
+   var kv = pod.getSpec().getContainers().getFirst();
+   assertThat(pod.getSpec().getVolumes()).anyMatch(volume -> volume.getConfigMap() != null && volume.getConfigMap().getName().equals("company"));
+   assertThat(kv.getEnv()).map(variable -> variable.getName() + "=" + variable.getValue()).contains(
+     "AWS_CA_BUNDLE=" + kv.getVolumeMounts().getLast().getMountPath() + "/ca.crt",
+     "JDK_JAVA_OPTIONS=-Dhttps.proxyHost=proxy.example -Dhttps.proxyPort=3128 -Dhttp.nonProxyHosts=*.svc|*.cluster.local");
+ }
+}
+
+private static BackupObjects objects(BackupRepository repository) {
+ var cluster = new KvCluster();
+ cluster.getMetadata().setName("orders");
+ return new BackupObjects(cluster, cluster, repository);
+}
 }
