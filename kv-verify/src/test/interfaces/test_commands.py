@@ -113,5 +113,8 @@ def test_an_unfinished_restore_keeps_its_backup_and_marks_later_ones(cluster, tm
     assert created.returncode == 0 and f"backup {backup} is kept" in created.stderr
     verified = cluster.attempt(f"kv backup verify {repository}")
     assert verified.returncode == 3 and marker in verified.stderr
+    detailed = f"RINGHOLD_BACKUP_DETAILED_EXIT_CODES=true kv backup verify {repository}"
+    assert cluster.attempt(detailed).returncode == 5
+    assert cluster.attempt(f"{detailed} --to log/none").returncode == 6
     assert "nothing was deleted" in cluster.attempt(f"kv backup delete {repository} {backup}").stderr
     cluster.run(f"kv backup delete {repository} {backup} --force")

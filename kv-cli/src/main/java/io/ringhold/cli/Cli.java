@@ -4,6 +4,7 @@ import io.ringhold.backup.BackupException;
 import io.ringhold.cli.access.RoleCommand;
 import io.ringhold.cli.access.UserCommand;
 import io.ringhold.cli.backup.BackupCommand;
+import io.ringhold.cli.backup.BackupExitCodes;
 import io.ringhold.cli.bulk.ExportCommand;
 import io.ringhold.cli.bulk.LoadCommand;
 import io.ringhold.cli.cluster.HealthCommand;
@@ -288,7 +289,8 @@ public final class Cli {
               ExitCode.INDETERMINATE,
               "INTERRUPTED",
               "interrupted; what the command has changed or started stays so");
-      case BackupException backup -> report(json, ExitCode.REFUSED, "BACKUP", message(backup));
+      case BackupException backup ->
+          report(json, BackupExitCodes.of(console).refused(), "BACKUP", message(backup));
       case StorageException storage -> report(json, ExitCode.REFUSED, "STORAGE", message(storage));
       case Failure failure -> report(json, failure.exitCode(), "FAILURE", message(failure));
       // The reader of a pipe has closed it, as in `kv scan | head`.

@@ -55,12 +55,16 @@ public final class BackupCommand {
   /// Says what the data of a moment may lack, and returns the exit code.
   static int warnOfMoment(Console console, Replay replay) {
     if (replay.lacksMisdatedWrites()) {
-      console.say("kv: the time of a shard was ahead, so writes from before %s may have a later time, and are left out. To get all writes, leave out --to".formatted(replay.at()));
+      console.say(
+          "kv: the time of a shard was ahead, so writes from before %s may have a later time, and are left out. To get all writes, leave out --to"
+              .formatted(replay.at()));
     }
     int exitCode = warnOfUnfinishedRestores(console, replay.at(), replay.unfinishedRestores());
     if (replay.maySplitTransactions()) {
-      console.say("kv: a transaction that was being committed at %s may have only some of its writes in this data. Check the keys that your applications wrote last".formatted(replay.at()));
-      return ExitCode.UNAVAILABLE;
+      console.say(
+          "kv: a transaction that was being committed at %s may have only some of its writes in this data. Check the keys that your applications wrote last"
+              .formatted(replay.at()));
+      return BackupExitCodes.of(console).incomplete();
     }
     return exitCode;
   }
@@ -73,7 +77,7 @@ public final class BackupCommand {
     console.say(
         "kv: at %s a restore into the cluster was unfinished, so the data of that moment may lack keys. The backup that has them is named in: %s. If that restore was given up, drop this keyspace"
             .formatted(at, String.join(", ", markers)));
-    return ExitCode.UNAVAILABLE;
+    return BackupExitCodes.of(console).incomplete();
   }
 
   /// Returns the exit code.
@@ -83,6 +87,6 @@ public final class BackupCommand {
           "kv: backup %s lacks these AVAILABLE keyspaces: %s. If an older backup has one, restore it with --backup OLDER --keyspace NAME"
               .formatted(replay.backupId(), String.join(", ", replay.leftOut())));
     }
-    return replay.isIncomplete() ? ExitCode.UNAVAILABLE : ExitCode.OK;
+    return replay.isIncomplete() ? BackupExitCodes.of(console).incomplete() : ExitCode.OK;
   }
 }

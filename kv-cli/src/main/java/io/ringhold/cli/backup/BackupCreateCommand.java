@@ -74,7 +74,7 @@ final class BackupCreateCommand implements Callable<Integer> {
         console.say(
             "kv: the backup is incomplete. Only these keyspaces (mode AVAILABLE) are missing: %s. They could not be read, or were created after the backup began. No old backup was deleted. Check kv health, and back up again"
                 .formatted(String.join(", ", backup.leftOut())));
-        return ExitCode.UNAVAILABLE;
+        return BackupExitCodes.of(console).incomplete();
       }
       if (keep != null) {
         BackupDeleteCommand.print(

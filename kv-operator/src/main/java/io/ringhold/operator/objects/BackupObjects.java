@@ -46,7 +46,11 @@ public record BackupObjects(
     @Nullable ScratchVolume scratch) {
   private static final String TLS_DIR = "/etc/ringhold-tls";
   private static final String STORE_CA_DIR = "/etc/ringhold-store-ca";
-private static final int RETRIES = 3;
+  private static final int RETRIES = 3;
+
+  /// With these, `kv backup` says that its result is incomplete, or that it refuses the work.
+  private static final List<Integer> FINAL_EXIT_CODES = List.of(5, 6);
+
   private static final List<String> OPTIONAL_SECRETS =
       List.of(
           "AWS_ACCESS_KEY_ID",
@@ -99,9 +103,32 @@ private static final int RETRIES = 3;
   }
 
   private JobSpec jobSpec(String verb, List<String> options) {
+    PodTemplateSpec pod = pod(verb, options, "Never");
+    pod.getSpec()
+        .getContainers()
+        .getFirst()
+        .getEnv()
+        .add(new EnvVar("RINGHOLD_BACKUP_DETAILED_EXIT_CODES", "true", null));
     return new JobSpecBuilder()
         .withBackoffLimit(RETRIES)
-        .withTemplate(pod(verb, options, "Never"))
+        .withNewPodFailurePolicy()
+        .addNewRule()
+        .withAction("FailJob")
+        .withNewOnExitCodes()
+        .withContainerName("kv")
+        .withOperator("In")
+        .withValues(FINAL_EXIT_CODES)
+        .endOnExitCodes()
+        .endRule()
+        .addNewRule()
+        .withAction("Ignore")
+        .addNewOnPodCondition()
+        .withType("DisruptionTarget")
+        .withStatus("True")
+        .endOnPodCondition()
+        .endRule()
+        .endPodFailurePolicy()
+        .withTemplate(pod)
         .build();
   }
 
@@ -138,7 +165,7 @@ private static final int RETRIES = 3;
                 spec.image.pullSecrets.stream().distinct().map(LocalObjectReference::new).toList())
             .withVolumes(tmp());
     reachStore(pod, container);
-if (!verb.equals("verify")) {
+    if (!verb.equals("verify")) {
       connect(
           pod,
           container,
@@ -154,20 +181,35 @@ if (!verb.equals("verify")) {
   }
 
   private void reachStore(PodSpecBuilder pod, ContainerBuilder container) {
- if (repository.caConfigMapName != null) {
-   pod.addNewVolume().withName("store-ca").withNewConfigMap().withName(repository.caConfigMapName).endConfigMap().endVolume();
-   container.addNewVolumeMount().withName("store-ca").withMountPath(STORE_CA_DIR).withReadOnly(true).endVolumeMount()
-     .addToEnv(new EnvVar("AWS_CA_BUNDLE", STORE_CA_DIR + "/" + TlsObjects.AUTHORITIES, null));
- }
- if (repository.proxy != null) {
-   // The JVM's own setting also covers the calls that fetch credentials. gRPC follows it too, so
-   // the members are excepted. The pattern of the field keeps other options out.
-   String[] address = repository.proxy.split(":", 2);
-   container.addToEnv(new EnvVar("JDK_JAVA_OPTIONS", "-Dhttps.proxyHost=%s -Dhttps.proxyPort=%s -Dhttp.nonProxyHosts=*.svc|*.cluster.local".formatted(address[0], address[1]), null));
- }
-}
+    if (repository.caConfigMapName != null) {
+      pod.addNewVolume()
+          .withName("store-ca")
+          .withNewConfigMap()
+          .withName(repository.caConfigMapName)
+          .endConfigMap()
+          .endVolume();
+      container
+          .addNewVolumeMount()
+          .withName("store-ca")
+          .withMountPath(STORE_CA_DIR)
+          .withReadOnly(true)
+          .endVolumeMount()
+          .addToEnv(new EnvVar("AWS_CA_BUNDLE", STORE_CA_DIR + "/" + TlsObjects.AUTHORITIES, null));
+    }
+    if (repository.proxy != null) {
+      // The JVM's own setting also covers the calls that fetch credentials. gRPC follows it too, so
+      // the members are excepted. The pattern of the field keeps other options out.
+      String[] address = repository.proxy.split(":", 2);
+      container.addToEnv(
+          new EnvVar(
+              "JDK_JAVA_OPTIONS",
+              "-Dhttps.proxyHost=%s -Dhttps.proxyPort=%s -Dhttp.nonProxyHosts=*.svc|*.cluster.local"
+                  .formatted(address[0], address[1]),
+              null));
+    }
+  }
 
-private Volume tmp() {
+  private Volume tmp() {
     var volume = new VolumeBuilder().withName("tmp");
     if (scratch == null) {
       return volume.withNewEmptyDir().endEmptyDir().build();

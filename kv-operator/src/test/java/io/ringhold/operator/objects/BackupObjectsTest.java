@@ -2,6 +2,7 @@ package io.ringhold.operator.objects;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fabric8.kubernetes.api.model.EnvVar;
 import io.ringhold.operator.api.BackupRepository;
 import io.ringhold.operator.api.KvCluster;
 import java.util.List;
@@ -24,25 +25,53 @@ final class BackupObjectsTest {
     assertThat(kv.getArgs()).containsExactly("--backup=$$(AWS_REGION)");
   }
 
-@Test
-void everyPodGetsTheAuthorityAndTheProxyOfTheStore() {
- var repository = new BackupRepository();
- repository.caConfigMapName = "company";
- repository.proxy = "proxy.example:3128";
- var objects = objects(repository);
+  @Test
+  void everyPodGetsTheAuthorityAndTheProxyOfTheStore() {
+    var repository = new BackupRepository();
+    repository.caConfigMapName = "company";
+    repository.proxy = "proxy.example:3128";
+    var objects = objects(repository);
 
- for (var pod : List.of(objects.job("verify", List.of()).getSpec().getTemplate(), objects.logShipper(true).getSpec().getTemplate())) {
-   var kv = pod.getSpec().getContainers().getFirst();
-   assertThat(pod.getSpec().getVolumes()).anyMatch(volume -> volume.getConfigMap() != null && volume.getConfigMap().getName().equals("company"));
-   assertThat(kv.getEnv()).map(variable -> variable.getName() + "=" + variable.getValue()).contains(
-     "AWS_CA_BUNDLE=" + kv.getVolumeMounts().getLast().getMountPath() + "/ca.crt",
-     "JDK_JAVA_OPTIONS=-Dhttps.proxyHost=proxy.example -Dhttps.proxyPort=3128 -Dhttp.nonProxyHosts=*.svc|*.cluster.local");
- }
-}
+    for (var pod :
+        List.of(
+            objects.job("verify", List.of()).getSpec().getTemplate(),
+            objects.logShipper(true).getSpec().getTemplate())) {
+      var kv = pod.getSpec().getContainers().getFirst();
+      assertThat(pod.getSpec().getVolumes())
+          .anyMatch(volume ->
+              volume.getConfigMap() != null && volume.getConfigMap().getName().equals("company"));
+      assertThat(kv.getEnv())
+          .map(variable -> variable.getName() + "=" + variable.getValue())
+          .contains(
+              "AWS_CA_BUNDLE=" + kv.getVolumeMounts().getLast().getMountPath() + "/ca.crt",
+              "JDK_JAVA_OPTIONS=-Dhttps.proxyHost=proxy.example -Dhttps.proxyPort=3128 -Dhttp.nonProxyHosts=*.svc|*.cluster.local");
+    }
+  }
 
-private static BackupObjects objects(BackupRepository repository) {
- var cluster = new KvCluster();
- cluster.getMetadata().setName("orders");
- return new BackupObjects(cluster, cluster, repository);
-}
+  @Test
+  void aJobRepeatsNoFinalResultAndCountsNoEviction() {
+    var objects = objects(new BackupRepository());
+    for (var job :
+        List.of(
+            objects.job("restore", List.of()).getSpec(),
+            objects
+                .cronJob("create", List.of(), "* * * * *", false)
+                .getSpec()
+                .getJobTemplate()
+                .getSpec())) {
+      assertThat(job.getTemplate().getSpec().getContainers().getFirst().getEnv())
+          .contains(new EnvVar("RINGHOLD_BACKUP_DETAILED_EXIT_CODES", "true", null));
+      var rules = job.getPodFailurePolicy().getRules();
+      assertThat(rules).map(rule -> rule.getAction()).containsExactly("FailJob", "Ignore");
+      assertThat(rules.getFirst().getOnExitCodes().getValues()).containsExactly(5, 6);
+      assertThat(rules.getLast().getOnPodConditions().getFirst().getType())
+          .isEqualTo("DisruptionTarget");
+    }
+  }
+
+  private static BackupObjects objects(BackupRepository repository) {
+    var cluster = new KvCluster();
+    cluster.getMetadata().setName("orders");
+    return new BackupObjects(cluster, cluster, repository);
+  }
 }
