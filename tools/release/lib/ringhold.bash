@@ -36,6 +36,7 @@ find_java() {
   choose_java "${JAVA_HOME:-}" && return
   java=$(command -v java) && java=$(readlink -f "$java")
   choose_java "${java%/bin/java}" /usr/lib/jvm/* /opt/java/* /opt/jdk* "${HOME:-}"/{.sdkman/candidates/java,.jdks}/* \
+    {"${HOMEBREW_PREFIX:-/opt/homebrew}",/usr/local}/opt/openjdk*/libexec{/openjdk.jdk/Contents/Home,} \
     /Library/Java/JavaVirtualMachines/*/Contents/Home "$fetched"/OpenJDK*{,/Contents/Home} && return
   # Version managers put a script on the PATH, which only the JVM behind it can see through.
   choose_java "$(java -XshowSettings:properties -version 2>&1 | sed -n 's/^ *java.home = //p')" ||
