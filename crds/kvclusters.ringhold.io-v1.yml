@@ -353,6 +353,17 @@ spec:
                   repository:
                     description: "Where the backups of one cluster are stored."
                     properties:
+                      caConfigMapName:
+                        description: "A ConfigMap whose ca.crt has the authority of the store's certificate, as PEM. Set it if that authority is a private one."
+                        maxLength: 253
+                        minLength: 1
+                        pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                        type: "string"
+                      proxy:
+                        description: "HOST:PORT of an HTTP proxy that needs no login. The pods use it for HTTPS, except for names that end in .svc or .cluster.local."
+                        maxLength: 259
+                        pattern: "^[-.0-9A-Za-z]+:[0-9]{1,5}$"
+                        type: "string"
                       secretName:
                         description: "A Secret with RINGHOLD_BACKUP_KEY, which encrypts the backups. It can also have AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION and AWS_ENDPOINT_URL. Keep a copy of the key outside of Kubernetes."
                         maxLength: 253
@@ -393,6 +404,11 @@ spec:
                     x-kubernetes-validations:
                     - message: "scratch.size is an amount of bytes, for example 10Gi"
                       rule: "isQuantity(string(self.size)) && quantity(string(self.size)).isGreaterThan(quantity('0'))"
+                  segment:
+                    description: "The last segment of the log to restore; time is then ignored. You need it only after a clock error; the log of the job then names it."
+                    maxLength: 100
+                    pattern: "^log/[-0-9a-z]+$"
+                    type: "string"
                   time:
                     description: "For example 2026-12-17T07:00:00Z."
                     maxLength: 64

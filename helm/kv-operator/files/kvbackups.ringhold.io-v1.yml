@@ -48,6 +48,17 @@ spec:
               repository:
                 description: "Where the backups of one cluster are stored."
                 properties:
+                  caConfigMapName:
+                    description: "A ConfigMap whose ca.crt has the authority of the store's certificate, as PEM. Set it if that authority is a private one."
+                    maxLength: 253
+                    minLength: 1
+                    pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$"
+                    type: "string"
+                  proxy:
+                    description: "HOST:PORT of an HTTP proxy that needs no login. The pods use it for HTTPS, except for names that end in .svc or .cluster.local."
+                    maxLength: 259
+                    pattern: "^[-.0-9A-Za-z]+:[0-9]{1,5}$"
+                    type: "string"
                   secretName:
                     description: "A Secret with RINGHOLD_BACKUP_KEY, which encrypts the backups. It can also have AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION and AWS_ENDPOINT_URL. Keep a copy of the key outside of Kubernetes."
                     maxLength: 253
