@@ -45,25 +45,26 @@ test-build:
 
 test: test-build
 	@$(MVN) -q test-compile
-	@$(MAKE) --no-print-directory -j3 test-nodes test-server test-rules
-	@echo "test: all tests have passed"
+	@tools/test test-nodes test-server test-rules
 
 # The tests of nodes often wait, and the others compute in that time: with `nice`, or leaders would miss their heartbeats. It takes several
 # Mavens, because one begins with a module only when the tests below it have ended. They only read the classes, and share no download.
 # ArchitectureTest belongs to `make check`.
 BESIDE = -DtempDir=$@ -Dmaven.main.skip -Dmaven.resources.skip -Dprotobuf.skip -Daether.connector.resumeDownloads=false -Dsurefire.failIfNoSpecifiedTests=false compile
+# tools/test sets LOGS. A part that is run by itself prints everything.
+TO_FILES = $(if $(LOGS),-B -Dmaven.test.redirectTestOutputToFile >$(LOGS)/$@.log 2>&1)
 RAFT := io/ringhold/server/raft/**/*Test
 # The only test of the server in test-rules: it is long, and only computes.
 SIMULATION := cluster/MovesSimulationTest
 test-side-by-side:
-	@$(MVN) $(BESIDE) -pl kv-server -am surefire:test@side-by-side -Dtest='$(RAFT)' $(FLAGS)
+	@$(MVN) $(BESIDE) -pl kv-server -am surefire:test@side-by-side -Dtest='$(RAFT)' $(FLAGS) $(TO_FILES)
 test-nodes: test-side-by-side
-	@$(MVN) $(BESIDE) -pl kv-verify -am surefire:test@default-test -Dtest='$(RAFT)' $(FAILSAFE) -Dit.tags=main
+	@$(MVN) $(BESIDE) -pl kv-verify -am surefire:test@default-test -Dtest='$(RAFT)' $(FAILSAFE) -Dit.tags=main $(TO_FILES)
 # Not nice: it has a node of its own.
 test-server: test-side-by-side
-	@$(MVN) $(BESIDE) -pl kv-server -am surefire:test@default-test -Dtest='io/ringhold/server/**/*Test,!$(RAFT),!io/ringhold/server/$(SIMULATION),!ArchitectureTest' $(FLAGS)
+	@$(MVN) $(BESIDE) -pl kv-server -am surefire:test@default-test -Dtest='io/ringhold/server/**/*Test,!$(RAFT),!io/ringhold/server/$(SIMULATION),!ArchitectureTest' $(FLAGS) $(TO_FILES)
 test-rules:
-	@nice $(MVN) $(BESIDE) surefire:test -Dtest='*Test,!%regex[io/ringhold/server/(?!$(SIMULATION)).*],!ArchitectureTest' $(FLAGS)
+	@nice $(MVN) $(BESIDE) surefire:test -Dtest='*Test,!%regex[io/ringhold/server/(?!$(SIMULATION)).*],!ArchitectureTest' $(FLAGS) $(TO_FILES)
 
 test-processes: test-build
 	@$(MVN) -pl kv-testing,kv-verify -am test-compile $(FAILSAFE) $(if $(ITS),,-Dit.excludedTags=main,soak)
