@@ -8,10 +8,13 @@ import io.ringhold.server.cluster.Joining;
 import io.ringhold.server.cluster.Member;
 import io.ringhold.server.disk.DataDirectory;
 import io.ringhold.server.disk.DiskGuard;
+import io.ringhold.server.disk.DiskMarks;
 import io.ringhold.server.disk.DiskWatch;
+import io.ringhold.server.disk.SetBackNote;
 import io.ringhold.server.disk.StartRefused;
 import io.ringhold.server.edge.peer.GrpcPeerCalls;
 import io.ringhold.server.edge.peer.Introductions;
+import io.ringhold.server.edge.peer.MarkCalls;
 import io.ringhold.server.edge.peer.PeerQuestions;
 import io.ringhold.server.edge.peer.ReplicaCalls;
 import io.ringhold.server.membership.Admission;
@@ -19,12 +22,14 @@ import io.ringhold.server.membership.ClusterView;
 import io.ringhold.server.membership.ConfiguredMember;
 import io.ringhold.server.membership.Founding;
 import io.ringhold.server.membership.Groups;
+import io.ringhold.server.membership.MarkExchange;
 import io.ringhold.server.membership.MetaGroup;
 import io.ringhold.server.membership.Mover;
 import io.ringhold.server.membership.NewestState;
 import io.ringhold.server.membership.NodeReconciler;
 import io.ringhold.server.membership.ReplicaManifest;
 import io.ringhold.server.membership.Roster;
+import io.ringhold.server.membership.SetBackDetector;
 import io.ringhold.server.metrics.AvailableMeters;
 import io.ringhold.server.metrics.EngineMeters;
 import io.ringhold.server.metrics.NodeMeters;
@@ -66,6 +71,7 @@ import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
+import java.util.Random;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -99,15 +105,44 @@ final class NodeBoot {
 
   void run() throws IOException, StartRefused, InterruptedException {
     NodePlan configured = NodePlan.of(config);
+    DataDirectory data =
+        started(
+            DataDirectory.open(configured.dataDirectory(), configured.cluster(), config.node()));
+    while (!startOn(data, configured)) {
+      closeAllBut(1);
+    }
+  }
+
+  /// Returns false if the disk was found set back, or has been recovered from that. The start then
+  /// begins again with what is on the disk.
+  private boolean startOn(DataDirectory data, NodePlan configured)
+      throws IOException, StartRefused, InterruptedException {
     Path root = configured.dataDirectory();
-    DataDirectory data = started(DataDirectory.open(root, configured.cluster(), config.node()));
     ClusterView view = ClusterView.under(root);
     NodePlan plan = configured.inZone(zone(configured, view, data.storeId()));
     ReplicaManifest manifest = ReplicaManifest.under(root);
     PeerClients peers = started(new PeerClients(new ViewAddresses(view), certificates));
     GrpcPeerCalls peerCalls = new GrpcPeerCalls(plan.cluster(), peers);
     Member self = plan.self(data.storeId());
+    DiskMarks marks = DiskMarks.under(root, InstantSource.system(), new Random());
+    if (SetBackNote.read(root).orElse(null) instanceof SetBackNote note) {
+      holder.introduce(introduction(plan.self(note.nextStoreId()), plan, view, Optional.empty()));
+      holder.waiting(note.explain(plan.node()));
+      new SetBackRecovery(plan, data, marks, peerCalls).await(note, view.state());
+      return false;
+    }
+    var detector = new SetBackDetector(self.storeId(), marks);
+    holder.comparesMarksWith(detector);
     Optional<Roster> roster = enter(plan, self, data, view, manifest, peerCalls, peers);
+    holder.starting("the node asks the others what they remember of its disk");
+    var markCalls = new MarkCalls(peers, plan.cluster(), plan.node());
+    started(new MarkExchange(self.storeId(), marks, detector, view::state, markCalls))
+        .start(timing);
+    if (detector.finding().isDone()) {
+      detector.finding().join().write(root);
+      return false;
+    }
+    var _ = detector.finding().thenAcceptAsync(note -> stopAsSetBack(note, root));
     DiskGuard disk = new DiskGuard(root, config.diskFreeMibMin() << 20);
     RaftNode raft = raft(plan, data, view, peers, disk);
     holder.opensShardsOf(raft);
@@ -115,10 +150,24 @@ final class NodeBoot {
     serve(plan, self, roster, new Parts(view, manifest, raft, peers, peerCalls, disk));
     LOG.log(
         Level.INFO,
-        "store={0} serves {1} shards of cluster {2}",
+        "store={0} serves {1} shards of cluster {2}; clients connect to {3}",
         data.storeId(),
         raft.replicas().stream().filter(r -> r.shard() != ShardGroup.META).count(),
-        plan.cluster());
+        plan.cluster(),
+        self.grpcAddress());
+    return true;
+  }
+
+  /// A witness has answered only after the replicas were opened.
+  private void stopAsSetBack(SetBackNote note, Path root) {
+    try {
+      note.write(root);
+    } catch (IOException e) {
+      LOG.log(Level.WARNING, "the disk did not store that it was set back: {0}", e.getMessage());
+    }
+    refused.accept(
+        "the node stops; start it again, so that it can be replaced. The reason: "
+            + note.explain(config.node()));
   }
 
   /// As configured, else from [ClusterInfo]. When that says nothing in time, the node stays where
@@ -379,7 +428,11 @@ final class NodeBoot {
       node.raft().handOverLeaderships();
     }
     holder.stopServing();
-    while (!started.isEmpty()) {
+    closeAllBut(0);
+  }
+
+  private void closeAllBut(int firstParts) {
+    while (started.size() > firstParts) {
       AutoCloseable part = started.pop();
       try {
         part.close();

@@ -148,6 +148,20 @@ public final class ServerProcess {
     }
   }
 
+  /// Starts the server again if it has ended by itself with these words. That is then not one of
+  /// its [#deaths].
+  public synchronized void restartIfItSaid(String words) {
+    if (!isRunning()
+        && !deaths.isEmpty()
+        && output().reversed().stream()
+            .filter(line -> line.startsWith("ringhold: "))
+            .limit(1)
+            .anyMatch(line -> line.contains(words))) {
+      deaths.removeLast();
+      start();
+    }
+  }
+
   /// How often and how it ended though nobody had killed or stopped it.
   public List<String> deaths() {
     return List.copyOf(deaths);

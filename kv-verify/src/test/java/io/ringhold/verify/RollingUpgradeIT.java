@@ -24,7 +24,7 @@ class RollingUpgradeIT {
   private static final String NEWER = "99.0.0";
 
   /// What this build understands.
-  private static final int LEVEL = 11;
+  private static final int LEVEL = 12;
 
   @RegisterExtension final Clusters clusters = new Clusters();
 

@@ -57,7 +57,7 @@ final class LocalStartCommand implements Callable<Integer> {
     return switch (health) {
       case READY -> "is ready";
       case WAITING ->
-          "has an empty disk and waits; admit it with: %s node replace %s"
+          "has an empty disk, or one that was set back, and waits; admit it with: %s node replace %s"
               .formatted(console.command(), node.name());
       case LIVE, SILENT -> "is running, but a majority of the nodes is not yet";
     };

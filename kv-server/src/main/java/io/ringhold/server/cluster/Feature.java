@@ -32,7 +32,11 @@ public enum Feature {
 
   /// Older builds cannot read the log entries of transactions, would read past their intents, and
   /// hold no snapshot.
-  TRANSACTIONS(11);
+  TRANSACTIONS(11),
+
+  /// Older builds neither keep the marks by which a disk that was set back is found, nor heed the
+  /// note that it must not vote.
+  DISK_MARKS(12);
 
   private final int level;
 

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
@@ -23,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// The directory that holds everything a node keeps, opened by one process at a time.
 ///
 /// Its `identity` file is written once, on an empty directory: cluster, node and a random *store
-/// id*. A node on an empty disk is somebody new; nothing is ever formatted over data.
+/// id*. A node on an empty disk is somebody new; nothing is ever formatted over data. Only a disk
+/// that was set back and then replaced gets another store id.
 public final class DataDirectory implements AutoCloseable {
   private static final String HEADER = "ringhold identity 1";
   private static final String IDENTITY = "identity";
@@ -36,7 +38,7 @@ public final class DataDirectory implements AutoCloseable {
   private static final FileSystem DISK = new DiskFileSystem();
 
   private final Path root;
-  private final String storeId;
+  private String storeId;
   private final Closeable lockFile;
 
   private DataDirectory(Path root, String storeId, Closeable lockFile) {
@@ -56,7 +58,9 @@ public final class DataDirectory implements AutoCloseable {
         closeToOthers(root);
       }
       lockFile = lock(root);
-      return new DataDirectory(root, identify(root, cluster, node), lockFile);
+      var data = new DataDirectory(root, identify(root, cluster, node), lockFile);
+      data.finishErasing();
+      return data;
     } catch (IOException e) {
       close(lockFile);
       throw new StartRefused(
@@ -140,7 +144,7 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  private static String newStoreId() {
+  static String newStoreId() {
     byte[] id = new byte[STORE_ID_BYTES];
     new SecureRandom().nextBytes(id);
     return HexFormat.of().formatHex(id);
@@ -153,6 +157,31 @@ public final class DataDirectory implements AutoCloseable {
       case FileSystemException f when f.getReason() != null -> f.getReason();
       default -> String.valueOf(e.getMessage());
     };
+  }
+
+  /// Takes the new identity that the note names, and deletes all data of the old one.
+  public void eraseAs(SetBackNote note) throws IOException, StartRefused {
+    List<String> identity = new ArrayList<>(ChecksummedFile.read(root.resolve(IDENTITY)));
+    identity.set(identity.size() - 1, "store=" + note.nextStoreId());
+    ChecksummedFile.write(root.resolve(IDENTITY), identity);
+    storeId = note.nextStoreId();
+    finishErasing();
+  }
+
+  /// The note goes last, so that the next start continues after a crash.
+  private void finishErasing() throws IOException, StartRefused {
+    if (SetBackNote.read(root).filter(note -> note.nextStoreId().equals(storeId)).isEmpty()) {
+      return;
+    }
+    Trees.force(root);
+    for (Path child : Trees.children(root)) {
+      String name = child.getFileName().toString();
+      if (!HARMLESS.contains(name) && !name.equals(IDENTITY) && !name.equals(SetBackNote.FILE)) {
+        Trees.delete(child);
+      }
+    }
+    Trees.force(root);
+    SetBackNote.delete(root);
   }
 
   public Path root() {

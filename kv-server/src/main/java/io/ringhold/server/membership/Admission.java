@@ -7,6 +7,8 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /// How a node with an empty disk comes into a cluster that exists already: it introduces itself to
 /// nodes whose addresses it was given, and waits until it is let in.
@@ -23,12 +25,20 @@ public record Admission(Member self, List<String> seeds, PeerCalls peerCalls) {
 
   /// Blocks until the cluster counts this disk among its own.
   public ClusterState await() throws StartRefused, InterruptedException {
+    return awaitUnless("", () -> false).orElseThrow();
+  }
+
+  /// Like [#await], but returns nothing once `cancelled` is true.
+  ///
+  /// @param clusterId the only cluster that may admit the disk; empty for any
+  public Optional<ClusterState> awaitUnless(String clusterId, BooleanSupplier cancelled)
+      throws StartRefused, InterruptedException {
     String why = "nobody was asked yet";
-    for (long asked = 0; ; asked++) {
-      switch (peerCalls.introduce(seeds.get((int) (asked % seeds.size())), self, "")) {
+    for (long asked = 0; !cancelled.getAsBoolean(); asked++) {
+      switch (peerCalls.introduce(seeds.get((int) (asked % seeds.size())), self, clusterId)) {
         case PeerCalls.Welcome.Heard(var state) -> {
           if (state.member(self.storeId()).isPresent()) {
-            return state;
+            return Optional.of(state);
           }
           why = waitsFor(state);
         }
@@ -40,6 +50,7 @@ public record Admission(Member self, List<String> seeds, PeerCalls peerCalls) {
       }
       Thread.sleep(ASK_AGAIN);
     }
+    return Optional.empty();
   }
 
   private String waitsFor(ClusterState state) throws StartRefused {
@@ -47,7 +58,7 @@ public record Admission(Member self, List<String> seeds, PeerCalls peerCalls) {
       throw new StartRefused(removed(state, self));
     }
     String known = state.node(self.name()).map(Member::storeId).orElse("?");
-    return "cluster %s knows node %s by the disk %s, and this one is %s (empty or another's). Put the old disk back, or give its place to this one: kv node replace %s"
+    return "cluster %s knows node %s by the disk %s, and this one is %s (empty, set back or another's). Put the old disk back, or give its place to this one: kv node replace %s"
         .formatted(state.cluster(), self.name(), known, self.storeId(), self.name());
   }
 

@@ -3,6 +3,7 @@ package io.ringhold.server.node;
 import io.ringhold.server.access.AuditLog;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.membership.Founding;
+import io.ringhold.server.membership.SetBackDetector;
 import io.ringhold.server.raft.RaftNode;
 import io.ringhold.server.request.Requests;
 import java.time.Duration;
@@ -22,6 +23,7 @@ public final class NodeHolder {
   private volatile Founding.@Nullable Introduction introduction;
   private volatile @Nullable ServingNode serving;
   private volatile @Nullable RaftNode raft;
+  private volatile @Nullable SetBackDetector detector;
   private volatile String waitingFor = "the node is starting";
   private volatile @Nullable Long stepBeganAtNanos = startedAtNanos;
 
@@ -29,6 +31,16 @@ public final class NodeHolder {
   public void introduce(Founding.Introduction self) {
     introduction = self;
     waiting("the node waits for the others to found the cluster");
+  }
+
+  /// Must come before [#introduce]: a node that answers without a report seems to remember no
+  /// marks.
+  public void comparesMarksWith(SetBackDetector started) {
+    detector = started;
+  }
+
+  public @Nullable SetBackDetector detectorOrNull() {
+    return detector;
   }
 
   /// Notes the step that the start has reached, so that one can see it move on.

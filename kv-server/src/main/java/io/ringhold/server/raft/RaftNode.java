@@ -173,7 +173,9 @@ public final class RaftNode implements AutoCloseable {
             .setServerId(self)
             .setStateMachineRegistry(this::stateMachine)
             .setProperties(settings)
-            .setParameters(Transport.with(filter.parameters(options.certificates()), this::yields))
+            .setParameters(
+                Transport.with(
+                    filter.parameters(options.certificates()), this::yields, options.edge()))
             .setOption(RaftStorage.StartupOption.RECOVER)
             .build();
     this.groups = new RaftGroups(server);

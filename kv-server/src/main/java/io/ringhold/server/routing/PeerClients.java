@@ -24,6 +24,8 @@ import io.ringhold.api.peer.v1.CandidacyRequest;
 import io.ringhold.api.peer.v1.CandidacyResponse;
 import io.ringhold.api.peer.v1.ConfirmTermsRequest;
 import io.ringhold.api.peer.v1.ConfirmTermsResponse;
+import io.ringhold.api.peer.v1.HelloRequest;
+import io.ringhold.api.peer.v1.HelloResponse;
 import io.ringhold.api.peer.v1.PeerGrpc;
 import io.ringhold.api.peer.v1.ReadIndexRequest;
 import io.ringhold.api.peer.v1.ReadIndexResponse;
@@ -53,6 +55,7 @@ public final class PeerClients implements Peers, AutoCloseable {
 
   private static final int MESSAGE_BYTES_MAX = 16 * 1024 * 1024;
   private static final long CALL_TIMEOUT_MS = 1_000;
+  private static final long HELLO_TIMEOUT_MS = 2_000;
   private static final long READ_INDEX_TIMEOUT_MS = 3_000;
   private static final Set<Status.Code> SILENCES =
       Set.of(Status.Code.DEADLINE_EXCEEDED, Status.Code.UNAVAILABLE);
@@ -168,6 +171,11 @@ public final class PeerClients implements Peers, AutoCloseable {
             answer.hasAnsweredAtMs()
                 ? OptionalLong.of(answer.getAnsweredAtMs())
                 : OptionalLong.empty());
+  }
+
+  /// Calls the gRPC port, because a node answers there before it has started Raft.
+  public CompletableFuture<HelloResponse> hello(String peerId, HelloRequest request) {
+    return askAt(AddressBook.Entry::address, peerId, HELLO_TIMEOUT_MS, peer -> peer.hello(request));
   }
 
   /// Whether a node is unknown, unavailable, or does not answer within a second. Blocks.

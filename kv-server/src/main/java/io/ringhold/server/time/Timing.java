@@ -75,6 +75,11 @@ public record Timing(double scale) {
     return millis(2_500);
   }
 
+  /// How often a node adds a mark to its disk, and reports it to its neighbours.
+  public Duration markPeriod() {
+    return millis(2_000);
+  }
+
   public Duration watchdogPeriod() {
     return millis(500);
   }

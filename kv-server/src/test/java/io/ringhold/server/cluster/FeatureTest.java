@@ -23,7 +23,8 @@ class FeatureTest {
             "8 CLOCKS_IN_ENTRIES",
             "9 EDITS",
             "10 LARGE_DATA",
-            "11 TRANSACTIONS");
+            "11 TRANSACTIONS",
+            "12 DISK_MARKS");
   }
 
   @Test

@@ -16,15 +16,16 @@ import java.util.List;
 /// device go with the server, however that ends. Linux only, and only for root.
 public final class Disks implements Network {
   /// The file system writes as little as it can of what is not synced: not its journal every 5 s,
-  /// and no file because it is renamed.
+  /// and no file because it is renamed. A new disk begins with the files that are in the directory.
   private static final String START =
       """
       set -e
       disk="$RINGHOLD_DATA_DIR/disk"
       mkdir -p "$RINGHOLD_DATA_DIR"
       if [ ! -e "$disk" ]; then
-        truncate -s 4G "$disk"
-        mkfs.ext4 -q "$disk"
+        truncate -s 4G "$RINGHOLD_DATA_DIR.disk"
+        mkfs.ext4 -q -d "$RINGHOLD_DATA_DIR" "$RINGHOLD_DATA_DIR.disk" || { rm "$RINGHOLD_DATA_DIR.disk"; exit 1; }
+        mv "$RINGHOLD_DATA_DIR.disk" "$disk"
       fi
       mount -t ext4 -o loop,commit=3600,noauto_da_alloc "$disk" "$RINGHOLD_DATA_DIR"
       exec "$@"

@@ -17,6 +17,7 @@ public enum Kind {
   LOSS,
   SLOW,
   WIPE,
+  SETBACK,
   MEMBERSHIP,
   REOPEN,
   DISK,

@@ -6,21 +6,17 @@ import io.ringhold.client.NodeStatus;
 import io.ringhold.verify.ProcessCluster;
 import io.ringhold.verify.ServerProcess;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.locks.Lock;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
-/// Changes that an operator makes, and the disk that makes one necessary: nodes join and leave, are
-/// drained, lose their disk and are replaced; replicas move, and moves are paused.
+/// Changes that an operator makes: nodes join, leave and are drained; replicas move, and moves are
+/// paused.
 ///
 /// Each waits until the cluster has settled, so that it is never a second disk that is lost.
 final class Memberships {
@@ -65,7 +61,6 @@ final class Memberships {
         new Fault(Kind.MEMBERSHIP, "pause and resume", 3, orJoin(this::pause)),
         new Fault(Kind.SPLIT, "split", 4, this::split),
         new Fault(Kind.GROW, "twice the nodes", 1, this::grow),
-        new Fault(Kind.WIPE, "disk", 3, this::wipe),
         new Fault(Kind.DISK, "leader's log fails while voters change", 3, this::failLog));
   }
 
@@ -230,41 +225,6 @@ final class Memberships {
     return operator.state().unfinishedMoves().stream().anyMatch(move -> move.shard() == shard);
   }
 
-  private void wipe(Fault fault, Random random) throws IOException, InterruptedException {
-    operator.awaitSettled();
-    // Its votes are lost until its replicas are back, so it counts as killed until then; and for
-    // ever when the disk could not be replaced, so that no second one is lost.
-    try (var victim = operator.pick(() -> victims.any(random))) {
-      ServerProcess node = victim.node();
-      try (var _ = log.begin(fault, node.name(), Outage.of(node), Set.of(node.name()))) {
-        replaceDisk(node);
-      } catch (IOException | RuntimeException e) {
-        victim.lose();
-        throw e;
-      }
-    }
-  }
-
-  private void replaceDisk(ServerProcess node) throws IOException, InterruptedException {
-    String name = node.name();
-    node.kill();
-    empty(node.dataDirectory());
-    cluster.joinsOthers(node);
-    node.start();
-    operator.until(
-        "the new disk of " + name + " to ask",
-        state -> isWaiting(state, name),
-        state -> Obstacles.node(state, name));
-    // It waits no more when an earlier try was carried out, whose answer was lost.
-    operator.change(
-        "the replacement of the disk of " + name,
-        epoch ->
-            isWaiting(operator.state(), name)
-                ? operator.admin().replaceNode(name, "", epoch)
-                : epoch);
-    operator.awaitSettled();
-  }
-
   /// A replica of a shard moves, and the node that leads the shard loses its log meanwhile.
   private void failLog(Fault fault, Random random) throws IOException, InterruptedException {
     makeRoom();
@@ -345,20 +305,6 @@ final class Memberships {
                     move.shard() == shard
                         && (move.phase() == Move.Phase.PLANNED
                             || move.phase() == Move.Phase.COPYING)));
-  }
-
-  private static boolean isWaiting(ClusterState state, String name) {
-    return state.members().stream()
-        .anyMatch(member ->
-            member.node().equals(name) && member.state() == ClusterState.MemberState.WAITING);
-  }
-
-  private static void empty(Path directory) throws IOException {
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
-    }
   }
 
   private List<ServerProcess> shuffled(Random random) {

@@ -15,6 +15,10 @@ public record Need(Set<Kind> of, String otherwise, BooleanSupplier met) {
     return List.of(
         new Need(network, "network faults need 2 nodes or more", () -> nodes >= 2),
         new Need(network, Namespaces.howToGetThem(), Namespaces::arePossible),
+        new Need(
+            Set.of(Kind.SETBACK),
+            "a disk can be replaced only with 3 nodes or more",
+            () -> nodes >= 3),
         new Need(Set.of(Kind.POWER), Disks.howToGetThem(), Disks::arePossible),
         new Need(Set.of(Kind.CLOCK), Clocks.howToGetThem(), Clocks::arePossible),
         new Need(

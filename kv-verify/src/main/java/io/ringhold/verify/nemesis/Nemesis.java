@@ -83,7 +83,7 @@ public final class Nemesis implements AutoCloseable {
   private final Lock newFaults = new ReentrantLock();
   private final CountDownLatch stopping = new CountDownLatch(1);
   private final List<String> failures = new CopyOnWriteArrayList<>();
-  private final List<Violation> endless = new CopyOnWriteArrayList<>();
+  private final List<Violation> violations = new CopyOnWriteArrayList<>();
 
   /// @param network null when the nodes share one
   /// @param disks null when the nodes keep what they wrote, whatever happens
@@ -154,13 +154,10 @@ public final class Nemesis implements AutoCloseable {
         random -> random.nextInt(OVERLOAD_REST_MILLIS_MIN, OVERLOAD_REST_MILLIS_MAX),
         seed + 7);
     placements = Placements.watching(operator);
-    var members = new Memberships(cluster, operator, victims, log, newFaults);
-    add(
-        uninterruptedLanes,
-        members.faults(),
-        kinds,
-        random -> random.nextInt(REST_MILLIS_MAX),
-        seed + 2);
+    List<Fault> changes =
+        new ArrayList<>(new Memberships(cluster, operator, victims, log, newFaults).faults());
+    changes.addAll(new LostDisks(cluster, operator, victims, log, violations::add).faults());
+    add(uninterruptedLanes, changes, kinds, random -> random.nextInt(REST_MILLIS_MAX), seed + 2);
     if (network != null) {
       add(
           uninterruptedLanes,
@@ -256,15 +253,16 @@ public final class Nemesis implements AutoCloseable {
             .toList();
     // What a fault left behind that failed halfway, such as a wipe, is not the cluster's doing.
     if (gaveUp.clusterHadItsTime() && down.isEmpty() && failures.isEmpty()) {
-      endless.add(new Violation("stuck", subject, message, List.of()));
+      violations.add(new Violation("stuck", subject, message, List.of()));
     } else {
       failures.add(subject + ": " + message + (down.isEmpty() ? "" : "; not running: " + down));
     }
   }
 
-  /// Faults that the cluster did not bring to an end, though all its nodes ran and were connected.
+  /// Faults that the cluster did not bring to an end, though all its nodes ran and were connected,
+  /// and disks that voted after they were set back.
   public List<Violation> violations() {
-    return List.copyOf(endless);
+    return List.copyOf(violations);
   }
 
   /// From any thread: [#stop] waits only a few seconds more for faults that do not end.

@@ -21,7 +21,8 @@ import java.util.TreeSet;
 /// stopped or killed stays a member and keeps its votes until somebody says otherwise.
 final class UnaskedChanges {
   /// For these faults replicas move.
-  private static final Set<String> MOVING = Set.of("membership", "wipe", "disk", "split", "grow");
+  private static final Set<String> MOVING =
+      Set.of("membership", "wipe", "setback", "disk", "split", "grow");
 
   /// A damaged replica is made anew by itself, on the same disk. Such moves say so.
   private static final String REBUILDING = "rebuild ";

@@ -104,8 +104,8 @@ final class VerifyCommand implements Callable<Integer> {
       split = ",",
       paramLabel = "KIND",
       description = {
-        "kill, power, pause, partition, loss, slow, wipe, membership, reopen, disk, clock,",
-        "sessions, overload;",
+        "kill, power, pause, partition, loss, slow, wipe, setback, membership, reopen, disk,",
+        "clock, sessions, overload;",
         "all: those of these that are possible here; none: no faults;",
         "split and grow, which are not part of all.",
         "A kind that you name must take place, or the run is VOID.",

@@ -34,17 +34,17 @@ record BrokenPromise(
   static List<BrokenPromise> chosen(String numbers) {
     return numbers.equals("all")
         ? all()
-        : Stream.of(numbers.split(",", -1)).map(BrokenPromise::numbered).toList();
+        : Stream.of(numbers.split(",", -1)).flatMap(BrokenPromise::numbered).toList();
   }
 
-  private static BrokenPromise numbered(String number) {
-    return all().stream()
-        .filter(promise -> number.equals(Integer.toString(promise.number)))
-        .findFirst()
-        .orElseThrow(() ->
-            new IllegalArgumentException(
-                "ringhold.promises takes all, or numbers from 2 to 14, not '%s'"
-                    .formatted(number)));
+  private static Stream<BrokenPromise> numbered(String number) {
+    List<BrokenPromise> found =
+        all().stream().filter(promise -> number.equals(Integer.toString(promise.number))).toList();
+    if (found.isEmpty()) {
+      throw new IllegalArgumentException(
+          "ringhold.promises takes all, or numbers from 2 to 14, not '%s'".formatted(number));
+    }
+    return found.stream();
   }
 
   static List<BrokenPromise> all() {
@@ -156,6 +156,16 @@ record BrokenPromise(
             10,
             "linearizability",
             ""),
+        new BrokenPromise(
+            9,
+            "a disk that was set back votes",
+            new Defect(
+                "membership/SetBackDetector.java", "!marks.history().contains(mark)", "false"),
+            3,
+            Set.of(Kind.SETBACK),
+            15,
+            "setback",
+            "node-"),
         new BrokenPromise(
             10,
             "two nodes do not agree which shard has a key",

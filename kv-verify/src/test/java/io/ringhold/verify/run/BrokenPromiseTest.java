@@ -18,7 +18,7 @@ class BrokenPromiseTest {
   @Test
   void promisesAreChosenByNumberAndAnUnknownOneIsRefused() {
     assertThat(BrokenPromise.chosen("2,12")).map(BrokenPromise::number).containsExactly(2, 12);
-    assertThat(BrokenPromise.chosen("all")).hasSize(13);
+    assertThat(BrokenPromise.chosen("all")).hasSize(14);
     assertThatThrownBy(() -> BrokenPromise.chosen("2,15")).hasMessageContaining("not '15'");
   }
 }

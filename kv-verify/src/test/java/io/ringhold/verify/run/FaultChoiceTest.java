@@ -44,7 +44,7 @@ class FaultChoiceTest {
   void allMeansAllThatIsPossibleAndSplitsNoShard() {
     FaultChoice all = choice(false, "all");
     assertThat(all.words())
-        .isEqualTo("kill, power, pause, wipe, membership, disk, sessions, overload");
+        .isEqualTo("kill, power, pause, wipe, setback, membership, disk, sessions, overload");
     assertThat(all.leftOut())
         .containsExactly("partition, loss, slow, reopen: no root", "clock: no library");
   }

@@ -10,9 +10,11 @@ import io.ringhold.api.peer.v1.ReadIndexRequest;
 import io.ringhold.api.peer.v1.ReadIndexResponse;
 import io.ringhold.api.peer.v1.TermsGrpc;
 import io.ringhold.server.failure.Errors;
+import io.ringhold.server.membership.SetBackDetector;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.raft.RaftNode;
 import io.ringhold.server.raft.group.Candidate;
+import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.raft.ratis.NodeEdge;
 import io.ringhold.server.raft.reads.Confirmation;
 import io.ringhold.server.raft.replica.Replica;
@@ -20,6 +22,7 @@ import io.ringhold.server.routing.PeerClients;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.wire.GrpcErrors;
 import java.io.IOException;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
@@ -37,6 +40,12 @@ public record PeerQuestions(NodeHolder nodes) implements NodeEdge {
   @Override
   public boolean servesClients() {
     return nodes.servesClients();
+  }
+
+  @Override
+  public boolean isClearedBy(String peerId) {
+    SetBackDetector detector = nodes.detectorOrNull();
+    return detector == null || detector.isClearedBy(ShardGroup.storeIdOf(peerId));
   }
 
   @Override
@@ -79,11 +88,20 @@ public record PeerQuestions(NodeHolder nodes) implements NodeEdge {
   ConfirmTermsResponse terms(ConfirmTermsRequest request) {
     ConfirmTermsResponse.Builder response =
         ConfirmTermsResponse.newBuilder().setAnsweredAtMs(System.currentTimeMillis());
+    // A disk that was set back may have forgotten a higher term.
+    SetBackDetector detector = nodes.detectorOrNull();
+    boolean isCleared = detector == null || detector.isClearedByAny();
     for (int shard : request.getShardsList()) {
       Replica replica = replica(shard);
-      response.addTerms(replica == null ? -1 : replica.term());
+      response.addTerms(
+          replica != null && (isCleared || isSoleVoter(replica)) ? replica.term() : -1);
     }
     return response.build();
+  }
+
+  /// A node without peers asks itself whether a new shard is open.
+  private static boolean isSoleVoter(Replica replica) {
+    return replica.seat().voters().equals(List.of(replica.seat().peerId()));
   }
 
   CompletableFuture<ReadIndexResponse> readIndex(ReadIndexRequest request) {

@@ -66,7 +66,7 @@ public class PeerService implements BindableService {
   }
 
   private void hello(HelloRequest request, StreamObserver<HelloResponse> answer) {
-    Calls.unary(answer, () -> Introductions.answer(nodes.introduction()));
+    Calls.unary(answer, () -> MarkCalls.answer(nodes, request));
   }
 
   /// For nodes of older builds. Stays on the event loop, like the next one: every linearizable read

@@ -9,6 +9,12 @@ public interface NodeEdge {
   /// Whether a client's request would be worked on promptly now.
   boolean servesClients();
 
+  /// Whether this node has made sure that a peer remembers no later state of this node's disk.
+  /// Until then it neither answers that peer's Raft calls nor asks for its vote. Must not block.
+  default boolean isClearedBy(String peerId) {
+    return true;
+  }
+
   /// The full names of the gRPC methods that the Raft port serves beside Raft. Clients cannot reach
   /// that port, so these calls never wait behind theirs.
   Set<String> questions();

@@ -166,6 +166,9 @@ public final class RaftCallFilter implements ServerInterceptor {
       return "the call is for %s, and here is %s"
           .formatted(request.getReplyId().toStringUtf8(), self);
     }
+    if (!edge.isClearedBy(request.getRequestorId().toStringUtf8())) {
+      return "this node cannot rule out that its disk was set back";
+    }
     return isOpen.test(request.getRaftGroupId().getId()) ? null : "the group is not open here";
   }
 

@@ -41,6 +41,7 @@ import org.jspecify.annotations.Nullable;
 /// confirm and vote only by what they have, see [Appends], and candidates that may hold back, see
 /// `Elections`. Ratis makes it by its name.
 public final class Transport implements RpcType {
+  private static final String EDGE = "ringhold.edge";
   private static final String YIELDING = "ringhold.yielding";
 
   /// Whether the replica of a group leaves an election to others.
@@ -48,7 +49,8 @@ public final class Transport implements RpcType {
     boolean yields(ByteString groupId) throws IOException;
   }
 
-  public static Parameters with(Parameters parameters, Yielding yielding) {
+  public static Parameters with(Parameters parameters, Yielding yielding, NodeEdge edge) {
+    parameters.put(EDGE, edge, NodeEdge.class);
     parameters.put(YIELDING, yielding, Yielding.class);
     return parameters;
   }
@@ -128,7 +130,13 @@ public final class Transport implements RpcType {
         Yielding yielding = parameters.getNonNull(YIELDING, Yielding.class);
         return proxy(
             GrpcServices.class,
-            new Outgoing(super.newRaftServerRpc(inTurn), inTurn, yielding, votes, strangers));
+            new Outgoing(
+                super.newRaftServerRpc(inTurn),
+                inTurn,
+                yielding,
+                parameters.getNonNull(EDGE, NodeEdge.class),
+                votes,
+                strangers));
       }
     };
   }
@@ -153,6 +161,7 @@ public final class Transport implements RpcType {
       GrpcServices rpc,
       RaftServer server,
       Yielding yielding,
+      NodeEdge edge,
       VoteCalls votes,
       StrangerVotes strangers)
       implements InvocationHandler {
@@ -161,6 +170,9 @@ public final class Transport implements RpcType {
         throws Throwable {
       if (arguments == null || !(arguments[0] instanceof RequestVoteRequestProto vote)) {
         return passOn(rpc, method, arguments);
+      }
+      if (!edge.isClearedBy(vote.getServerRequest().getReplyId().toStringUtf8())) {
+        throw new IOException("this node cannot rule out that its disk was set back");
       }
       if (vote.getPreVote() && yielding.yields(vote.getServerRequest().getRaftGroupId().getId())) {
         throw new IOException("another replica is fitter to lead");

@@ -1,0 +1,65 @@
+package io.ringhold.server.membership;
+
+import io.ringhold.server.disk.DiskHistory;
+import io.ringhold.server.disk.DiskMarks;
+import io.ringhold.server.disk.SetBackNote;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// Finds out whether this node runs on an older copy of its disk, by comparing the disk's history
+/// with what the other nodes remember of it. The node takes part in Raft only with those nodes that
+/// it has compared with since its start. No method blocks.
+public final class SetBackDetector {
+  /// What one node tells another about both their disks.
+  ///
+  /// @param from the store id of the sender
+  /// @param to the store id of the receiver
+  /// @param history of the sender's disk
+  /// @param remembered the last mark of the receiver's disk that the sender knows
+  public record Report(
+      String from, String to, DiskHistory history, Optional<DiskHistory.Mark> remembered) {}
+
+  private final String storeId;
+  private final DiskMarks marks;
+  private final Set<String> compared = ConcurrentHashMap.newKeySet();
+  private final CompletableFuture<SetBackNote> finding = new CompletableFuture<>();
+
+  public SetBackDetector(String storeId, DiskMarks marks) {
+    this.storeId = storeId;
+    this.marks = marks;
+  }
+
+  public Report reportFor(String peerStoreId) {
+    return new Report(storeId, peerStoreId, marks.history(), marks.lastOf(peerStoreId));
+  }
+
+  /// @param sender the name of the node that sent the report
+  public void compare(String sender, Report report) {
+    if (!report.to().equals(storeId)) {
+      return;
+    }
+    report
+        .remembered()
+        .filter(mark -> !marks.history().contains(mark))
+        .ifPresent(lost -> finding.complete(SetBackNote.of(sender, lost)));
+    marks.remember(report.from(), report.history());
+    compared.add(report.from());
+  }
+
+  /// Whether this disk may vote for another disk, ask for its vote, and confirm its entries.
+  public boolean isClearedBy(String peerStoreId) {
+    return compared.contains(peerStoreId) && !finding.isDone();
+  }
+
+  /// Whether this disk may confirm a leader's term. Such a request does not name its sender.
+  public boolean isClearedByAny() {
+    return !compared.isEmpty() && !finding.isDone();
+  }
+
+  /// Completes when the disk is found to be set back.
+  public CompletableFuture<SetBackNote> finding() {
+    return finding;
+  }
+}
