@@ -134,6 +134,7 @@ final class NodeBoot {
     var detector = new SetBackDetector(self.storeId(), marks);
     holder.comparesMarksWith(detector);
     Optional<Roster> roster = enter(plan, self, data, view, manifest, peerCalls, peers);
+    LogShardNames.takeFrom(view::state);
     holder.starting("the node asks the others what they remember of its disk");
     var markCalls = new MarkCalls(peers, plan.cluster(), plan.node());
     started(new MarkExchange(self.storeId(), marks, detector, view::state, markCalls))

@@ -4,7 +4,9 @@ import io.quarkus.logging.LoggingFilter;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.logging.Filter;
 import java.util.logging.LogRecord;
+import java.util.regex.Pattern;
 import org.jboss.logmanager.ExtLogRecord;
+import org.jboss.logmanager.formatters.PatternFormatter;
 
 /// Makes one line of what Ratis logs with a stack trace, and none of its "not ready yet": that is
 /// how each group of a cluster begins, when some nodes are quicker than others.
@@ -17,12 +19,36 @@ public final class OneLineLogs implements Filter {
   private static final String NOT_READY =
       "org.apache.ratis.protocol.exceptions.ServerNotReadyException";
 
+  /// Ratis warns of these at each change of leader, although nothing is wrong.
+  private static final Pattern ROUTINE = Pattern.compile("Failed to recognize .* < currentTerm");
+
+  private static final PatternFormatter MESSAGE = new PatternFormatter("%s");
+
+  /// Its lines quote the keys of users, which must stay as they are.
+  private static final String AUDIT = "audit";
+
   private static final String GRPC = "io.grpc.";
 
   private final AtomicLong lastGrpcSecond = new AtomicLong();
 
   @Override
   public boolean isLoggable(LogRecord line) {
+    if (!foldStackTrace(line)) {
+      return false;
+    }
+    ExtLogRecord record = ExtLogRecord.wrap(line);
+    String message = MESSAGE.format(record);
+    if (line.getLoggerName().startsWith(RATIS) && ROUTINE.matcher(message).find()) {
+      return false;
+    }
+    if (!line.getLoggerName().startsWith(AUDIT)) {
+      record.setMessage(LogShardNames.in(message), ExtLogRecord.FormatStyle.NO_FORMAT);
+    }
+    return true;
+  }
+
+  /// Returns false if the line is to be left out.
+  private boolean foldStackTrace(LogRecord line) {
     Throwable thrown = line.getThrown();
     if (thrown == null) {
       return true;

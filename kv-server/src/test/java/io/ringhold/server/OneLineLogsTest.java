@@ -2,7 +2,9 @@ package io.ringhold.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringhold.server.membership.Groups;
 import java.io.IOException;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.jboss.logmanager.ExtLogRecord;
 import org.jboss.logmanager.Level;
@@ -34,6 +36,40 @@ class OneLineLogsTest {
     assertThat(
             filter.isLoggable(line("org.apache.ratis.server.X", new ServerNotReadyException("s"))))
         .isFalse();
+  }
+
+  private static ExtLogRecord line(String logger, String format, Object... parameters) {
+    var line = new ExtLogRecord(Level.WARN, format, "any");
+    line.setLoggerName(logger);
+    line.setParameters(parameters);
+    return line;
+  }
+
+  @Test
+  void aLateCallOfTheLastLeaderIsNoNewsButASecondLeaderIs() {
+    String ratis = "org.apache.ratis.server.X";
+    String failed = "Failed to recognize a as leader for APPEND since ";
+
+    assertThat(filter.isLoggable(line(ratis, failed + "peerTerm = 1 < currentTerm = 2"))).isFalse();
+    assertThat(
+            filter.isLoggable(
+                line(ratis, failed + "current leader is b (peerTerm = currentTerm = 2)")))
+        .isTrue();
+  }
+
+  @Test
+  void theMetaGroupHasAName() {
+    ExtLogRecord line = line("io.ringhold.server.X", "move=3 shard={0} phase=DONE", -1);
+
+    assertThat(filter.isLoggable(line)).isTrue();
+    assertThat(line.getMessage()).isEqualTo("move=3 shard=meta phase=DONE");
+  }
+
+  @Test
+  void aGroupOfRatisIsNamedByItsShard() {
+    String message = "node-1@13ba@" + RaftGroupId.valueOf(Groups.idOf("id", 2)) + ": slow";
+
+    assertThat(LogShardNames.withShard(message, "id", 3)).isEqualTo("shard=2 " + message);
   }
 
   @Test

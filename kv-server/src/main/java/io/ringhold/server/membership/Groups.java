@@ -18,6 +18,11 @@ public final class Groups {
     return UUID.nameUUIDFromBytes((clusterId + name).getBytes(StandardCharsets.UTF_8));
   }
 
+  /// Returns a log line that calls the meta group by its name instead of its number.
+  public static String namingMeta(String line) {
+    return line.replace("shard=" + ShardGroup.META + " ", "shard=meta ");
+  }
+
   /// The group of a shard to whose replica somebody will tell the voters.
   public static ShardGroup joined(String clusterId, int shard) {
     return new ShardGroup(shard, idOf(clusterId, shard), List.of());

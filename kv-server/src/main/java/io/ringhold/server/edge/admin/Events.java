@@ -3,6 +3,7 @@ package io.ringhold.server.edge.admin;
 import com.google.common.base.Ascii;
 import io.quarkus.runtime.StartupEvent;
 import io.ringhold.api.admin.v1.Event;
+import io.ringhold.server.membership.Groups;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Singleton;
@@ -55,7 +56,7 @@ class Events {
     if (level < Level.INFO.intValue()) {
       return;
     }
-    String text = Ascii.truncate(text(line), CHARACTERS_MAX, "...");
+    String text = Ascii.truncate(Groups.namingMeta(text(line)), CHARACTERS_MAX, "...");
     if (!events.isEmpty() && events.getLast().getText().equals(text)) {
       events.removeLast(); // what is tried again and again must not push out its cause
     } else if (events.size() == KEPT) {

@@ -56,11 +56,8 @@ public final class ReturningPeers {
     // One that was down when this node started has been silent since then.
     long before = last == null ? startedAtNanos : last;
     if (now - before > silenceNanosMax) {
-      LOG.log(
-          Level.INFO,
-          "peer={0} answers after {1,number,#} ms of silence: making a new connection",
-          ShardGroup.nodeOf(peerId),
-          (now - before) / 1_000_000);
+      // The gap need not be a silence: a node is asked only while it shares a shard with this one.
+      LOG.log(Level.DEBUG, "peer={0} gets a new connection", ShardGroup.nodeOf(peerId));
       renewConnection.accept(peerId);
     }
   }

@@ -17,14 +17,19 @@ import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 final class SilentPeers {
   private static final Logger LOG = System.getLogger(SilentPeers.class.getName());
 
+  /// A shorter silence is part of every rolling restart, and gets no warning.
+  private static final long RESTART_MS_MAX = 60_000;
+
   private final long silenceMsMax;
   private final long electionMsMax;
   private final ReturningPeers returning;
   private final Set<String> silent = new HashSet<>();
+  private final Set<String> overdue = new HashSet<>();
 
   SilentPeers(Timing timing, ReturningPeers returning) {
     this.returning = returning;
-    this.silenceMsMax = timing.majoritySilence().toMillis();
+    // Ratis counts one election timeout of silence from before this node led.
+    this.silenceMsMax = timing.majoritySilence().plus(timing.electionMax()).toMillis();
     this.electionMsMax = timing.electionMax().toMillis();
   }
 
@@ -51,10 +56,18 @@ final class SilentPeers {
   }
 
   private void note(String peer, long silentMs) {
-    if (silentMs > silenceMsMax && silent.add(peer)) {
-      LOG.log(Level.WARNING, "peer={0} has not answered for {1,number,#} ms", peer, silentMs);
-    } else if (silentMs <= silenceMsMax && silent.remove(peer)) {
-      LOG.log(Level.INFO, "peer={0} answers again", peer);
+    if (silentMs <= silenceMsMax) {
+      overdue.remove(peer);
+      if (silent.remove(peer)) {
+        LOG.log(Level.INFO, "peer={0} answers again", peer);
+      }
+    } else if (silent.add(peer)) {
+      LOG.log(Level.INFO, "peer={0} does not answer", peer);
+    } else if (silentMs > RESTART_MS_MAX && overdue.add(peer)) {
+      LOG.log(
+          Level.WARNING,
+          "peer={0} has not answered for a minute, so its shards lack a replica. Start it or replace it: see kv health",
+          peer);
     }
   }
 }
