@@ -11,8 +11,7 @@ import java.util.stream.Stream;
 /// Runs one call of an UPDATE or DELETE. Nothing is written until all rows are found, or until it
 /// is clear that they cannot be one write. A row is changed only if it still has the version that
 /// was read. Otherwise it is read again, so no update is lost.
-record Changing(
-    Store store, Reader reader, Expr where, Function<Row, Store.Change> change, Budget budget) {
+record Changing(Store store, Reader reader, Expr where, Function<Row, Store.Change> change) {
 
   Step run(Carried carried) throws InterruptedException {
     return switch (carried) {
@@ -111,10 +110,7 @@ record Changing(
   }
 
   private Optional<Store.Change> changeOf(Optional<Store.Entry> entry) {
-    return entry
-        .map(found -> new Row(found, budget))
-        .filter(row -> row.compute(where).isTrue())
-        .map(change);
+    return entry.map(reader::row).filter(row -> row.compute(where).isTrue()).map(change);
   }
 
   /// @param collected in the order of their keys, which the reader has passed
@@ -138,8 +134,8 @@ record Changing(
   }
 
   private Step goOnAt(Bytes key, long changed, NotAtomic why) {
-    long missing = reader.cursor(0, List.of()).missing();
-    var next = new Cursor(key, 0, List.of(), missing, new Carried.RowByRow(why));
+    long undecided = reader.cursor(0, List.of()).undecided();
+    var next = new Cursor(key, 0, List.of(), undecided, new Carried.RowByRow(why));
     return new Step(List.of(), List.of(), changed, next);
   }
 

@@ -18,17 +18,17 @@ import java.util.zip.CRC32;
 ///
 /// @param returned rows so far, for LIMIT
 /// @param kept the groups or sorted rows so far
-/// @param missing see [MissingMembers#bits]
+/// @param undecided see [RowNotices]
 record Cursor(
-    Bytes position, long returned, List<List<Value>> kept, long missing, Carried carried) {
+    Bytes position, long returned, List<List<Value>> kept, long undecided, Carried carried) {
   private static final Cursor START =
-      new Cursor(Bytes.EMPTY, 0, List.of(), MissingMembers.ALL, Carried.Matches.NONE);
+      new Cursor(Bytes.EMPTY, 0, List.of(), RowNotices.ALL_UNDECIDED, Carried.Matches.NONE);
   private static final int SNAPSHOT = 1;
   private static final int MATCHES = 2;
   private static final int ROW_BY_ROW = 3;
 
   Cursor carrying(Carried other) {
-    return new Cursor(position, returned, kept, missing, other);
+    return new Cursor(position, returned, kept, undecided, other);
   }
 
   String encode(Sql.Call call) {
@@ -45,7 +45,7 @@ record Cursor(
           write(value instanceof Value.Text(var text) ? text : value.json().bytes(), out);
         }
       }
-      out.writeLong(missing);
+      out.writeLong(undecided);
       writeCarried(out);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -102,15 +102,15 @@ record Cursor(
       Bytes position = read(in);
       long returned = in.readLong();
       List<List<Value>> kept = rows(in);
-      // The cursor of an older node ends after the rows, or after the missing members.
-      long missing = in.available() > 0 ? in.readLong() : 0;
+      // The cursor of an older node ends after the rows, or after the bits of the notices.
+      long undecided = in.available() > 0 ? in.readLong() : 0;
       Carried carried = carried(in, position);
       if (call.snapshot() != (carried instanceof Carried.Snapshot)) {
         throw SqlException.invalid(
             "the cursor is from a call %s a snapshot; nothing was read. Ask for one with all calls of a statement, or with none"
                 .formatted(call.snapshot() ? "without" : "with"));
       }
-      return new Cursor(position, returned, kept, missing, carried);
+      return new Cursor(position, returned, kept, undecided, carried);
     } catch (IOException | IllegalArgumentException | JsonText.InvalidException _) {
       throw foreign();
     }

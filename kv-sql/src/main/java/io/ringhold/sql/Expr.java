@@ -2,24 +2,55 @@ package io.ringhold.sql;
 
 import io.ringhold.bytes.Bytes;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// An expression. [Row] computes it.
 sealed interface Expr {
   Expr TRUE = new Constant(Value.of(true));
 
+  /// The expression and all that are within it, from left to right.
+  static Stream<Expr> parts(Expr whole) {
+    List<Expr> operands =
+        switch (whole) {
+          case Binary(_, var left, var right) -> List.of(left, right);
+          case Like(var text, var pattern, _) -> List.of(text, pattern);
+          case Call(_, var arguments) -> arguments;
+          case Constant _, Column _, Member _, OfGroup _ -> List.of();
+        };
+    return Stream.concat(Stream.of(whole), operands.stream().flatMap(Expr::parts));
+  }
+
   record Constant(Value value) implements Expr {}
 
   enum Column implements Expr {
-    KEY,
+    KEY("key"),
     /// The key as bytes, also if it is an integer.
-    KEY_BYTES,
-    VALUE,
-    VERSION,
-    EXPIRES_AT
+    KEY_BYTES("key"),
+    VALUE("value"),
+    VERSION("version"),
+    EXPIRES_AT("expires_at");
+
+    /// What `SELECT *` selects.
+    static final List<Column> STAR = List.of(KEY, VALUE, VERSION, EXPIRES_AT);
+
+    private final String title;
+
+    Column(String title) {
+      this.title = title;
+    }
+
+    /// The name that a statement has for it.
+    String title() {
+      return title;
+    }
   }
 
   /// A member of the JSON value; `address.city` is a path of two names.
-  record Member(List<String> path) implements Expr {}
+  record Member(List<String> path) implements Expr {
+    String title() {
+      return String.join(".", path);
+    }
+  }
 
   record Binary(Operator operator, Expr left, Expr right) implements Expr {}
 

@@ -43,6 +43,10 @@ enum Operator {
     };
   }
 
+  boolean isComparison() {
+    return mirrored() != null;
+  }
+
   Value apply(Value a, Value b) {
     if (a instanceof Value.Null || b instanceof Value.Null) {
       return new Value.Null();

@@ -13,7 +13,7 @@ final class Reader {
   private final Expr where;
   private final boolean reverse;
   private final Budget budget;
-  private final MissingMembers missing;
+  private final RowNotices notices;
   private final Deque<KeyRange> ranges;
   private final Deque<Store.Entry> page = new ArrayDeque<>();
   private Store.@Nullable Pages pages;
@@ -23,18 +23,13 @@ final class Reader {
 
   /// @param position from an earlier reader; empty at the beginning
   Reader(
-      Store store,
-      Expr where,
-      boolean reverse,
-      Bytes position,
-      Budget budget,
-      MissingMembers missing) {
+      Store store, Expr where, boolean reverse, Bytes position, Budget budget, RowNotices notices) {
     this.store = store;
     this.where = where;
     this.reverse = reverse;
     this.position = position;
     this.budget = budget;
-    this.missing = missing;
+    this.notices = notices;
     List<KeyRange> rest =
         KeyRanges.intersection(
             KeyRanges.of(where),
@@ -54,13 +49,18 @@ final class Reader {
       budget.count(entry);
       lastKey = entry.key();
       advanceTo(reverse ? entry.key() : entry.key().next());
-      Row row = new Row(entry, budget);
-      missing.lookIn(row);
-      if (row.compute(where).isTrue()) {
+      Row row = row(entry);
+      boolean matches = row.compute(where).isTrue();
+      notices.lookIn(row, matches);
+      if (matches) {
         return row;
       }
     }
     return null;
+  }
+
+  Row row(Store.Entry entry) {
+    return new Row(entry, budget, notices::comparedMixedTypes);
   }
 
   private void fetch() throws InterruptedException {
@@ -98,6 +98,6 @@ final class Reader {
 
   /// Points at the border between the keys that were read and the others.
   Cursor cursor(long returned, List<List<Value>> kept) {
-    return new Cursor(position, returned, kept, missing.bits(), new Carried.Nothing());
+    return new Cursor(position, returned, kept, notices.undecided(), new Carried.Nothing());
   }
 }

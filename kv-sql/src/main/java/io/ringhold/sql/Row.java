@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -14,15 +15,19 @@ final class Row {
   private final Store.@Nullable Entry entry;
   private final List<Value> group;
   private final Budget budget;
+  private final Consumer<Expr.Binary> onMixedTypes;
   private @Nullable Map<String, JsonText> members;
 
-  Row(Store.Entry entry, Budget budget) {
+  /// @param onMixedTypes is given each comparison of a text with a number
+  Row(Store.Entry entry, Budget budget, Consumer<Expr.Binary> onMixedTypes) {
+    this.onMixedTypes = onMixedTypes;
     this.entry = entry;
     this.group = List.of();
     this.budget = budget;
   }
 
-  Row(List<Value> group, Budget budget) {
+  Row(List<Value> group, Budget budget, Consumer<Expr.Binary> onMixedTypes) {
+    this.onMixedTypes = onMixedTypes;
     this.entry = null;
     this.group = group;
     this.budget = budget;
@@ -53,13 +58,23 @@ final class Row {
       case Expr.Column column -> column(column);
       case Expr.Member(var path) ->
           member(path) instanceof JsonText found ? Value.of(found) : new Value.Null();
-      case Expr.Binary(var operator, var left, var right) ->
-          operator.apply(compute(left), compute(right));
+      case Expr.Binary binary -> binary(binary);
       case Expr.Like(var text, var pattern, var escape) ->
           like(compute(text), compute(pattern), escape);
       case Expr.Call(var function, var arguments) -> call(function, arguments);
       case Expr.OfGroup(var index) -> group.get(index);
     };
+  }
+
+  private Value binary(Expr.Binary binary) {
+    Value left = compute(binary.left());
+    Value right = compute(binary.right());
+    if (left.isNumber() != right.isNumber()
+        && !(left instanceof Value.Null || right instanceof Value.Null)
+        && binary.operator().isComparison()) {
+      onMixedTypes.accept(binary);
+    }
+    return binary.operator().apply(left, right);
   }
 
   private static Value like(Value text, Value pattern, Bytes escape) {
@@ -86,6 +101,38 @@ final class Row {
     } catch (JsonText.InvalidException _) {
       return true;
     }
+  }
+
+  /// Whether the value has a member with the name of the column. A copy of the key does not count.
+  boolean hasMemberHiddenBy(Expr.Column column) {
+    try {
+      return containsInQuotes(column.title())
+          && member(List.of(column.title())) instanceof JsonText found
+          && !(column == Expr.Column.KEY
+              && found.kind() == JsonText.Kind.STRING
+              && found.string().equals(entry().key().text()));
+    } catch (JsonText.InvalidException _) {
+      return false;
+    }
+  }
+
+  /// This search spares a statement that names no member from parsing every value.
+  private boolean containsInQuotes(String lowerCaseName) {
+    byte[] value = entry().value().array();
+    int length = lowerCaseName.length();
+    for (int at = 0; at + length + 1 < value.length; at++) {
+      if (value[at] == '"' && value[at + length + 1] == '"') {
+        int same = 0;
+        while (same < length
+            && Character.toLowerCase((char) value[at + 1 + same]) == lowerCaseName.charAt(same)) {
+          same++;
+        }
+        if (same == length) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   private @Nullable JsonText member(List<String> path) {

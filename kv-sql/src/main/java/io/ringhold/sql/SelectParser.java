@@ -58,9 +58,9 @@ final class SelectParser {
 
   private void add(SelectItem<?> item) {
     if (item.toString().equals("*")) {
-      for (String name : List.of("key", "value", "version", "expires_at")) {
-        titles.add(name);
-        items.add(new Column(name));
+      for (Expr.Column column : Expr.Column.STAR) {
+        titles.add(column.title());
+        items.add(new Column(column.title()));
       }
     } else {
       titles.add(Expressions.plain(item.getAlias() == null ? item : item.getAliasName()));

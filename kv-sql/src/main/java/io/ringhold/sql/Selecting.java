@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Runs a SELECT.
-record Selecting(Statement.Select select, Cursor cursor, Budget budget, MissingMembers missing) {
+record Selecting(Statement.Select select, Cursor cursor, Budget budget, RowNotices notices) {
   Step run(Store store) throws InterruptedException {
     var reader =
-        new Reader(store, select.where(), select.isReverse(), cursor.position(), budget, missing);
+        new Reader(store, select.where(), select.isReverse(), cursor.position(), budget, notices);
     if (select.streams()) {
       return stream(reader);
     }
@@ -51,7 +51,7 @@ record Selecting(Statement.Select select, Cursor cursor, Budget budget, MissingM
     }
     var sorted = new SortedRows(select);
     groups.rows().stream()
-        .map(group -> new Row(group, budget))
+        .map(group -> new Row(group, budget, notices::comparedMixedTypes))
         .filter(group -> group.compute(grouping.having()).isTrue())
         .forEach(sorted::add);
     return complete(sorted.selected());

@@ -4,7 +4,6 @@ import io.ringhold.json.JsonText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 
 /// Runs statements. Call it again with the cursor of a result, until that is empty.
 ///
@@ -56,13 +55,13 @@ public final class Sql {
     if (call.snapshot()) {
       store.readSnapshot(cursor.carried() instanceof Carried.Snapshot(var text) ? text : "");
     }
-    var missing = new MissingMembers(statement, cursor.missing());
-    var writing = new Writing(store, cursor, budget, missing);
+    var rowNotices = new RowNotices(statement, cursor.undecided());
+    var writing = new Writing(store, cursor, budget, rowNotices);
     try {
       Step step =
           switch (statement) {
             case Statement.Select select ->
-                new Selecting(select, cursor, budget, missing).run(store);
+                new Selecting(select, cursor, budget, rowNotices).run(store);
             case Statement.Insert insert -> writing.insert(insert);
             case Statement.Update update -> writing.update(update);
             case Statement.Delete delete -> writing.delete(delete);
@@ -78,9 +77,10 @@ public final class Sql {
       boolean hasRead = budget.rowsRead() > 0 || !call.cursor().isEmpty();
       List<String> notices = new ArrayList<>(step.notices());
       Cursor next = step.next();
-      if (next == null && hasRead) {
-        notices.addAll(notices(statement, missing));
-      } else if (next != null && call.snapshot()) {
+      if (next == null) {
+        notices.addAll(hasRead ? rowNotices.all() : List.of());
+        notices.addAll(StatementNotices.of(statement, hasRead));
+      } else if (call.snapshot()) {
         next = next.carrying(new Carried.Snapshot(store.snapshot()));
       }
       return new Result(
@@ -94,24 +94,5 @@ public final class Sql {
     } catch (JsonText.InvalidException e) {
       throw SqlException.invalid(String.valueOf(e.getMessage()));
     }
-  }
-
-  private static List<String> notices(Statement statement, MissingMembers missing) {
-    List<String> notices = new ArrayList<>(missing.notices());
-    if (statement instanceof Statement.Delete(_, var where) && hasUnescapedUnderscore(where)) {
-      notices.add(
-          "in LIKE, _ matches any character, so this may have deleted more than you meant. For _ itself write LIKE 'a!_%' ESCAPE '!', or use kv del --prefix");
-    }
-    return notices;
-  }
-
-  private static boolean hasUnescapedUnderscore(Expr where) {
-    if (where instanceof Expr.Call(_, var arguments)) {
-      return arguments.stream().anyMatch(Sql::hasUnescapedUnderscore);
-    }
-    return where instanceof Expr.Like(_, Expr.Constant(Value.Text pattern), var escape)
-        && escape.length() == 0
-        && IntStream.range(0, pattern.bytes().length())
-            .anyMatch(at -> pattern.bytes().at(at) == '_');
   }
 }

@@ -13,12 +13,12 @@ import java.util.function.Function;
 import java.util.stream.Gatherers;
 
 /// Says what INSERT, UPSERT, UPDATE and DELETE make of each row.
-record Writing(Store store, Cursor cursor, Budget budget, MissingMembers missing) {
+record Writing(Store store, Cursor cursor, Budget budget, RowNotices notices) {
 
   private static final Bytes EMPTY_OBJECT = Bytes.utf8("{}");
 
   Step insert(Statement.Insert insert) throws InterruptedException {
-    var constants = new Row(List.of(), budget);
+    var constants = new Row(List.of(), budget, notices::comparedMixedTypes);
     Map<Bytes, Store.Change> changes = new LinkedHashMap<>();
     long bytes = 0;
     for (Map<Expr, Expr> row : insert.rows()) {
@@ -79,8 +79,8 @@ record Writing(Store store, Cursor cursor, Budget budget, MissingMembers missing
   }
 
   private Step change(Expr where, Function<Row, Store.Change> change) throws InterruptedException {
-    var reader = new Reader(store, where, false, cursor.position(), budget, missing);
-    return new Changing(store, reader, where, change, budget).run(cursor.carried());
+    var reader = new Reader(store, where, false, cursor.position(), budget, notices);
+    return new Changing(store, reader, where, change).run(cursor.carried());
   }
 
   private static Store.Change assigned(Store.Entry old, Map<Expr, Expr> assignments, Row row) {
