@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class Cell {
   private static final Pattern NUMBER =
       Pattern.compile("-?(0|[1-9]\\d*+)(\\.\\d++)?([eE][+-]?\\d++)?");
+  private static final Pattern HASH = Pattern.compile("(?=.{6})\\d++[eE]\\d++");
   private static final Pattern FORMULA = Pattern.compile("[\t\r]|\\s*+[-=+@]");
   private static final Pattern BYTES = Pattern.compile("x'[0-9a-f]++'");
 
@@ -21,7 +22,13 @@ public final class Cell {
 
   /// The cell as a member of an object. A number keeps its digits; `007` is not one.
   public static Json member(String cell) {
-    return typed(cell) instanceof Json typed ? typed : new Json.Text(text(cell));
+    return typed(cell) instanceof Json typed && !isHash(cell) ? typed : new Json.Text(text(cell));
+  }
+
+  /// Whether the cell is like `12e4567`. That is a valid number, but far more often hexadecimal
+  /// text: programs write such a number with a point or with a sign in its exponent.
+  public static boolean isHash(String cell) {
+    return HASH.matcher(cell).matches();
   }
 
   public static String text(String cell) {
@@ -37,7 +44,8 @@ public final class Cell {
     if (member instanceof Json.Text(var text)) {
       return isMistakable(text) || isGuarded(text) ? "'" + text : text;
     }
-    return member.toString();
+    String json = member.toString();
+    return isHash(json) ? json.replaceFirst("[eE]", "$0+") : json;
   }
 
   /// Keys and whole values have no type, so `12` needs no apostrophe there.

@@ -9,6 +9,7 @@ import de.siegmar.fastcsv.reader.FieldModifier;
 import io.ringhold.cli.records.MalformedException;
 import io.ringhold.tooling.console.Failure;
 import java.io.Reader;
+import java.util.BitSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -18,19 +19,21 @@ import org.jspecify.annotations.Nullable;
 /// The rows of a table. Spaces around a cell are dropped, unless they are inside its quotes.
 public final class CsvInput {
   private static final int COLUMNS_MAX = 16_384;
-  private static final FieldModifier STRIP =
-      new FieldModifier() {
-        @Override
-        public String modify(long line, int column, boolean isQuoted, String cell) {
-          return isQuoted ? cell : cell.strip();
-        }
-      };
 
+  private final BitSet quoted = new BitSet();
   private final Iterator<CsvRecord> rows;
   private long line = 1;
 
   public CsvInput(Reader text, char separator) {
-    var cells = CsvRecordHandler.builder().maxFields(COLUMNS_MAX).fieldModifier(STRIP).build();
+    var strip =
+        new FieldModifier() {
+          @Override
+          public String modify(long line, int column, boolean isQuoted, String cell) {
+            quoted.set(column, isQuoted);
+            return isQuoted ? cell : cell.strip();
+          }
+        };
+    var cells = CsvRecordHandler.builder().maxFields(COLUMNS_MAX).fieldModifier(strip).build();
     rows =
         CsvReader.builder()
             .fieldSeparator(separator)
@@ -47,6 +50,11 @@ public final class CsvInput {
   /// Where the last row begins, or the one that could not be read.
   public long line() {
     return line;
+  }
+
+  /// Whether this cell of the last row was in quotes.
+  public boolean isQuoted(int column) {
+    return quoted.get(column);
   }
 
   /// Null behind the last.

@@ -3,12 +3,14 @@ package io.ringhold.cli.forms;
 import io.ringhold.cli.records.EncodingOption;
 import io.ringhold.cli.records.InputFile;
 import io.ringhold.cli.records.InputText;
+import io.ringhold.cli.records.JsonFile;
 import io.ringhold.cli.records.JsonFile.Maps;
 import io.ringhold.cli.records.MalformedException;
 import io.ringhold.tooling.console.Failure;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -18,7 +20,8 @@ public final class FormOptions {
   @Option(
       names = "--key",
       paramLabel = "COLUMN",
-      description = "The column or member with the key, or a template such as user/{id}.")
+      description =
+          "The column or member with the key: id, user.id, or a template such as user/{id}.")
   private @Nullable String key;
 
   @Option(
@@ -55,6 +58,18 @@ public final class FormOptions {
       description = "Tables: columns that are text even where a cell looks like a number.")
   private List<String> texts = List.of();
 
+  @Option(
+      names = "--decimal",
+      paramLabel = "MARK",
+      description = "Tables: comma for numbers like 1.234,5, or point for 1,234.5.")
+  private @Nullable String decimal;
+
+  @Option(
+      names = "--rows",
+      paramLabel = "PATH",
+      description = "JSON: the member that has the array of rows, such as data or hits.hits.")
+  private @Nullable String rowsPath;
+
   @Mixin private final EncodingOption encoding = new EncodingOption();
 
   public Source open(InputFile file, InstantSource clock, Notices notices)
@@ -73,22 +88,40 @@ public final class FormOptions {
                       + format
                       + "'; exports of etcd and Consul are json");
         };
+    if (rowsPath != null && (isTable || form.equals("map"))) {
+      throw Failure.usage(
+          "--rows is for an array inside JSON, and this file is read as a "
+              + (isTable ? "table" : "map"));
+    }
     if (isTable) {
+      DecimalMark mark = decimal == null ? null : DecimalMark.of(decimal);
       String separators = separators(form);
       Header header =
           columns.isEmpty()
               ? Header.find(text.head(), separators, rows.keyColumns(), notices)
               : Header.given(text.head(), separators, columns);
       return new TableSource(
-          text, header, rows, new ColumnTypes(header.names(), texts, notices), clock, notices);
+          text, header, rows, new ColumnTypes(header, texts, mark, notices), clock, notices);
     }
-    if (separator != null || !columns.isEmpty() || !texts.isEmpty()) {
+    if (separator != null || !columns.isEmpty() || !texts.isEmpty() || decimal != null) {
       throw Failure.usage(
-          "--separator, --columns and --text are for CSV and TSV, and this file is read as JSON");
+          "--separator, --columns, --text and --decimal are for CSV and TSV, and this file is read as JSON");
     }
-    Maps maps =
-        form.equals("map") ? Maps.ALWAYS : rows.fitsRecords() ? Maps.IF_EVIDENT : Maps.NEVER;
-    return new JsonSource(text, maps, rows, clock, notices);
+    return new JsonSource(json(text, form.equals("map"), rows), rows, clock, notices);
+  }
+
+  private JsonFile json(InputText text, boolean isMap, RowForm rows) {
+    if (rowsPath != null) {
+      return JsonFile.ofRowsAt(rowsPath, text);
+    }
+    if (rows.fitsRecords()) {
+      return new JsonFile(text, Set.of("kvs", "entries"), isMap ? Maps.ALWAYS : Maps.IF_EVIDENT);
+    }
+    if (isMap) {
+      throw Failure.usage(
+          "a map has no columns: it takes no --value, and --key only as in 'app/{key}'");
+    }
+    return new JsonFile(text, Set.of(), Maps.NEVER);
   }
 
   private String separators(String form) {

@@ -2,17 +2,14 @@ package io.ringhold.cli.forms;
 
 import static java.util.Objects.requireNonNull;
 
-import io.ringhold.cli.records.InputText;
 import io.ringhold.cli.records.JsonFile;
 import io.ringhold.cli.records.MalformedException;
 import io.ringhold.cli.records.RecordForm;
 import io.ringhold.cli.records.RecordForm.Parsed;
-import io.ringhold.tooling.console.Failure;
 import io.ringhold.tooling.json.Json;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,13 +29,8 @@ final class JsonSource implements Source {
   private final Notices notices;
   private @Nullable Form form;
 
-  JsonSource(
-      InputText text, JsonFile.Maps maps, RowForm rows, InstantSource clock, Notices notices) {
-    if (maps == JsonFile.Maps.ALWAYS && !rows.fitsRecords()) {
-      throw Failure.usage(
-          "a map has no columns: it takes no --value, and --key only as in 'app/{key}'");
-    }
-    file = new JsonFile(text, rows.fitsRecords() ? Set.of("kvs", "entries") : Set.of(), maps);
+  JsonSource(JsonFile file, RowForm rows, InstantSource clock, Notices notices) {
+    this.file = file;
     this.rows = rows;
     this.clock = clock;
     this.notices = notices;
@@ -133,13 +125,8 @@ final class JsonSource implements Source {
       return numbers
           + "--key key stores the other members as an object, and --value NAME stores one of them";
     }
-    boolean hasRows =
-        first.members().values().stream()
-            .anyMatch(member ->
-                member instanceof Json.Array(var elements)
-                    && elements.stream().anyMatch(Json.Struct.class::isInstance));
     return "name the member with the key in --key, or give --format map if each name is a key"
-        + (hasRows ? "; if one member has all the rows, take it out with jq .NAME" : "");
+        + MemberPaths.adviceOnRows(first);
   }
 
   private List<Parsed> renamed(List<Parsed> records) throws MalformedException {

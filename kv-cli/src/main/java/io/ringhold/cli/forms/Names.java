@@ -29,8 +29,11 @@ final class Names {
     if (find(names, wanted) instanceof String name) {
       return name;
     }
-    throw new MalformedException(
-        "there is no %s for %s, only %s".formatted(quoted(wanted), option, list(names)));
+    throw new MalformedException(missing(names, wanted, option));
+  }
+
+  static String missing(Collection<String> names, String wanted, String option) {
+    return "there is no %s for %s, only %s".formatted(quoted(wanted), option, list(names));
   }
 
   /// Unchanged if two names would become one.

@@ -1,5 +1,7 @@
 package io.ringhold.cli.forms;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.ringhold.cli.csv.Cell;
 import io.ringhold.cli.records.MalformedException;
 import io.ringhold.cli.records.RecordForm;
@@ -71,21 +73,29 @@ final class RowForm {
       throws MalformedException {
     byte[] made =
         key.fill(column -> {
-          String name = Names.require(names, column, "--key");
-          if (row.get(name) instanceof Json.Struct
-              || row.get(name) instanceof Json.Array
-              || row.get(name) instanceof Json.Null) {
+          Json part = MemberPaths.find(row, column);
+          if (part instanceof Json.Struct(var inner) && !inner.isEmpty()) {
+            throw new MalformedException(
+                "%s is an object, so there is no key; name one of its members in --key, such as %s"
+                    .formatted(
+                        Names.quoted(column),
+                        Names.quoted(column + "." + inner.keySet().iterator().next())));
+          }
+          if (part instanceof Json.Struct
+              || part instanceof Json.Array
+              || part instanceof Json.Null) {
+            String name = requireNonNullElse(Names.find(names, column), column);
             throw new MalformedException(
                 Names.quoted(name) + " is not a text or a number, so there is no key");
           }
-          if (row.get(name) instanceof Json.Numeral(var literal)
+          if (part instanceof Json.Numeral(var literal)
               && (literal.endsWith(".0") || literal.contains("E+"))) {
             notices.add(
                 "rounded",
                 "line %d has %s in its key, as written; a spreadsheet may have changed this number"
                     .formatted(line, Names.quoted(literal)));
           }
-          return bytes.get(name);
+          return column(column, "--key", names, row, bytes);
         });
     compare(made, line);
     Json.Struct members = Json.sorted();
@@ -109,8 +119,25 @@ final class RowForm {
         made,
         value == null
             ? Utf8.bytes(members.toString())
-            : bytes.get(Names.require(names, value, "--value")),
+            : column(value, "--value", names, row, bytes),
         RecordForm.expiry(time, Instant.EPOCH));
+  }
+
+  private static byte[] column(
+      String path,
+      String option,
+      Collection<String> names,
+      Json.Struct row,
+      KeyTemplate.Columns bytes)
+      throws MalformedException {
+    if (Names.find(names, path) instanceof String name) {
+      return bytes.get(name);
+    }
+    if (MemberPaths.find(row, path) instanceof Json nested) {
+      return RecordForm.stored(nested);
+    }
+    throw new MalformedException(
+        Names.missing(names, path, option) + MemberPaths.adviceOnRows(row));
   }
 
   private void compare(byte[] made, long line) {

@@ -103,10 +103,15 @@ final class TableSource implements Source {
     return rows.renamed(OwnForm.parse(record, clock.instant()).getFirst());
   }
 
+  /// Some programs put every cell in quotes, so `""` is a text only in a column of texts.
+  private boolean isEmptyText(String column) {
+    return types.isText(column) && table.isQuoted(header.names().indexOf(column));
+  }
+
   private Parsed row(Map<String, String> cells) throws MalformedException {
     Json.Struct row = Json.object();
     cells.forEach((column, cell) -> {
-      if (!cell.isEmpty()) {
+      if (!cell.isEmpty() || isEmptyText(column)) {
         row.with(
             column,
             rows.isMember(column) ? types.member(line(), column, cell) : new Json.Text(cell));

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// {...} {...}                      elements that follow each other
 /// [{...},{...}]                    elements of an array
 /// {"header":...,"kvs":[{...}]}     elements of a list, and then their envelope
+/// {"data":[{...}],"page":1}        elements of an array at a path that the user names
 /// {"user/1":...,"user/2":...}      pairs of a map
 /// ```
 public final class JsonFile {
@@ -60,6 +61,7 @@ public final class JsonFile {
   private final InputText text;
   private final JsonStream json;
   private final Set<String> lists;
+  private final @Nullable RowsPath rowsPath;
   private final Queue<Located> ready = new ArrayDeque<>();
   private Maps maps;
   private Place place = Place.TOP;
@@ -70,10 +72,20 @@ public final class JsonFile {
 
   /// @param lists the names under which an envelope has its list
   public JsonFile(InputText text, Set<String> lists, Maps maps) {
+    this(text, lists, maps, null);
+  }
+
+  private JsonFile(InputText text, Set<String> lists, Maps maps, @Nullable RowsPath rowsPath) {
+    this.rowsPath = rowsPath;
     this.text = text;
     this.lists = lists;
     this.maps = maps;
     json = new JsonStream(text);
+  }
+
+  /// Reads only the array that each outermost object has at this path.
+  public static JsonFile ofRowsAt(String path, InputText text) {
+    return new JsonFile(text, Set.of(), Maps.NEVER, new RowsPath(path));
   }
 
   /// Where the last item begins, or the one that could not be read.
@@ -108,7 +120,7 @@ public final class JsonFile {
     place =
         switch (place) {
           case TOP -> top();
-          case ARRAY -> at == At.END ? Place.TOP : element();
+          case ARRAY -> at == At.END ? endOfArray() : element();
           case LIST -> at == At.END ? envelope() : element();
           case MAP -> at == At.END ? Place.TOP : found(new Pair(json.name(), json.value()), place);
           case END -> Place.END;
@@ -117,6 +129,10 @@ public final class JsonFile {
   }
 
   private Place top() throws Json.SyntaxException, MalformedException {
+    if (rowsPath != null && at != At.END) {
+      rowsPath.enter(json, at);
+      return Place.ARRAY;
+    }
     if (at == At.SCALAR || (at == At.ARRAY && maps == Maps.ALWAYS)) {
       throw new MalformedException("not a JSON object");
     }
@@ -124,6 +140,13 @@ public final class JsonFile {
       return maps == Maps.ALWAYS ? Place.MAP : outerObject();
     }
     return at == At.ARRAY ? Place.ARRAY : Place.END;
+  }
+
+  private Place endOfArray() throws Json.SyntaxException {
+    if (rowsPath != null) {
+      rowsPath.leave(json);
+    }
+    return Place.TOP;
   }
 
   private Place outerObject() throws Json.SyntaxException {

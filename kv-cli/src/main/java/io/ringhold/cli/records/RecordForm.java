@@ -40,6 +40,12 @@ public final class RecordForm {
   /// Below it, a time is in another unit, and the record would be skipped as expired.
   private static final long EXPIRY_MS_MIN = 100_000_000_000L;
 
+  /// What `TTL` and `PTTL` of Redis answer for a key that never expires.
+  private static final Json TTL_NONE = new Json.Numeral("-1");
+
+  /// What they answer for a key that is gone.
+  private static final Json TTL_GONE = new Json.Numeral("-2");
+
   /// @param expiresAt null = never
   @SuppressWarnings("ArrayRecordComponent") // carried, never compared
   public record Parsed(byte[] key, byte[] value, @Nullable Instant expiresAt) {
@@ -101,6 +107,12 @@ public final class RecordForm {
       throw new MalformedException("it may have only one of " + String.join(" and ", given));
     }
     String name = given.getFirst();
+    if (name.startsWith("ttl") && TTL_NONE.equals(record.get(name))) {
+      return null;
+    }
+    if (name.startsWith("ttl") && TTL_GONE.equals(record.get(name))) {
+      return Instant.EPOCH;
+    }
     if (!(record.get(name) instanceof Json.Numeral(var literal))
         || !literal.matches("[1-9]\\d{0,14}")) {
       throw new MalformedException(

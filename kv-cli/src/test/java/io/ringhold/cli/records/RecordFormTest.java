@@ -34,7 +34,8 @@ class RecordFormTest {
   @ValueSource(
       strings = {
         "'ttl':0",
-        "'ttl':-1",
+        "'ttl':-3",
+        "'expires_at_ms':-1",
         "'ttl':1.5",
         "'ttl':'60'",
         "'ttl':null",

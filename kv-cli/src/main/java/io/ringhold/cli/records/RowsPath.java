@@ -1,0 +1,45 @@
+package io.ringhold.cli.records;
+
+import io.ringhold.tooling.json.Json;
+import io.ringhold.tooling.json.JsonStream;
+import io.ringhold.tooling.json.JsonStream.At;
+
+/// Steps through the objects around an array of rows, so that the rows can be streamed.
+final class RowsPath {
+  private final String path;
+  private int openObjects;
+
+  /// @param path the names of members, joined by dots
+  RowsPath(String path) {
+    this.path = path;
+  }
+
+  /// Goes from the start of an outermost value into the array.
+  void enter(JsonStream json, At outermost) throws Json.SyntaxException, MalformedException {
+    String rest = path;
+    openObjects = 1;
+    for (At at = outermost == At.OBJECT ? json.next() : At.END; at != At.END; at = json.next()) {
+      String name = json.name();
+      if (at == At.ARRAY && rest.equalsIgnoreCase(name)) {
+        return;
+      }
+      if (at == At.OBJECT && rest.regionMatches(true, 0, name + ".", 0, name.length() + 1)) {
+        rest = rest.substring(name.length() + 1);
+        openObjects++;
+      } else {
+        var _ = json.value();
+      }
+    }
+    throw new MalformedException(
+        "it is not an object with an array in \"%s\"; check --rows".formatted(path));
+  }
+
+  /// Goes from the end of the array to the end of the outermost object.
+  void leave(JsonStream json) throws Json.SyntaxException {
+    for (; openObjects > 0; openObjects--) {
+      while (json.next() != At.END) {
+        var _ = json.value();
+      }
+    }
+  }
+}
