@@ -152,6 +152,7 @@ public final class Cli {
         .addSubcommand(new WalCommand(console))
         .addSubcommand(new CompletionCommand(console, commands.getCommandSpec()))
         .addSubcommand(new VersionCommand(console));
+    CommandGroups.install(commands);
   }
 
   /// Describing all commands to picocli takes longer than a get. So an everyday command is added
@@ -296,9 +297,13 @@ public final class Cli {
       // The reader of a pipe has closed it, as in `kv scan | head`.
       case IOException io when message(io).startsWith("Broken pipe") -> ExitCode.OK;
       case FileSystemException file -> report(json, ExitCode.USAGE, "FILE", Failure.reason(file));
-      case IOException io -> report(json, ExitCode.REFUSED, "IO", message(io));
+      case IOException io -> report(json, ExitCode.REFUSED, "IO", Failure.reason(io));
       case null, default ->
-          report(json, ExitCode.REFUSED, "DEFECT", "this is a bug in kv, please report it: " + e);
+          report(
+              json,
+              ExitCode.REFUSED,
+              "DEFECT",
+              "this is a bug in kv, please report it with your command: " + Failure.reason(e));
     };
   }
 

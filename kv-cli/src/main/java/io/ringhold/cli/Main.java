@@ -1,6 +1,7 @@
 package io.ringhold.cli;
 
 import io.ringhold.tooling.console.Console;
+import io.ringhold.tooling.console.Failure;
 import java.io.OutputStream;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -14,6 +15,8 @@ public final class Main {
     Logger.getLogger("").setLevel(Level.OFF);
     leaveOutUnusedParts();
     Console console = Console.ofProcess();
+    Thread.setDefaultUncaughtExceptionHandler(
+        (_, e) -> console.say("kv: the command may not have finished: " + Failure.reason(e)));
     if (console.environment().getOrDefault("KV_AOT", "").startsWith("-XX:AOTCacheOutput")) {
       rehearse(console);
     }

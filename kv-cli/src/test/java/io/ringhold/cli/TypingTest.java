@@ -41,6 +41,28 @@ class TypingTest {
     return kv(script.getBytes(UTF_8));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "put greeting again --if-absent, 7, 'exists, at version 7'",
+    "put greeting again --if-version 3, 7, 'is at version 7, not 3'",
+    "put greeting again --if-version 3, 0, does not exist"
+  })
+  void aFailedConditionNamesItsKey(String line, String version, String state) {
+    var facts = Map.of("operation", "0", "current_version", version);
+    server.obstacle =
+        _ -> FakeServer.error(Status.Code.FAILED_PRECONDITION, "CONDITION_FAILED", "no", facts);
+    assertThat(kv(line))
+        .isEqualTo(new Run(1, "", "kv: greeting " + state + "; nothing was changed\n"));
+    assertThat(kv(line + " --json").err()).contains("\"reason\":\"CONDITION_FAILED\"");
+  }
+
+  @Test
+  void theHelpGroupsTheCommands() {
+    assertThat(kv("--help").out())
+        .containsSubsequence("keys:\n  put ", "Look at the cluster", "\n  status ")
+        .contains("\nOther commands:\n  completion ");
+  }
+
   @Test
   void optionsMayComeBeforeTheCommand() {
     assertThat(kv("--endpoints http://NODE/ --timeout=1min put -- a --json").out())

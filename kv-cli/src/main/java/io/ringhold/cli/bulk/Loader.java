@@ -8,6 +8,7 @@ import io.ringhold.client.KvClient;
 import io.ringhold.client.KvException;
 import io.ringhold.client.Operation;
 import io.ringhold.client.Scope;
+import io.ringhold.tooling.console.Failure;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Arrays;
@@ -88,7 +89,11 @@ final class Loader {
         e instanceof KvException cause
             ? cause
             : new KvException(
-                KvException.Kind.UNAVAILABLE, "CLIENT_FAILED", "kv failed: " + e, Map.of(), e));
+                KvException.Kind.UNAVAILABLE,
+                "CLIENT_FAILED",
+                "kv failed: " + Failure.reason(e),
+                Map.of(),
+                e));
   }
 
   private void store(List<Numbered> batch) {

@@ -1,6 +1,10 @@
 package io.ringhold.cli.data;
 
 import io.ringhold.client.Condition;
+import io.ringhold.client.ConditionFailedException;
+import io.ringhold.client.KvException;
+import io.ringhold.tooling.console.Utf8;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Option;
@@ -25,10 +29,25 @@ final class ConditionOption {
     return choice != null;
   }
 
-  Condition condition() {
+  /// Makes the write under the condition. If that does not hold, the error names the key, where the
+  /// node names only the position of an operation.
+  <T> T write(byte[] key, Function<Condition, T> write) {
     if (choice == null) {
-      return Condition.NONE;
+      return write.apply(Condition.NONE);
     }
-    return choice.ifAbsent ? Condition.IF_ABSENT : Condition.ifVersion(choice.ifVersion);
+    try {
+      return write.apply(
+          choice.ifAbsent ? Condition.IF_ABSENT : Condition.ifVersion(choice.ifVersion));
+    } catch (ConditionFailedException e) {
+      String state =
+          switch (e.metadata().get("current_version")) {
+            case null -> throw e;
+            case "0" -> "does not exist";
+            case String version when choice.ifAbsent -> "exists, at version " + version;
+            case String version -> "is at version %s, not %d".formatted(version, choice.ifVersion);
+          };
+      String message = "%s %s; nothing was changed".formatted(Utf8.visible(key), state);
+      throw new KvException(e.kind(), e.reason(), message, e.metadata(), e);
+    }
   }
 }

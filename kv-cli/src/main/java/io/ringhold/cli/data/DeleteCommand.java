@@ -126,7 +126,7 @@ public final class DeleteCommand implements Callable<Integer> {
   }
 
   private int delete(KvClient client, byte[] key) {
-    Deleted deleted = client.delete(keyspace.name(), key, condition.condition());
+    Deleted deleted = condition.write(key, only -> client.delete(keyspace.name(), key, only));
     if (connection.json()) {
       console.line(
           Answers.json(

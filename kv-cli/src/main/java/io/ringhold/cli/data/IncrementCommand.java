@@ -76,7 +76,9 @@ public final class IncrementCommand implements Callable<Integer> {
       client.get(keyspace.name(), Utf8.bytes(key), ReadLevel.LINEARIZABLE);
     }
     Incremented sum =
-        client.increment(keyspace.name(), Utf8.bytes(key), by, condition.condition(), ttl);
+        condition.write(
+            Utf8.bytes(key),
+            only -> client.increment(keyspace.name(), Utf8.bytes(key), by, only, ttl));
     if (connection.json()) {
       console.line(
           Answers.json(Json.object().with("value", sum.number()), sum.version(), sum.receipt()));

@@ -101,9 +101,12 @@ public final class PutCommand implements Callable<Integer> {
 
   private int put(KvClient client, byte[] bytes) {
     Written written =
-        keepsTtl
-            ? client.putKeepingTtl(keyspace.name(), Utf8.bytes(key), bytes, condition.condition())
-            : client.put(keyspace.name(), Utf8.bytes(key), bytes, condition.condition(), ttl);
+        condition.write(
+            Utf8.bytes(key),
+            only ->
+                keepsTtl
+                    ? client.putKeepingTtl(keyspace.name(), Utf8.bytes(key), bytes, only)
+                    : client.put(keyspace.name(), Utf8.bytes(key), bytes, only, ttl));
     if (connection.json()) {
       console.line(Answers.json(Json.object(), written.version(), written.receipt()));
     } else {

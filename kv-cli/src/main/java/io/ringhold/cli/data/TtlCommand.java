@@ -68,9 +68,8 @@ public final class TtlCommand implements Callable<Integer> {
     try (var client = connection.open()) {
       Optional<String> answer =
           changes
-              ? fence
-                  .on(client)
-                  .setTtl(keyspace.name(), bytes, ttl, condition.condition())
+              ? condition
+                  .write(bytes, only -> fence.on(client).setTtl(keyspace.name(), bytes, ttl, only))
                   .map(this::changed)
               : client.ttl(keyspace.name(), bytes).map(this::left);
       answer.ifPresentOrElse(console::line, this::sayNotFound);

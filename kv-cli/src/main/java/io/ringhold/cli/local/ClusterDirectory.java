@@ -67,7 +67,7 @@ record ClusterDirectory(Path path) {
       }
     } catch (IOException e) {
       throw new UncheckedIOException(
-          new IOException("cannot empty " + data + ": " + e.getMessage(), e));
+          new IOException("cannot empty " + data + ": " + Failure.reason(e), e));
     }
   }
 
@@ -95,7 +95,7 @@ record ClusterDirectory(Path path) {
     } catch (FileSystemException e) {
       throw Failure.usage("cannot create a cluster in " + path + ": " + Failure.reason(e));
     } catch (IOException e) {
-      throw Failure.usage("cannot create a cluster in " + path + ": " + e.getMessage());
+      throw Failure.usage("cannot create a cluster in " + path + ": " + Failure.reason(e));
     }
   }
 
@@ -109,7 +109,7 @@ record ClusterDirectory(Path path) {
         return changed;
       } catch (IOException e) {
         throw new UncheckedIOException(
-            new IOException("cannot write " + file() + ": " + e.getMessage(), e));
+            new IOException("cannot write " + file() + ": " + Failure.reason(e), e));
       }
     }
   }

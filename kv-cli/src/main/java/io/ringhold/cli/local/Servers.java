@@ -88,7 +88,7 @@ final class Servers {
       children.put(node.number(), new Child(process, words));
       return NodeProcess.of(process.toHandle());
     } catch (IOException e) {
-      throw Failure.refused("cannot start " + node.name() + ": " + e.getMessage());
+      throw Failure.refused("cannot start " + node.name() + ": " + Failure.reason(e));
     }
   }
 

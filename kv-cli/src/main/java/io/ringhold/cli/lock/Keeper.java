@@ -2,6 +2,7 @@ package io.ringhold.cli.lock;
 
 import static java.util.Objects.requireNonNull;
 
+import io.ringhold.tooling.console.Failure;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -58,7 +59,8 @@ public final class Keeper implements AutoCloseable {
       var _ = process.onExit().thenRun(() -> closeQuietly(server));
       return new Keeper(process, server.accept());
     } catch (IOException e) {
-      throw new IOException("the command was not run, because its keeper did not start: " + e, e);
+      throw new IOException(
+          "the command was not run, because its keeper did not start: " + Failure.reason(e), e);
     } finally {
       remove(socket);
     }

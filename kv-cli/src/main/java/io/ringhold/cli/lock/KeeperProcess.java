@@ -1,6 +1,7 @@
 package io.ringhold.cli.lock;
 
 import io.ringhold.cli.lock.Posix.Children;
+import io.ringhold.tooling.console.Failure;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -48,7 +49,7 @@ final class KeeperProcess {
     } catch (IOException _) {
       Keeper.remove(socket); // kv is gone, so there is nobody to tell
     } catch (RuntimeException | LinkageError e) {
-      System.err.println("kv: the keeper of the command failed: " + e);
+      System.err.println("kv: the keeper of the command failed: " + Failure.reason(e));
     } finally {
       Runtime.getRuntime().halt(0);
     }

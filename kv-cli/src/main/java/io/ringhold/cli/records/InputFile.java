@@ -53,7 +53,7 @@ public final class InputFile implements AutoCloseable {
     } catch (FileSystemException e) {
       throw Failure.usage(Failure.reason(e));
     } catch (IOException | InvalidPathException e) {
-      throw Failure.usage("file " + name + " cannot be read: " + e.getMessage());
+      throw Failure.usage("file " + name + " cannot be read: " + Failure.reason(e));
     }
   }
 
@@ -129,7 +129,7 @@ public final class InputFile implements AutoCloseable {
         switch (e) {
           case EOFException _ -> "the gzip stream ends in the middle; the file is cut off";
           case ZipException _ -> "the gzip stream is damaged: " + e.getMessage();
-          default -> "cannot be read: " + e.getMessage();
+          default -> "cannot be read: " + Failure.reason(e);
         });
   }
 
