@@ -196,8 +196,8 @@ public sealed interface NextStep {
           new Wait("node %s does not answer: %s".formatted(name(state, move.to()), why));
       case Replica.Absent() ->
           new Wait("node %s has not begun to copy".formatted(name(state, move.to())));
-      case Replica.Copying(var done, var total) ->
-          new Wait("copied %d of %d".formatted(done, total));
+      case Replica.Copying _ ->
+          new Wait("node %s fetches the files".formatted(name(state, move.to())));
       case Replica.Failed(var problem) -> new Wait(problem);
       case Replica.Open() ->
           state.moves().paused()
