@@ -17,6 +17,7 @@ import io.ringhold.server.edge.peer.Introductions;
 import io.ringhold.server.edge.peer.MarkCalls;
 import io.ringhold.server.edge.peer.PeerQuestions;
 import io.ringhold.server.edge.peer.ReplicaCalls;
+import io.ringhold.server.failure.Causes;
 import io.ringhold.server.membership.Admission;
 import io.ringhold.server.membership.ClusterView;
 import io.ringhold.server.membership.ConfiguredMember;
@@ -438,8 +439,7 @@ final class NodeBoot {
       try {
         part.close();
       } catch (Exception e) {
-        LOG.log(
-            Level.WARNING, "{0} did not close cleanly: {1}", part.getClass().getSimpleName(), e);
+        LOG.log(Level.WARNING, "a part of the node did not close cleanly: {0}", Causes.message(e));
       }
     }
   }

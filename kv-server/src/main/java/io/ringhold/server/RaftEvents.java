@@ -1,5 +1,6 @@
 package io.ringhold.server;
 
+import io.ringhold.server.failure.Causes;
 import io.ringhold.server.raft.RaftNode;
 import io.ringhold.storage.EngineListener;
 import io.ringhold.storage.LogPosition;
@@ -38,7 +39,7 @@ final class RaftEvents implements EngineListener {
     if (cause instanceof StorageException.DiskFull) {
       // It is tried again and again; once is enough until a flush succeeds.
       if (full.add(shard)) {
-        LOG.log(Level.ERROR, "store={0} {1}", shard, cause.getMessage());
+        LOG.log(Level.ERROR, "store={0} {1}", shard, Causes.message(cause));
       }
     } else if (node != null) {
       node.storeFailed(shard, cause);

@@ -8,6 +8,7 @@ import io.quarkus.runtime.ShutdownEvent;
 import io.quarkus.runtime.StartupEvent;
 import io.ringhold.server.disk.StartRefused;
 import io.ringhold.server.edge.kv.HealthAnswers;
+import io.ringhold.server.failure.Causes;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.time.Timing;
 import io.ringhold.server.tls.Certificates;
@@ -67,7 +68,7 @@ public class Startup {
       LOG.log(Level.INFO, "stopped while starting");
     } catch (Throwable e) { // an Error, too, must not leave a process that serves nothing
       LOG.log(Level.DEBUG, "start failed", e);
-      refuse("the node does not start: " + e);
+      refuse("the node does not start: " + Causes.message(e));
     }
   }
 

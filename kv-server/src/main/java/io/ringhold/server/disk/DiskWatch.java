@@ -1,5 +1,6 @@
 package io.ringhold.server.disk;
 
+import io.ringhold.server.failure.Causes;
 import io.ringhold.server.time.Periodic;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -43,7 +44,8 @@ public final class DiskWatch implements AutoCloseable {
       isMeasured = true;
     } catch (UncheckedIOException e) {
       if (isMeasured) {
-        LOG.log(Logger.Level.WARNING, "the free space of the disk is unknown: {0}", e.getMessage());
+        LOG.log(
+            Logger.Level.WARNING, "the free space of the disk is unknown: {0}", Causes.message(e));
       }
       isMeasured = false;
     }
@@ -62,7 +64,7 @@ public final class DiskWatch implements AutoCloseable {
       act(now);
       level = now;
     } catch (IOException | RuntimeException e) {
-      LOG.log(Logger.Level.WARNING, "the disk was not looked after: {0}", e.getMessage());
+      LOG.log(Logger.Level.WARNING, "the disk was not looked after: {0}", Causes.message(e));
     }
   }
 

@@ -4,6 +4,7 @@ import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.ClusterStateCodec;
 import io.ringhold.server.disk.ChecksummedFile;
 import io.ringhold.server.disk.StartRefused;
+import io.ringhold.server.failure.Causes;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -72,7 +73,7 @@ public final class ClusterView {
           Level.WARNING,
           "epoch={0,number,#} of the cluster not kept, trying again: {1}",
           heard.epoch(),
-          e);
+          Causes.message(e));
     }
   }
 

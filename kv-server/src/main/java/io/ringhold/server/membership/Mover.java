@@ -10,6 +10,7 @@ import io.ringhold.server.cluster.NextStep;
 import io.ringhold.server.cluster.Rebuilding;
 import io.ringhold.server.cluster.Sizes;
 import io.ringhold.server.cluster.Split;
+import io.ringhold.server.failure.Causes;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Timing;
 import java.lang.System.Logger;
@@ -138,7 +139,8 @@ public final class Mover implements AutoCloseable {
         meta.found(founding, Deadline.in(TIMEOUT));
       }
     } catch (RuntimeException e) {
-      LOG.log(Level.WARNING, "placement check failed; retrying: {0}", e.toString());
+      LOG.log(Level.WARNING, "placement check failed; retrying: {0}", Causes.message(e));
+      LOG.log(Level.DEBUG, "placement check failed", e);
     }
   }
 
@@ -303,7 +305,11 @@ public final class Mover implements AutoCloseable {
       case NextStep.Wait _, NextStep.Write _ -> {}
       case NextStep.PassLeadership pass -> passLeadership(state, pass);
       case NextStep.Swap swap -> {
-        LOG.log(Level.WARNING, "voters are not those of the placement; mended by {0}", swap);
+        LOG.log(
+            Level.WARNING,
+            "shard={0} its voters are not those of the placement; changing them to {1}",
+            at,
+            swap.after().stream().map(state::nameOf).collect(Collectors.joining(", ")));
         swapAside(state, swap, problem -> LOG.log(Level.WARNING, "not mended: {0}", problem));
       }
     }

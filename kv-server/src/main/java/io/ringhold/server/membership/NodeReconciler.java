@@ -6,6 +6,7 @@ import io.ringhold.server.cluster.Move;
 import io.ringhold.server.cluster.NextStep;
 import io.ringhold.server.cluster.PreferredLeaders;
 import io.ringhold.server.cluster.Rebuilding;
+import io.ringhold.server.failure.Causes;
 import io.ringhold.server.raft.RaftNode;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.raft.replica.Replica;
@@ -108,7 +109,8 @@ public final class NodeReconciler implements AutoCloseable {
         replica.endDueLeases();
       }
     } catch (RuntimeException e) {
-      LOG.log(Level.WARNING, "replica check failed; retrying: {0}", e.toString());
+      LOG.log(Level.WARNING, "replica check failed; retrying: {0}", Causes.message(e));
+      LOG.log(Level.DEBUG, "replica check failed", e);
     }
   }
 
@@ -239,7 +241,11 @@ public final class NodeReconciler implements AutoCloseable {
       manifest.join(group.shard());
       return true;
     } catch (IOException e) {
-      LOG.log(Level.WARNING, "shard={0} not written down, trying again: {1}", group.shard(), e);
+      LOG.log(
+          Level.WARNING,
+          "shard={0} not written down, trying again: {1}",
+          group.shard(),
+          Causes.message(e));
       return false;
     }
   }
@@ -273,7 +279,7 @@ public final class NodeReconciler implements AutoCloseable {
     } catch (InterruptedException _) {
       LOG.log(Level.INFO, "shard={0} is not to come here any more; copying ended", shard);
     } catch (IOException | RuntimeException e) {
-      LOG.log(Level.WARNING, "shard={0} not copied, trying again: {1}", shard, e.getMessage());
+      LOG.log(Level.WARNING, "shard={0} not copied, trying again: {1}", shard, Causes.message(e));
     }
   }
 
@@ -303,7 +309,8 @@ public final class NodeReconciler implements AutoCloseable {
                   ? "was damaged before it had a vote"
                   : "has gone elsewhere");
         } catch (IOException e) {
-          LOG.log(Level.WARNING, "shard={0} not deleted, trying again: {1}", shard, e.getMessage());
+          LOG.log(
+              Level.WARNING, "shard={0} not deleted, trying again: {1}", shard, Causes.message(e));
         }
       }
     }
@@ -322,7 +329,11 @@ public final class NodeReconciler implements AutoCloseable {
           raft.local(Groups.joined(state.clusterId(), shard)).dropPartialCopy();
         }
       } catch (IOException e) {
-        LOG.log(Level.WARNING, "shard={0} partial copy not deleted, trying again: {1}", shard, e);
+        LOG.log(
+            Level.WARNING,
+            "shard={0} partial copy not deleted, trying again: {1}",
+            shard,
+            Causes.message(e));
       }
     }
   }

@@ -1,6 +1,7 @@
 package io.ringhold.server.raft;
 
 import io.ringhold.bytes.Bytes;
+import io.ringhold.server.failure.Causes;
 import io.ringhold.server.raft.clock.PeerClocks;
 import io.ringhold.server.raft.group.Candidate;
 import io.ringhold.server.raft.group.GroupReport;
@@ -22,7 +23,6 @@ import io.ringhold.server.raft.ratis.NodeEdge;
 import io.ringhold.server.raft.ratis.RaftCallFilter;
 import io.ringhold.server.raft.ratis.RaftGroups;
 import io.ringhold.server.raft.ratis.RaftSettings;
-import io.ringhold.server.raft.ratis.RootCause;
 import io.ringhold.server.raft.ratis.Transport;
 import io.ringhold.server.raft.reads.TermConfirmation;
 import io.ringhold.server.raft.replica.GroupChange;
@@ -448,7 +448,7 @@ public final class RaftNode implements AutoCloseable {
           Level.DEBUG,
           "shard={0} log not cut this time, the next flush does: {1}",
           replica.shard(),
-          RootCause.message(e));
+          Causes.message(e));
     }
   }
 
@@ -540,7 +540,7 @@ public final class RaftNode implements AutoCloseable {
     try {
       server.close();
     } catch (IOException e) {
-      LOG.log(Level.WARNING, "the Raft server did not close cleanly: {0}", RootCause.message(e));
+      LOG.log(Level.WARNING, "the Raft server did not close cleanly: {0}", Causes.message(e));
     }
   }
 }

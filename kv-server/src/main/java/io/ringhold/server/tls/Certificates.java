@@ -11,6 +11,7 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.ringhold.server.access.Identity;
 import io.ringhold.server.disk.StartRefused;
+import io.ringhold.server.failure.Causes;
 import io.ringhold.server.time.Periodic;
 import io.ringhold.server.time.Timing;
 import io.ringhold.server.tls.Credentials.Unusable;
@@ -85,7 +86,8 @@ public final class Certificates {
     } catch (Unusable e) {
       throw refused(e);
     } catch (GeneralSecurityException | IOException e) {
-      throw new StartRefused("ringhold.tls-dir: the certificates cannot be used: " + e);
+      throw new StartRefused(
+          "ringhold.tls-dir: the certificates cannot be used: " + Causes.message(e));
     }
     if (acceptsPlaintext()) {
       LOG.log(

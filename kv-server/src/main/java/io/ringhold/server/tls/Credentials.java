@@ -1,6 +1,7 @@
 package io.ringhold.server.tls;
 
 import io.grpc.util.CertificateUtils;
+import io.ringhold.server.failure.Causes;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -60,7 +61,8 @@ record Credentials(
     } catch (NoSuchFileException _) {
       throw new Unusable("%s does not exist".formatted(directory.resolve(name)));
     } catch (IOException e) {
-      throw new Unusable("%s cannot be read: %s".formatted(directory.resolve(name), e));
+      throw new Unusable(
+          "%s cannot be read: %s".formatted(directory.resolve(name), Causes.message(e)));
     }
   }
 

@@ -1,6 +1,7 @@
 package io.ringhold.server.transfer;
 
 import io.ringhold.server.disk.Trees;
+import io.ringhold.server.failure.Causes;
 import io.ringhold.server.time.Periodic;
 import io.ringhold.storage.Checkpoint;
 import io.ringhold.storage.Shard;
@@ -248,7 +249,7 @@ public final class Checkpoints implements AutoCloseable {
     try {
       Trees.delete(one.directory);
     } catch (IOException e) {
-      LOG.log(Level.WARNING, "a checkpoint stays until the next start: {0}", String.valueOf(e));
+      LOG.log(Level.WARNING, "a checkpoint stays until the next start: {0}", Causes.message(e));
     }
   }
 

@@ -104,7 +104,9 @@ class JoiningReplicaTest {
 
       await()
           .atMost(TestCluster.TIMEOUT)
-          .untilAsserted(() -> assertThat(giveVoteWhileBusy(cluster)).contains("NOPROGRESS"));
+          .untilAsserted(() ->
+              assertThat(giveVoteWhileBusy(cluster))
+                  .isEqualTo("the new replica does not answer its leader"));
     }
   }
 

@@ -14,6 +14,7 @@ import io.ringhold.ring.Arc;
 import io.ringhold.server.cluster.Feature;
 import io.ringhold.server.edge.calls.AnswerStream;
 import io.ringhold.server.edge.calls.Calls;
+import io.ringhold.server.failure.Causes;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
 import io.ringhold.server.node.ServingNode;
@@ -193,6 +194,6 @@ final class BackupCalls {
     return Errors.refused(
         Refusal.of(
             Refusal.Reason.SHARD_UNAVAILABLE,
-            "node %s cannot serve the backup: %s".formatted(node.name(), cause.getMessage())));
+            "node %s cannot serve the backup: %s".formatted(node.name(), Causes.message(cause))));
   }
 }

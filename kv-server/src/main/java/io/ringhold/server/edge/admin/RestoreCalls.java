@@ -11,6 +11,7 @@ import io.ringhold.api.admin.v1.UploadShardResponse;
 import io.ringhold.ring.Arc;
 import io.ringhold.server.cluster.Feature;
 import io.ringhold.server.edge.calls.Calls;
+import io.ringhold.server.failure.Causes;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
 import io.ringhold.server.node.ServingNode;
@@ -74,7 +75,7 @@ final class RestoreCalls {
           Refusal.of(
               Refusal.Reason.SHARD_UNAVAILABLE,
               "node %s cannot take the tables of shard %d, which stays as it is: %s"
-                  .formatted(node.name(), replica.shard(), e.getMessage())));
+                  .formatted(node.name(), replica.shard(), Causes.message(e))));
     }
   }
 

@@ -8,6 +8,7 @@ import io.ringhold.api.peer.v1.OpenCheckpointResponse;
 import io.ringhold.api.peer.v1.ReadCheckpointRequest;
 import io.ringhold.api.peer.v1.ReadCheckpointResponse;
 import io.ringhold.server.edge.calls.AnswerStream;
+import io.ringhold.server.failure.Causes;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.raft.replica.ReplicaTransfers;
 import io.ringhold.server.shard.Refusal;
@@ -96,7 +97,6 @@ final class CheckpointCalls {
   }
 
   private static RuntimeException refused(Exception e) {
-    return Errors.refused(
-        Refusal.of(Refusal.Reason.SHARD_UNAVAILABLE, String.valueOf(e.getMessage())));
+    return Errors.refused(Refusal.of(Refusal.Reason.SHARD_UNAVAILABLE, Causes.message(e)));
   }
 }

@@ -1,6 +1,7 @@
 package io.ringhold.server.raft.clock;
 
 import com.google.common.collect.Sets;
+import io.ringhold.server.failure.Causes;
 import io.ringhold.server.raft.group.Peers;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.time.Timing;
@@ -161,7 +162,7 @@ public final class PeerClocks implements AutoCloseable {
       LOG.log(
           Level.WARNING,
           "the clocks of the other nodes are asked again in a moment: {0}",
-          e.toString());
+          Causes.message(e));
       return period;
     }
   }

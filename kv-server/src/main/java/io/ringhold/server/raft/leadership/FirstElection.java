@@ -2,6 +2,7 @@ package io.ringhold.server.raft.leadership;
 
 import io.ringhold.server.raft.group.Peers;
 import io.ringhold.server.raft.group.Seat;
+import io.ringhold.server.raft.ratis.RatisFailures;
 import io.ringhold.server.raft.ratis.Transport;
 import io.ringhold.server.time.Deadline;
 import java.io.IOException;
@@ -35,7 +36,7 @@ public record FirstElection(RaftServer server, Peers peers) {
         try {
           start(RaftGroupId.valueOf(group));
         } catch (IOException | RuntimeException e) {
-          LOG.log(Level.INFO, "shard={0} elects later: {1}", shard, e.getMessage());
+          LOG.log(Level.INFO, "shard={0} elects later: {1}", shard, RatisFailures.message(e));
         }
         return;
       }

@@ -5,6 +5,7 @@ import io.ringhold.server.raft.group.Peers;
 import io.ringhold.server.raft.group.ReplicaReport.PeerProgress;
 import io.ringhold.server.raft.group.Seat;
 import io.ringhold.server.raft.group.ShardGroup;
+import io.ringhold.server.raft.ratis.RatisFailures;
 import io.ringhold.server.raft.ratis.Transport;
 import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.time.Deadline;
@@ -129,7 +130,7 @@ public record Leaderships(RaftServer server, Peers peers, Timing timing) {
           Level.WARNING,
           "shard={0} its leadership was not handed over: {1}",
           replica.shard(),
-          e.getMessage());
+          RatisFailures.message(e));
       return false;
     }
   }
@@ -172,17 +173,22 @@ public record Leaderships(RaftServer server, Peers peers, Timing timing) {
 
   /// @throws IOException also for a refusal or a timeout, which Ratis only puts into its reply
   public void transfer(Replica replica, @Nullable RaftPeerId successor) throws IOException {
-    RaftClientReply reply =
-        server.transferLeadership(
-            new TransferLeadershipRequest(
-                CLIENT,
-                server.getId(),
-                replica.seat().groupId(),
-                CALL_IDS.incrementAndGet(),
-                successor,
-                timing.handover().toMillis()));
+    var request =
+        new TransferLeadershipRequest(
+            CLIENT,
+            server.getId(),
+            replica.seat().groupId(),
+            CALL_IDS.incrementAndGet(),
+            successor,
+            timing.handover().toMillis());
+    RaftClientReply reply;
+    try {
+      reply = server.transferLeadership(request);
+    } catch (IOException e) {
+      throw new IOException(RatisFailures.message(e), e);
+    }
     if (!reply.isSuccess()) {
-      throw new IOException(String.valueOf(reply.getException()), reply.getException());
+      throw new IOException(RatisFailures.message(reply.getException()), reply.getException());
     }
   }
 }

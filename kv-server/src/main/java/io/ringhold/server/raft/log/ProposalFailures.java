@@ -1,6 +1,7 @@
 package io.ringhold.server.raft.log;
 
 import io.ringhold.server.raft.group.ShardGroup;
+import io.ringhold.server.raft.ratis.RatisFailures;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Refusal;
 import java.util.concurrent.CompletionException;
@@ -27,7 +28,7 @@ final class ProposalFailures {
     if (message.appended()) {
       return new Outcome.Indeterminate(
           "node %s lost the leadership of shard %d while it committed the write (%s); it may still be applied"
-              .formatted(node, shard, name(cause)));
+              .formatted(node, shard, RatisFailures.message(cause)));
     }
     return new Outcome.Refused(
         switch (cause) {
@@ -54,15 +55,11 @@ final class ProposalFailures {
               Refusal.of(
                   Refusal.Reason.NOT_READY,
                   "shard %d does not take writes on node %s at the moment (%s); not applied"
-                      .formatted(shard, node, name(cause)));
+                      .formatted(shard, node, RatisFailures.message(cause)));
         });
   }
 
   private static @Nullable String nodeOf(@Nullable RaftPeer peer) {
     return peer == null ? null : ShardGroup.nodeOf(peer.getId().toString());
-  }
-
-  private static String name(@Nullable Throwable cause) {
-    return cause == null ? "no reason given" : cause.getClass().getSimpleName();
   }
 }

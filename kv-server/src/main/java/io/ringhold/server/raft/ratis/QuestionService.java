@@ -1,5 +1,6 @@
 package io.ringhold.server.raft.ratis;
 
+import io.ringhold.server.failure.Causes;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -79,7 +80,7 @@ final class QuestionService {
               asker.onNext(answer);
             } else {
               asker.onError(
-                  Status.UNAVAILABLE.withDescription(RootCause.message(failure)).asException());
+                  Status.UNAVAILABLE.withDescription(Causes.message(failure)).asException());
             }
           });
     }

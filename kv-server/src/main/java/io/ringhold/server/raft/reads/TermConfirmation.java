@@ -1,5 +1,6 @@
 package io.ringhold.server.raft.reads;
 
+import io.ringhold.server.failure.Causes;
 import io.ringhold.server.raft.group.Leader;
 import io.ringhold.server.raft.group.Peers;
 import io.ringhold.server.raft.group.Standing;
@@ -116,7 +117,7 @@ public final class TermConfirmation {
           for (Asked asked : round) {
             String why =
                 "the leadership of shard %d could not be confirmed: %s"
-                    .formatted(asked.leader().shard(), e.getCause());
+                    .formatted(asked.leader().shard(), Causes.message(e));
             asked.answer().complete(denied(why));
           }
           return null;

@@ -3,7 +3,7 @@ package io.ringhold.server.raft.replica;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.raft.group.VotersOf;
 import io.ringhold.server.raft.ratis.RaftGroups;
-import io.ringhold.server.raft.ratis.RootCause;
+import io.ringhold.server.raft.ratis.RatisFailures;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Receipt;
@@ -103,9 +103,11 @@ public record GroupChange(RaftServer server, Replica replica, boolean fences) {
   }
 
   private static String notConfirmed(Outcome outcome) {
-    return outcome instanceof Outcome.Refused(var refusal)
-        ? refusal.message()
-        : "it was not confirmed: " + outcome;
+    return switch (outcome) {
+      case Outcome.Refused(var refusal) -> refusal.message();
+      case Outcome.Indeterminate(var message) -> "the order was not confirmed: " + message;
+      default -> "the order was not confirmed";
+    };
   }
 
   private Outcome fence(long epoch, Deadline deadline) throws InterruptedException {
@@ -149,13 +151,13 @@ public record GroupChange(RaftServer server, Replica replica, boolean fences) {
               .setConfigurationAsync(request)
               .get(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
       if (!reply.isSuccess()) {
-        return String.valueOf(reply.getException());
+        return RatisFailures.message(reply.getException());
       }
       return next.equals(goal) ? null : "one voter changes at a time";
     } catch (TimeoutException _) {
       return "the new replica is still catching up";
     } catch (ExecutionException | IOException | RuntimeException e) {
-      return RootCause.message(e);
+      return RatisFailures.message(e);
     }
   }
 

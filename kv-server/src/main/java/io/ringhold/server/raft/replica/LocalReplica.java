@@ -2,9 +2,9 @@ package io.ringhold.server.raft.replica;
 
 import com.google.common.base.Throwables;
 import io.ringhold.bytes.Bytes;
+import io.ringhold.server.failure.Causes;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.raft.ratis.RaftGroups;
-import io.ringhold.server.raft.ratis.RootCause;
 import io.ringhold.server.raft.replica.ReplicaLife.Event;
 import io.ringhold.server.raft.replica.ReplicaLife.Next;
 import io.ringhold.server.raft.replica.ReplicaLife.Work;
@@ -172,14 +172,14 @@ public final class LocalReplica {
       }
       return new Event.Done(what);
     } catch (RaftGroups.NotClosed e) {
-      return new Event.Broke(Work.CLOSE, RootCause.message(e), false);
+      return new Event.Broke(Work.CLOSE, Causes.message(e), false);
     } catch (IOException | RuntimeException e) {
       if (what == Work.OPEN && isInterrupt(e)) {
         LOG.log(Level.INFO, "shard={0} stopped while it was opened", shard);
         Thread.currentThread().interrupt();
         return new Event.Stopped();
       }
-      return new Event.Broke(what, RootCause.message(e), isDamage(e));
+      return new Event.Broke(what, Causes.message(e), isDamage(e));
     }
   }
 
@@ -199,7 +199,7 @@ public final class LocalReplica {
       }
       return new Event.Room(waiting);
     } catch (IOException e) {
-      LOG.log(Level.WARNING, "shard={0} {1}", shard, RootCause.message(e));
+      LOG.log(Level.WARNING, "shard={0} {1}", shard, Causes.message(e));
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
@@ -377,7 +377,7 @@ public final class LocalReplica {
 
     /// Its log or its store has failed.
     public void failed(Throwable cause) {
-      String problem = "failed: " + RootCause.message(cause);
+      String problem = "failed: " + Causes.message(cause);
       if (fails(number, problem, isDamage(cause))) {
         LOG.log(
             Level.ERROR,

@@ -1,6 +1,7 @@
 package io.ringhold.server.raft.replica;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.ringhold.server.failure.Causes;
 import io.ringhold.server.raft.group.Peers;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.raft.group.VotersOf;
@@ -284,7 +285,7 @@ public final class ReplicaTransfers implements AutoCloseable {
                   Level.WARNING,
                   "shard={0} the tables of a restore are not installed here yet, trying again: {1}",
                   replica.shard(),
-                  String.valueOf(e.getMessage()));
+                  Causes.message(e));
             } finally {
               outdated.remove(replica);
             }
@@ -414,9 +415,7 @@ public final class ReplicaTransfers implements AutoCloseable {
       staging.commit(position, log, true);
     } catch (IOException e) {
       LOG.log(
-          Level.WARNING,
-          "a state that was fetched could not be committed: {0}",
-          String.valueOf(e.getMessage()));
+          Level.WARNING, "a state that was fetched could not be committed: {0}", Causes.message(e));
     }
   }
 
@@ -428,7 +427,7 @@ public final class ReplicaTransfers implements AutoCloseable {
         "shard={0} its state could not be fetched from node={1}, trying again: {2}",
         replica.shard(),
         leader,
-        String.valueOf(why.getMessage()));
+        Causes.message(why));
     try {
       Thread.sleep(timing.replicaPeriod());
     } catch (InterruptedException _) {

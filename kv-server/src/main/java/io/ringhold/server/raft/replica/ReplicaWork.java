@@ -1,10 +1,10 @@
 package io.ringhold.server.raft.replica;
 
 import io.ringhold.bytes.Bytes;
+import io.ringhold.server.failure.Causes;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.raft.log.LogDirectories;
 import io.ringhold.server.raft.ratis.RaftGroups;
-import io.ringhold.server.raft.ratis.RootCause;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.ShardMachine;
 import io.ringhold.server.time.Timing;
@@ -153,7 +153,7 @@ public record ReplicaWork(
     } catch (IOException e) {
       throw new IOException(
           "its Raft log in %s cannot be opened: %s; replace the replica"
-              .formatted(logs().parked().resolve(group.id().toString()), RootCause.message(e)));
+              .formatted(logs().parked().resolve(group.id().toString()), Causes.message(e)));
     }
     RaftGroupId groupId = RaftGroupId.valueOf(group.id());
     try {

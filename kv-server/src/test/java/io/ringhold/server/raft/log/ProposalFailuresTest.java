@@ -53,7 +53,9 @@ class ProposalFailuresTest {
               refused -> {
                 assertThat(refused.refusal().reason()).isEqualTo(reason);
                 assertThat(refused.refusal().leader()).isEqualTo(leader);
-                assertThat(refused.refusal().message()).contains("shard 7", "node-0");
+                assertThat(refused.refusal().message())
+                    .contains("shard 7", "node-0")
+                    .doesNotContain("Exception");
               });
     }
   }
