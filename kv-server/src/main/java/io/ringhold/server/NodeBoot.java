@@ -12,6 +12,7 @@ import io.ringhold.server.disk.DiskMarks;
 import io.ringhold.server.disk.DiskWatch;
 import io.ringhold.server.disk.SetBackNote;
 import io.ringhold.server.disk.StartRefused;
+import io.ringhold.server.edge.peer.GrpcDocumentSearch;
 import io.ringhold.server.edge.peer.GrpcPeerCalls;
 import io.ringhold.server.edge.peer.Introductions;
 import io.ringhold.server.edge.peer.MarkCalls;
@@ -21,6 +22,7 @@ import io.ringhold.server.failure.Causes;
 import io.ringhold.server.membership.Admission;
 import io.ringhold.server.membership.ClusterView;
 import io.ringhold.server.membership.ConfiguredMember;
+import io.ringhold.server.membership.DocumentSearch;
 import io.ringhold.server.membership.Founding;
 import io.ringhold.server.membership.Groups;
 import io.ringhold.server.membership.MarkExchange;
@@ -352,6 +354,11 @@ final class NodeBoot {
             available));
     reconciler.start();
     mover.start();
+    var search = new DocumentSearch(view, plan.seeds(), new GrpcDocumentSearch(parts.peers()));
+    Periodic searching = started(new Periodic(Thread.ofVirtual().name("document-search")));
+    searching.every(
+        parts.raft().timing().replicaPeriod(), () -> search.askUnknown(parts.raft().voters()));
+    searching.every(parts.raft().timing().mendPeriod(), search::askNextSeed);
   }
 
   private Requests requests(Member self, Parts parts, MetaGroup meta, AvailableNode available) {

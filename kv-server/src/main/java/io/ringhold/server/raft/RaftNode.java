@@ -377,6 +377,14 @@ public final class RaftNode implements AutoCloseable {
     balancer.prefer(peerIds);
   }
 
+  /// Who votes in any shard of this node, according to the Raft logs.
+  public List<ShardGroup.Member> voters() {
+    return replicas().stream()
+        .flatMap(replica -> replica.seat().members().stream())
+        .distinct()
+        .toList();
+  }
+
   /// Peer ids of the nodes that this one shares shards with.
   private Set<String> neighbours() {
     Set<String> neighbours = new HashSet<>();

@@ -306,7 +306,8 @@ public final class PeerClients implements Peers, AutoCloseable {
     return peerAt(new AddressBook.Entry(address, "", "", ""), deadline);
   }
 
-  private PeerGrpc.PeerBlockingStub peerAt(AddressBook.Entry to, Deadline deadline) {
+  /// The peer service of a node that the address book need not know.
+  public PeerGrpc.PeerBlockingStub peerAt(AddressBook.Entry to, Deadline deadline) {
     return stub(to, PeerGrpc::newBlockingStub)
         .withDeadlineAfter(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
   }

@@ -17,6 +17,7 @@ import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.raft.PlainEdge;
 import io.ringhold.server.raft.RaftNode;
 import io.ringhold.server.raft.log.LogDirectories;
+import io.ringhold.server.raft.ratis.NodeEdge;
 import io.ringhold.server.raft.replica.ReplicaTransfers;
 import io.ringhold.server.request.AvailableKeys;
 import io.ringhold.server.request.Gate;
@@ -54,6 +55,10 @@ public final class NodeWithoutShards implements AutoCloseable {
   private final RaftNode raft;
 
   public NodeWithoutShards(Path root) throws IOException {
+    this(root, 0, PlainEdge.SERVING);
+  }
+
+  public NodeWithoutShards(Path root, int raftPort, NodeEdge edge) throws IOException {
     this.root = root;
     this.engine =
         Engine.open(
@@ -67,11 +72,11 @@ public final class NodeWithoutShards implements AutoCloseable {
                 "a",
                 "disk",
                 "127.0.0.1",
-                0,
+                raftPort,
                 LogDirectories.under(root),
                 Optional.empty(),
                 Timing.PRODUCTION,
-                PlainEdge.SERVING),
+                edge),
             engine,
             peers,
             new ReplicaTransfers.Options(root, new RemoteCheckpoints(peers, "a"), () -> 0),

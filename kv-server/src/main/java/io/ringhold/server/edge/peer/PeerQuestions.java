@@ -8,6 +8,7 @@ import io.ringhold.api.peer.v1.ConfirmTermsResponse;
 import io.ringhold.api.peer.v1.PeerGrpc;
 import io.ringhold.api.peer.v1.ReadIndexRequest;
 import io.ringhold.api.peer.v1.ReadIndexResponse;
+import io.ringhold.api.peer.v1.ReadStateRequest;
 import io.ringhold.api.peer.v1.TermsGrpc;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.membership.SetBackDetector;
@@ -35,7 +36,9 @@ public record PeerQuestions(NodeHolder nodes) implements NodeEdge {
   private static final String TERMS_STREAM = TermsGrpc.getConfirmMethod().getFullMethodName();
   private static final String READ_INDEX = PeerGrpc.getReadIndexMethod().getFullMethodName();
   private static final String CANDIDACY = PeerGrpc.getCandidacyMethod().getFullMethodName();
-  private static final Set<String> ALL = Set.of(TERMS, TERMS_STREAM, READ_INDEX, CANDIDACY);
+  private static final String DOCUMENT = PeerGrpc.getReadStateMethod().getFullMethodName();
+  private static final Set<String> ALL =
+      Set.of(DOCUMENT, TERMS, TERMS_STREAM, READ_INDEX, CANDIDACY);
 
   @Override
   public boolean servesClients() {
@@ -74,6 +77,11 @@ public record PeerQuestions(NodeHolder nodes) implements NodeEdge {
       }
       if (method.equals(READ_INDEX)) {
         return readIndex(ReadIndexRequest.parseFrom(request)).thenApply(MessageLite::toByteArray);
+      }
+      if (method.equals(DOCUMENT)) {
+        return CompletableFuture.completedFuture(
+            DocumentCalls.readState(nodes.serving(), ReadStateRequest.parseFrom(request))
+                .toByteArray());
       }
       MessageLite answer =
           method.equals(CANDIDACY)

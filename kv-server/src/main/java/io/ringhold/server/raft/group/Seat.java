@@ -114,6 +114,21 @@ public final class Seat implements Leader {
     }
   }
 
+  /// The old and the new voters with their addresses; none when it is closed.
+  public List<ShardGroup.Member> members() {
+    try {
+      return division().getRaftConf().getAllPeers().stream()
+          .map(peer -> {
+            String id = peer.getId().toString();
+            return new ShardGroup.Member(
+                ShardGroup.nodeOf(id), ShardGroup.storeIdOf(id), peer.getAddress());
+          })
+          .toList();
+    } catch (IOException _) {
+      return List.of();
+    }
+  }
+
   /// None unless it leads.
   public List<ServerRpcProto> followers() {
     try {
