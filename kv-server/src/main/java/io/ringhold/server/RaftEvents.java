@@ -39,7 +39,7 @@ final class RaftEvents implements EngineListener {
     if (cause instanceof StorageException.DiskFull) {
       // It is tried again and again; once is enough until a flush succeeds.
       if (full.add(shard)) {
-        LOG.log(Level.ERROR, "store={0} {1}", shard, Causes.message(cause));
+        LOG.log(Level.ERROR, "store={0} {1}", shard, Causes.withContext(cause));
       }
     } else if (node != null) {
       node.storeFailed(shard, cause);

@@ -68,7 +68,7 @@ public class Startup {
       LOG.log(Level.INFO, "stopped while starting");
     } catch (Throwable e) { // an Error, too, must not leave a process that serves nothing
       LOG.log(Level.DEBUG, "start failed", e);
-      refuse("the node does not start: " + Causes.message(e));
+      refuse("the node does not start: " + Causes.withContext(e));
     }
   }
 

@@ -37,6 +37,14 @@ public final class Causes {
     return words.isEmpty() ? kind(cause) : words;
   }
 
+  /// Keeps the failure's own message, which says what was being done and may quote its cause.
+  public static String withContext(Throwable failure) {
+    Throwable cause = Throwables.getRootCause(failure);
+    return failure.getCause() != null && failure.getMessage() instanceof String own
+        ? CLASS_NAME.matcher(own.replace(cause.toString(), message(cause))).replaceAll("")
+        : message(cause);
+  }
+
   private static String kind(Throwable cause) {
     return switch (cause) {
       case NoSuchFileException _ -> "no such file or directory";

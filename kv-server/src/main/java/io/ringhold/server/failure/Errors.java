@@ -328,7 +328,7 @@ public final class Errors {
           indeterminate("the node stopped while it worked on the request");
       default -> {
         LOG.log(Level.ERROR, "a call failed for a reason that nobody foresaw", thrown);
-        yield indeterminate("internal error, see the node's log: " + thrown);
+        yield indeterminate("internal error, see the node's log: " + Causes.withContext(thrown));
       }
     };
   }
@@ -357,7 +357,7 @@ public final class Errors {
       case Outcome.Refused(var refusal) -> throw refused(refusal);
       case Outcome.Indeterminate(var message) -> throw indeterminate(message);
       case Outcome.Replied _, Outcome.Marked _, Outcome.Fenced _ ->
-          throw new IllegalStateException("not a write: " + outcome);
+          throw new IllegalStateException("the shard's answer does not fit the request");
     };
   }
 
@@ -367,7 +367,7 @@ public final class Errors {
       case Outcome.Replied replied -> replied;
       case Outcome.Refused(var refusal) -> throw refused(refusal);
       case Outcome.Indeterminate(var message) -> throw indeterminate(message);
-      default -> throw new IllegalStateException("no reply: " + outcome);
+      default -> throw new IllegalStateException("the shard's answer does not fit the request");
     };
   }
 

@@ -175,7 +175,7 @@ public final class MetaGroup {
       case Outcome.ConditionFailed _ -> null;
       case Outcome.Refused(var refusal) -> new Result.Unknown(refusal.message());
       case Outcome.Indeterminate(var why) -> new Result.Indeterminate(why);
-      case Outcome other -> throw new IllegalStateException("not a write: " + other);
+      default -> throw new IllegalStateException("the shard's answer does not fit the request");
     };
   }
 

@@ -15,6 +15,13 @@ class CausesTest {
   }
 
   @Test
+  void anUnforeseenFailureKeepsWhatWasBeingDone() {
+    var cause = new NoSuchFileException("/a");
+    assertThat(Causes.withContext(new IOException("flush: " + cause, cause)))
+        .isEqualTo("flush: /a: no such file or directory");
+  }
+
+  @Test
   void noClassIsNamed() {
     assertThat(Causes.message(new IOException(new IllegalStateException())))
         .isEqualTo("an internal error");

@@ -140,7 +140,7 @@ public class AdminService implements BindableService {
           MarkDigestResponse.newBuilder().setIndex(receipt.index()).build();
       case Outcome.Refused(var refusal) -> throw Errors.refused(refusal);
       case Outcome.Indeterminate(var message) -> throw Errors.indeterminate(message);
-      case Outcome other -> throw new IllegalStateException("not a mark: " + other);
+      default -> throw new IllegalStateException("the shard's answer does not fit the request");
     };
   }
 

@@ -194,6 +194,7 @@ final class BackupCalls {
     return Errors.refused(
         Refusal.of(
             Refusal.Reason.SHARD_UNAVAILABLE,
-            "node %s cannot serve the backup: %s".formatted(node.name(), Causes.message(cause))));
+            "node %s cannot serve the backup: %s"
+                .formatted(node.name(), Causes.withContext(cause))));
   }
 }

@@ -75,7 +75,7 @@ final class RestoreCalls {
           Refusal.of(
               Refusal.Reason.SHARD_UNAVAILABLE,
               "node %s cannot take the tables of shard %d, which stays as it is: %s"
-                  .formatted(node.name(), replica.shard(), Causes.message(e))));
+                  .formatted(node.name(), replica.shard(), Causes.withContext(e))));
     }
   }
 

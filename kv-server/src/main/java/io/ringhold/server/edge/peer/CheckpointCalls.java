@@ -97,6 +97,6 @@ final class CheckpointCalls {
   }
 
   private static RuntimeException refused(Exception e) {
-    return Errors.refused(Refusal.of(Refusal.Reason.SHARD_UNAVAILABLE, Causes.message(e)));
+    return Errors.refused(Refusal.of(Refusal.Reason.SHARD_UNAVAILABLE, Causes.withContext(e)));
   }
 }

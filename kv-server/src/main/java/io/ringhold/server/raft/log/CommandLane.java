@@ -1,6 +1,7 @@
 package io.ringhold.server.raft.log;
 
 import io.ringhold.server.raft.ratis.RaftMeters;
+import io.ringhold.server.raft.ratis.RatisFailures;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.LogEntry;
 import io.ringhold.server.shard.LogEntryCodec;
@@ -314,7 +315,7 @@ public final class CommandLane implements AutoCloseable {
   private Outcome unknown(Throwable error) {
     return new Outcome.Indeterminate(
         "shard %d failed while it committed the write (%s); it may still be applied"
-            .formatted(shard, error));
+            .formatted(shard, RatisFailures.message(error)));
   }
 
   private void applied(int commands) {

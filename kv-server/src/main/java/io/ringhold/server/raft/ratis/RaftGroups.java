@@ -98,7 +98,8 @@ public final class RaftGroups {
     try {
       Uninterruptibles.getUninterruptibly(removal, CLOSE_TIME_MAX);
     } catch (TimeoutException _) {
-      throw new NotClosed("the Raft group did not close in " + CLOSE_TIME_MAX, null);
+      throw new NotClosed(
+          "the Raft group did not close in %d s".formatted(CLOSE_TIME_MAX.toSeconds()), null);
     } catch (ExecutionException e) {
       throw new NotClosed("the Raft group did not close cleanly", e.getCause());
     }
