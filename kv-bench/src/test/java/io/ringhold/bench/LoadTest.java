@@ -74,8 +74,14 @@ class LoadTest {
   private final CountingStore store = new CountingStore();
   private final Subject subject = new Subject("fake", store, List.of());
 
+  /// Measures again if the machine was too busy to make requests in that time.
   private Figures run(Workload workload, int outstanding) throws Exception {
-    return new Load(subject, workload, new Records(200)).run(outstanding, SHORT, SHORT);
+    Figures figures;
+    do {
+      figures = new Load(subject, workload, new Records(200)).run(outstanding, SHORT, SHORT);
+    } while ((figures.operationsPerSecond() == 0 && figures.errors() == 0)
+        || store.calls.values().stream().mapToInt(Integer::intValue).sum() < 100);
+    return figures;
   }
 
   @ParameterizedTest

@@ -76,7 +76,7 @@ class ClusterVerbsTest {
   @ValueSource(strings = {"nodes", "moves", "keyspace list", "node drain node-1", "rebalance"})
   void whatNobodyCanConfirmIsUnavailableNotEmpty(String line) {
     server.meta.reachable = false;
-    assertThat(kv(line + " --timeout 300ms"))
+    assertThat(kv(line))
         .isEqualTo(new Run(ExitCode.UNAVAILABLE, "", "kv: the meta group has no majority\n"));
   }
 

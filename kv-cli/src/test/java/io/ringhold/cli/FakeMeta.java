@@ -1,7 +1,10 @@
 package io.ringhold.cli;
 
+import com.google.protobuf.Any;
+import com.google.rpc.RetryInfo;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.protobuf.StatusProto;
 import io.ringhold.api.admin.v1.ClusterResponse;
 import io.ringhold.api.admin.v1.HealthResponse;
 import io.ringhold.api.admin.v1.Keyspace;
@@ -145,8 +148,16 @@ final class FakeMeta {
 
   private void requireMajority() {
     if (!reachable) {
-      throw FakeServer.error(
-          Status.Code.UNAVAILABLE, "META_UNAVAILABLE", "the meta group has no majority");
+      var error =
+          FakeServer.error(
+              Status.Code.UNAVAILABLE, "META_UNAVAILABLE", "the meta group has no majority");
+      // A client that is asked to wait beyond its deadline gives up at once.
+      var retry = RetryInfo.newBuilder();
+      retry.getRetryDelayBuilder().setSeconds(3_600);
+      throw StatusProto.toStatusRuntimeException(
+          StatusProto.fromStatusAndTrailers(error.getStatus(), error.getTrailers()).toBuilder()
+              .addDetails(Any.pack(retry.build()))
+              .build());
     }
   }
 

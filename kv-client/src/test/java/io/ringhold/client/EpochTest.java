@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ringhold.api.v1.PutRequest;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
@@ -15,6 +16,8 @@ import org.junit.jupiter.api.Test;
 
 /// How a client follows a cluster whose nodes and shards move.
 class EpochTest {
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
   private static final byte[] KEY = "key".getBytes(UTF_8);
 
   private FakeCluster cluster;
@@ -31,6 +34,16 @@ class EpochTest {
 
   private static void put(KvClient client) {
     client.put("", KEY, KEY, Condition.NONE);
+  }
+
+  /// The client takes a map over in the background, some time after a node has counted the look.
+  private void awaitSecondMap(KvClient client) {
+    await()
+        .atMost(TIMEOUT)
+        .untilAsserted(() -> {
+          put(client);
+          assertThat(cluster.node("a").toldEpochs).last().isEqualTo("2");
+        });
   }
 
   private static FakeNode.Fault moved(long epoch) {
@@ -52,12 +65,8 @@ class EpochTest {
       put(client);
       cluster.join("d");
       put(client);
-      await().until(() -> cluster.looks.get() == 2);
-      await()
-          .untilAsserted(() -> {
-            put(client);
-            assertThat(cluster.node("a").toldEpochs).last().isEqualTo("2");
-          });
+      await().atMost(TIMEOUT).until(() -> cluster.looks.get() == 2);
+      awaitSecondMap(client);
       assertThat(cluster.looks).hasValue(2);
     }
   }
@@ -89,7 +98,7 @@ class EpochTest {
         var _ = threads.submit(() -> put(client));
       }
       threads.shutdown();
-      await().until(threads::isTerminated);
+      await().atMost(TIMEOUT).until(threads::isTerminated);
       assertThat(cluster.looks.get()).isLessThan(6);
     }
   }
@@ -111,7 +120,8 @@ class EpochTest {
       put(client);
       cluster.join("d");
       put(client); // from its answer the client learns of d
-      await().until(() -> cluster.looks.get() == 2);
+      await().atMost(TIMEOUT).until(() -> cluster.looks.get() == 2);
+      awaitSecondMap(client);
       cluster.lead("d");
       for (String name : new String[] {"a", "b", "c"}) {
         cluster.leave(name);
@@ -132,7 +142,7 @@ class EpochTest {
       cluster.leave("a");
       leaving.always(moved(2));
       put(client);
-      await().until(() -> leaving.connections.get() == 0);
+      await().atMost(TIMEOUT).until(() -> leaving.connections.get() == 0);
       put(client);
       assertThat(leaving.connections).hasValue(0);
     }

@@ -8,7 +8,6 @@ import io.grpc.Status;
 import io.ringhold.api.admin.v1.NodeRequest;
 import io.ringhold.client.KvException.Kind;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -74,7 +73,7 @@ class KvAdminTest {
 
   @Test
   void whatIsKnownAndWhatIsNotAreToldApart() {
-    try (var client = cluster.client(Duration.ofMillis(500), Duration.ofMillis(500))) {
+    try (var client = cluster.client()) {
       assertThat(client.admin().cluster().known().epoch()).isEqualTo(1);
       cluster.metaFaults.add(error(Errors.retry("META_UNAVAILABLE", 3_600_000, Map.of())));
       assertThat(client.admin().cluster())

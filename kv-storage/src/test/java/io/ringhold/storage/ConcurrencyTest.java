@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -31,6 +32,7 @@ class ConcurrencyTest {
 
   @TempDir Path root;
   private final AtomicBoolean done = new AtomicBoolean();
+  private final CountDownLatch reading = new CountDownLatch(READERS);
 
   @Test
   void readersSeeWholeBatchesOnlyAlsoWhenTheyAreInterrupted() throws Exception {
@@ -43,6 +45,7 @@ class ConcurrencyTest {
         readers.add(threads.submit(reader(shard, i)));
       }
       try {
+        reading.await();
         writeAll(shard);
       } finally {
         done.set(true);
@@ -75,6 +78,9 @@ class ConcurrencyTest {
       int rounds = 0;
       long last = 0;
       while (!done.get()) {
+        if (rounds == 0) {
+          reading.countDown();
+        }
         if (number == 0) {
           Thread.currentThread().interrupt();
         }

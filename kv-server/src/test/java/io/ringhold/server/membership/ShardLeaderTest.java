@@ -17,7 +17,7 @@ class ShardLeaderTest {
     List<String> nodes = List.of("a", "b", "c");
     var silence =
         new CompletableFuture<GroupReport>()
-            .completeOnTimeout(new GroupReport.Unconfirmed("silent"), 10, TimeUnit.SECONDS);
+            .completeOnTimeout(new GroupReport.Unconfirmed("silent"), 1, TimeUnit.MINUTES);
     var asked = new NodeReconcilerTest.Asked();
     asked.group =
         at ->

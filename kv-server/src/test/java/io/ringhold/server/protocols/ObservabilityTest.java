@@ -23,7 +23,6 @@ import io.ringhold.api.v1.PutRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -60,7 +59,7 @@ class ObservabilityTest extends OnSecureNode {
     AdminGrpc.newBlockingStub(channel).flush(FlushRequest.getDefaultInstance());
 
     await()
-        .atMost(Duration.ofSeconds(10))
+        .atMost(Node.PATIENCE)
         .untilAsserted(() ->
             assertThat(scrape().lines())
                 .contains(
@@ -139,7 +138,11 @@ class ObservabilityTest extends OnSecureNode {
     StreamObserver<ServerReflectionRequest> ask =
         ServerReflectionGrpc.newStub(channel).serverReflectionInfo(new First<>(answer));
     ask.onNext(ServerReflectionRequest.newBuilder().setListServices("").build());
-    return answer.get(10, TimeUnit.SECONDS).getListServicesResponse().getServiceList().stream()
+    return answer
+        .get(Node.PATIENCE.toSeconds(), TimeUnit.SECONDS)
+        .getListServicesResponse()
+        .getServiceList()
+        .stream()
         .map(service -> service.getName())
         .toList();
   }

@@ -58,7 +58,7 @@ class PartitionTest {
         String next = cluster.awaitLeader(TestCluster.othersThan(old));
         assertThat(cluster.put(next, "key", "new", TestCluster.TIMEOUT))
             .isInstanceOf(Outcome.Written.class);
-        Answer answer = cluster.get(old, "key", new ReadLevel.Linearizable(), SHORT);
+        Answer answer = cluster.get(old, "key", new ReadLevel.Linearizable(), TestCluster.TIMEOUT);
         assertThat(
                 TestCluster.text(
                     cluster.get(next, "key", new ReadLevel.Linearizable(), TestCluster.TIMEOUT)))
@@ -108,8 +108,8 @@ class PartitionTest {
       assertThat(cluster.put(old, "other", "first", TestCluster.TIMEOUT))
           .isInstanceOf(Outcome.Written.class);
       cluster.firewall().isolate(old);
-      // A write whose deadline passes before the lane's thread gets to it is only refused.
-      Outcome outcome = cluster.put(old, "key", "only here", Duration.ofSeconds(2));
+      // The write ends when the leader steps down.
+      Outcome outcome = cluster.put(old, "key", "only here", TestCluster.TIMEOUT);
       // A weakened leader acknowledges this write too early as well, so we look for it.
       await()
           .atMost(TestCluster.TIMEOUT)

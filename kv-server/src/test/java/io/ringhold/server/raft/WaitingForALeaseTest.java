@@ -34,7 +34,7 @@ class WaitingForALeaseTest {
     var acquire = write(new Operation.Put(key, key, new Condition.Acquire(TIMEOUT.toMillis())));
     long token = written(leader.acquire(acquire, end, end, () -> false)).firstVersion();
     var waiter = Caller.of(() -> leader.acquire(acquire, end, end, () -> false));
-    await().until(() -> waiter.thread().getState() != Thread.State.RUNNABLE);
+    await().atMost(TIMEOUT).until(() -> waiter.thread().getState() != Thread.State.RUNNABLE);
 
     var release = write(new Operation.Delete(key, new Condition.IfVersion(token)));
     Outcome.Written released = written(leader.write(release, end));

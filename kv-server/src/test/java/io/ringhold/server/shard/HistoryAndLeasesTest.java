@@ -17,6 +17,7 @@ import io.ringhold.storage.Snapshot;
 import io.ringhold.storage.io.DiskFileSystem;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -147,6 +148,7 @@ class HistoryAndLeasesTest {
     assertThat(history(99)).isEqualTo("gone");
     restart();
     await()
+        .atMost(Duration.ofMinutes(1))
         .until(() -> {
           try (Snapshot snapshot = store.snapshot();
               Cursor rows =

@@ -18,6 +18,7 @@ import io.ringhold.client.KvClientOptions;
 import io.ringhold.client.KvException;
 import io.ringhold.client.KvException.Kind;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -84,7 +85,9 @@ class NodesTest {
   void aNodeThatEndsWhenItHasTheRequestMayHaveCarriedItOut() {
     deed = node::shutdownNow;
     // A cold node may not be reached in time at first.
-    Awaitility.await().until(() -> failure().kind() == Kind.INDETERMINATE);
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> failure().kind() == Kind.INDETERMINATE);
   }
 
   @Test

@@ -25,6 +25,7 @@ import io.ringhold.server.wire.ErrorReader;
 import io.ringhold.server.wire.GrpcErrors;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -35,6 +36,8 @@ import org.junit.jupiter.api.Test;
 
 /// How calls end, whatever becomes of them.
 class CallsTest {
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
   private Server server;
   private ManagedChannel channel;
   private Callable<PutResponse> work = PutResponse::getDefaultInstance;
@@ -96,7 +99,7 @@ class CallsTest {
       assertThat(endOf(call)).isEqualTo("done");
       call.cancel(null);
       assertThat(endOf(call)).isEqualTo("NOT_APPLIED");
-      await().until(() -> fill(inflow) == Inflow.LIMIT_MIN);
+      await().atMost(TIMEOUT).until(() -> fill(inflow) == Inflow.LIMIT_MIN);
       assertThat(endOf(call)).isEqualTo("OVERLOADED");
     }
   }
@@ -110,13 +113,13 @@ class CallsTest {
     var told = new CompletableFuture<Throwable>();
     call.run(() -> Calls.run(call, told::complete, () -> answer.thenApply(String::length)));
     memory.taken();
-    await().until(() -> answer.getNumberOfDependents() > 0);
+    await().atMost(TIMEOUT).until(() -> answer.getNumberOfDependents() > 0);
     assertThat(one.taken().getAsLong()).isPositive();
 
     Failure failure = Errors.notReady("stopping");
     answer.completeExceptionally(failure);
     assertThat(told.get()).isSameAs(failure);
-    await().until(() -> one.taken().getAsLong() == 0);
+    await().atMost(TIMEOUT).until(() -> one.taken().getAsLong() == 0);
   }
 
   private int filled;

@@ -47,7 +47,7 @@ class CallLimitsTest {
   private static final int CANCELLED = Boolean.getBoolean("ringhold.soak") ? 2_000 : 200;
   private static final Duration AWHILE = Duration.ofSeconds(60);
 
-  private MemoryBudget budget = new MemoryBudget(LIMIT, Duration.ofMillis(500));
+  private MemoryBudget budget = new MemoryBudget(LIMIT, AWHILE);
 
   /// Would tell of each stream that is cut.
   private final Logger streams = Logger.getLogger("io.grpc.netty.NettyServerHandler");
@@ -173,7 +173,10 @@ class CallLimitsTest {
   }
 
   @Test
-  void whoWaitsGetsTheRoomOfAnswersThatNobodyReads() {
+  void whoWaitsGetsTheRoomOfAnswersThatNobodyReads() throws Exception {
+    stop();
+    budget = new MemoryBudget(LIMIT, Duration.ofMillis(500));
+    start();
     unread(31, KvGrpc.getGetMethod(), GetRequest.getDefaultInstance());
     await().atMost(AWHILE).until(() -> budget.taken() > LIMIT / 4);
     await()

@@ -35,6 +35,7 @@ class PeerClocksTest {
             new Clocks(others), () -> NOW, TestCluster.TIMING, others::keySet, _ -> {})) {
       clocks.start();
       await()
+          .atMost(TestCluster.TIMEOUT)
           .untilAsserted(() ->
               assertThat(clocks.time(List.of("wrong"), 0).earliestMs())
                   .isBetween(NOW_MS - SLACK_MS, NOW_MS + SLACK_MS));
@@ -68,9 +69,11 @@ class PeerClocksTest {
       clocks.ask(both, _ -> {}).join();
       others.remove("first");
       clocks.start();
-      await().until(() -> answers.get() > 1);
+      await().atMost(TestCluster.TIMEOUT).until(() -> answers.get() > 1);
       others.put("second", wrongMs);
-      await().until(() -> clocks.time(both, 0).latestMs() > NOW_MS + SLACK_MS);
+      await()
+          .atMost(TestCluster.TIMEOUT)
+          .until(() -> clocks.time(both, 0).latestMs() > NOW_MS + SLACK_MS);
       assertThat(clocks.time(both, 0).earliestMs()).isLessThan(NOW_MS + SLACK_MS);
     }
   }

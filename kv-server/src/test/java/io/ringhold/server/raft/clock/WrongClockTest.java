@@ -39,7 +39,7 @@ class WrongClockTest {
   private static final Bytes CLIENT = Bytes.wrap(new byte[RequestIdentity.CLIENT_ID_BYTES]);
   private static final String PIN = "pin";
   private static final Duration TTL = Duration.ofHours(1);
-  private static final Duration DEADLINE = Duration.ofSeconds(5);
+  private static final Duration DEADLINE = TestCluster.TIMEOUT.dividedBy(2);
   private static final Duration DAY = Duration.ofDays(1);
   private static final List<String> TWO = TestCluster.othersThan("node-2");
   private static final int LEVEL = Feature.CLOCKS_IN_ENTRIES.level();

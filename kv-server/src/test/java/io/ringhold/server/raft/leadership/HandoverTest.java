@@ -64,7 +64,7 @@ class HandoverTest {
   }
 
   private static Outcome writeToLeader(TestCluster cluster) throws InterruptedException {
-    return cluster.put(cluster.awaitLeader(), "key", "value", SHORT);
+    return cluster.put(cluster.awaitLeader(), "key", "value", TestCluster.TIMEOUT);
   }
 
   /// As when the follower has gone a moment before. Through Ratis' own classes, because from

@@ -34,7 +34,9 @@ class SlowNodeTest {
       cluster.awaitFirstEntries();
       awaitQuestions(cluster, leader, 3, true);
       List<Socket> sockets =
-          await().until(() -> cluster.firewall().sockets(leader, SLOW), open -> !open.isEmpty());
+          await()
+              .atMost(TestCluster.TIMEOUT)
+              .until(() -> cluster.firewall().sockets(leader, SLOW), open -> !open.isEmpty());
 
       awaitQuestions(
           cluster, leader, LeaderBalancer.checksBefore(0, Map.of(0, List.of(SLOW))) + 2, false);

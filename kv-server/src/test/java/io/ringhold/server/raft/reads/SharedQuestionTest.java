@@ -1,6 +1,7 @@
 package io.ringhold.server.raft.reads;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.ringhold.server.raft.Caller;
 import java.io.IOException;
@@ -119,8 +120,8 @@ class SharedQuestionTest {
     CompletableFuture<Long> second = question.ask();
     slow.isHeard();
     assertThat(get(first)).isEqualTo(1);
-    Asked fresh = second.isDone() ? null : questions.poll(300, TimeUnit.MILLISECONDS);
-    if (fresh != null) {
+    await().atMost(Caller.TIMEOUT).until(() -> second.isDone() || !questions.isEmpty());
+    if (questions.poll() instanceof Asked fresh) {
       fresh.isHeard();
     }
     return get(second);

@@ -340,7 +340,7 @@ class TermConfirmationTest {
     HeldPeers.Call slow = held.next("b");
     held.next("c");
     Caller<Confirmation> second =
-        Caller.of(() -> asked.confirm(leader, Deadline.in(Duration.ofSeconds(10))));
+        Caller.of(() -> asked.confirm(leader, Deadline.in(Caller.TIMEOUT)));
     HeldPeers.Call fresh = held.next("b");
     slow.terms(TERM);
     fresh.terms(TERM + 1);

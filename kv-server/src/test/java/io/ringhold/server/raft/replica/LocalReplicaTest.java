@@ -13,15 +13,16 @@ import java.lang.management.ManagementFactory;
 import java.lang.ref.WeakReference;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
+import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -105,10 +106,26 @@ class LocalReplicaTest {
       CatchUpTest.fill(cluster, leader, "before", 1);
       RaftNode raft = cluster.startEmpty(NEW.getFirst());
       var _ = live(cluster, raft, leader);
-      Path log = cluster.home(NEW.getFirst()).resolve("raft/" + cluster.group().id());
+
       Thread copying = Thread.ofVirtual().unstarted(() -> copyQuietly(cluster, raft, leader));
-      copying.start();
-      await().pollInterval(Duration.ofMillis(1)).until(() -> Files.exists(log));
+      // The group does not open before the copy has seen an interrupt, or the copy could succeed.
+      var interrupted = new CountDownLatch(1);
+      CodeInjectionForTesting.put(
+          "RaftServerImpl.startComplete",
+          (_, _, _) -> {
+            copying.interrupt();
+            while (copying.isInterrupted() && copying.isAlive()) {
+              Thread.onSpinWait();
+            }
+            interrupted.countDown();
+            return true;
+          });
+      try {
+        copying.start();
+        interrupted.await();
+      } finally {
+        CodeInjectionForTesting.remove("RaftServerImpl.startComplete");
+      }
       while (copying.isAlive()) {
         copying.interrupt();
       }
