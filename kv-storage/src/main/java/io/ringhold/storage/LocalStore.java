@@ -346,6 +346,31 @@ public final class LocalStore implements AutoCloseable {
     }
   }
 
+  /// Begins a flush, and frees the log and the entries that earlier flushes have made needless.
+  /// Call it again and again while the disk is full. See [Shard#reclaim].
+  public void reclaim() {
+    commit.lock();
+    try {
+      checkUsable();
+      if (shard.activeBytes() > 0 && shard.oldestSealed() == null) {
+        shard.rotate(Bytes.EMPTY);
+      }
+      log.release(shard.durable().index());
+      log.deleteSpares();
+      shard.reclaim(false);
+    } catch (IOException e) {
+      stop(e, "deleting from the write-ahead log");
+      checkUsable();
+    } finally {
+      commit.unlock();
+    }
+  }
+
+  /// See [Shard#stopReclaiming].
+  public void stopReclaiming() {
+    shard.stopReclaiming();
+  }
+
   /// Makes everything durable that was written, whatever its durability.
   @Override
   public void close() {

@@ -232,6 +232,19 @@ public final class Shard implements AutoCloseable {
     }
   }
 
+  /// Rewrites, in the background, each table that has a deleted, replaced or expired entry, as far
+  /// as the last flush knows. That needs little room but much work, so it is for a full disk.
+  ///
+  /// @param hasCheckpoint whether a checkpoint links the tables, and so keeps them on the disk
+  public void reclaim(boolean hasCheckpoint) {
+    upkeep.reclaim(hasCheckpoint);
+  }
+
+  /// Leaves the rest of what [#reclaim] has begun to the usual merges.
+  public void stopReclaiming() {
+    upkeep.stopReclaiming();
+  }
+
   /// Makes a hard-linked copy of the durable state that [Engine#openShard] can open, on the same
   /// file system. It is complete and durable when this returns.
   ///

@@ -4,7 +4,9 @@ import io.ringhold.storage.compaction.CancelledException;
 import io.ringhold.storage.compaction.Compaction;
 import io.ringhold.storage.compaction.CompactionPicker;
 import io.ringhold.storage.compaction.Compactor;
+import io.ringhold.storage.compaction.Reclaimer;
 import io.ringhold.storage.compaction.TableOutput;
+import io.ringhold.storage.entry.Entry;
 import io.ringhold.storage.io.NoSpaceException;
 import io.ringhold.storage.manifest.Version;
 import io.ringhold.storage.manifest.VersionEdit;
@@ -13,10 +15,12 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// What the background threads do for one shard: flush its memtables in order, and compact its
@@ -28,6 +32,7 @@ final class ShardUpkeep {
   private final KeptKeys kept;
   private final CompactionPicker picker;
   private final Compactor compactor;
+  private final Reclaimer reclaimer;
   private final SerialWork flushing;
   private final SerialWork compacting;
 
@@ -47,6 +52,10 @@ final class ShardUpkeep {
 
   /// Whether this shard gave up its last turn; only [#compacting] looks at it.
   private boolean hasYielded;
+
+  private final AtomicBoolean isPassAsked = new AtomicBoolean();
+  private volatile boolean isReclaiming;
+  private volatile boolean hasCheckpoint;
 
   private record Finished(Compaction compaction, VersionEdit edit) {}
 
@@ -69,6 +78,7 @@ final class ShardUpkeep {
             output(bytes -> rate.compacted(bytes, () -> !shard.isOpen())),
             options.threads(),
             slice -> background.compact(slice, Duration.ZERO));
+    reclaimer = new Reclaimer(compactor.merged());
     flushing = new SerialWork(background::flush, this::flush);
     compacting = new SerialWork(background::compact, this::compact);
   }
@@ -90,6 +100,18 @@ final class ShardUpkeep {
 
   void compactSoon() {
     compacting.ask(Duration.ZERO);
+  }
+
+  /// See [Shard#reclaim].
+  void reclaim(boolean withCheckpoint) {
+    hasCheckpoint = withCheckpoint;
+    isReclaiming = true;
+    isPassAsked.set(true);
+    compactSoon();
+  }
+
+  void stopReclaiming() {
+    isReclaiming = false;
   }
 
   /// Work with the shard's files, after whose end another shard may have the directory.
@@ -243,28 +265,68 @@ final class ShardUpkeep {
 
   private @Nullable Finished write() throws IOException {
     Version version = shard.retainedVersion();
-    long reserved = 0;
     try {
       // Whoever reads what comes of this has applied at least what is durable.
       long nowMs = shard.durable().timestampMs();
       var keys = kept.of(shard.attachment());
-      var picked = picker.pick(version, keys, nowMs);
-      if (picked == null) {
-        return null;
+      if (!isReclaiming) {
+        reclaimer.endPass();
+      } else if (!reclaimer.isInPass() && isPassAsked.getAndSet(false)) {
+        reclaimer.beginPass(version);
       }
-      var options = engine.options();
-      var compaction =
-          picked.reduced(stepTables(), options.tableBytesMax() / 4, 2 * options.levelOneBytesMax());
-      if (!compaction.onlyMoves()) {
-        reserved = compaction.inputBytes();
-        long ofAll = engine.mergingBytes().addAndGet(reserved);
+      try {
+        if (picker.pick(version, keys, nowMs) instanceof Compaction picked) {
+          return merge(version, picked, keys, nowMs);
+        }
+      } catch (NoSpaceException e) {
+        if (!reclaimer.isInPass()) {
+          throw e;
+        }
+      }
+      return reclaimer.isInPass() ? reclaimNext(version, keys, nowMs) : null;
+    } finally {
+      version.release();
+    }
+  }
+
+  private Finished merge(Version version, Compaction picked, Predicate<Entry> keys, long nowMs)
+      throws IOException {
+    var options = engine.options();
+    var compaction =
+        picked.reduced(stepTables(), options.tableBytesMax() / 4, 2 * options.levelOneBytesMax());
+    long reserved = compaction.onlyMoves() ? 0 : compaction.inputBytes();
+    long ofAll = engine.mergingBytes().addAndGet(reserved);
+    try {
+      if (reserved > 0) {
         checkRoomFor("a merge of tables", ofAll + options.memtableBudgetBytes());
       }
       waitsForRoom = false;
       return new Finished(compaction, compactor.compact(version, compaction, keys, nowMs));
     } finally {
       engine.mergingBytes().addAndGet(-reserved);
-      version.release();
+    }
+  }
+
+  private @Nullable Finished reclaimNext(Version version, Predicate<Entry> keys, long nowMs)
+      throws IOException {
+    compactSoon(); // The pass goes on also if this table is clean, or does not fit.
+    if (!(reclaimer.next(version, keys, nowMs)
+        instanceof Reclaimer.Rewrite(var compaction, var liveBytes))) {
+      return null;
+    }
+    // While somebody holds the old tables, a rewrite takes room and gives none back.
+    long spareBytes =
+        reclaimer.isHeldUp() || hasCheckpoint
+            ? 2 * engine.options().memtableBudgetBytes()
+            : engine.options().tableBytesMax() / 4;
+    long ofAll = engine.mergingBytes().addAndGet(liveBytes);
+    try {
+      if (liveBytes > 0) {
+        checkRoomFor("the rewrite of a table", ofAll + spareBytes);
+      }
+      return new Finished(compaction, reclaimer.write(version, compaction, keys, nowMs));
+    } finally {
+      engine.mergingBytes().addAndGet(-liveBytes);
     }
   }
 

@@ -76,7 +76,7 @@ public record Compaction(
     return upper.stream().filter(table -> sequenceMax(table) <= newest).toList();
   }
 
-  private static long sequenceMax(Table table) {
+  static long sequenceMax(Table table) {
     return table.info().properties().sequenceMax();
   }
 
@@ -134,7 +134,7 @@ public record Compaction(
     return new Compaction(level, target, taken, merged, untouched, false, false);
   }
 
-  private static boolean haveKeyIn(List<Table> tables, TableInfo range) throws IOException {
+  static boolean haveKeyIn(List<Table> tables, TableInfo range) throws IOException {
     for (var table : tables) {
       if (table.info().overlaps(range)) {
         var keys = table.cursorPastCache(new Span(range.firstKey(), null, Span.Way.ASCENDING));

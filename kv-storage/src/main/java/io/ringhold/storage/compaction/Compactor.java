@@ -92,7 +92,7 @@ public record Compactor(TableOutput flushed, TableOutput merged, int threads, Ex
     };
   }
 
-  private static List<VersionEdit.Added> at(int level, List<TableInfo> tables) {
+  static List<VersionEdit.Added> at(int level, List<TableInfo> tables) {
     return tables.stream().map(table -> new VersionEdit.Added(level, table)).toList();
   }
 }

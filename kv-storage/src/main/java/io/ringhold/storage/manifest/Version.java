@@ -106,6 +106,23 @@ public final class Version {
     return false;
   }
 
+  /// Whether a level from `from` up to, but without, `to` has a value or a delete of the key.
+  public boolean holds(int from, int to, byte[] key) throws IOException {
+    long hash = Keys.hash(key, 0, key.length);
+    var found = new Entry();
+    for (int level = from; level < to; level++) {
+      var tables = levels[level];
+      int first = level == 0 ? 0 : firstNotEndingBefore(tables, key);
+      int end = level == 0 ? tables.length : Math.min(first + 1, tables.length);
+      for (int at = first; at < end; at++) {
+        if (tables[at].get(key, hash, found)) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
   /// Adds cursors that together walk everything in a span.
   public void addCursors(Span span, List<EntryCursor> cursors) throws IOException {
     for (var table : levels[0]) {

@@ -97,6 +97,11 @@ public final class Table {
     }
   }
 
+  /// Whether the last version that listed it has been released.
+  public boolean isGone() {
+    return gone;
+  }
+
   public void retain() {
     holders.incrementAndGet();
   }

@@ -63,6 +63,12 @@ record Segments(FileSystem files, Path directory) {
     files.syncDirectory(directory);
   }
 
+  void deleteSpares() throws IOException {
+    for (var spare : spares()) {
+      files.delete(spare);
+    }
+  }
+
   private @Nullable Path spare(long bytes) throws IOException {
     for (var spare : spares()) {
       if (size(spare) == bytes) {

@@ -159,6 +159,11 @@ public final class WriteAheadLog implements Closeable {
     }
   }
 
+  /// Deletes the released segments that were kept to be written over.
+  public void deleteSpares() throws IOException {
+    segments.deleteSpares();
+  }
+
   private void begin(long frameBytes) throws IOException {
     if (failed) {
       throw failedBefore();

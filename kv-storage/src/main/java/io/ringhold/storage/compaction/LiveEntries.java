@@ -1,0 +1,57 @@
+package io.ringhold.storage.compaction;
+
+import io.ringhold.storage.entry.Entry;
+import io.ringhold.storage.entry.EntryCursor;
+import io.ringhold.storage.entry.MergingCursor;
+import io.ringhold.storage.entry.Span;
+import io.ringhold.storage.manifest.Version;
+import io.ringhold.storage.sstable.Table;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+
+/// The entries of some tables that a reader of a version still needs. A merge judges by the tables
+/// that it reads. This cursor looks each key up in the other levels, which is slower, but exact.
+final class LiveEntries extends EntryCursor {
+  private final Version version;
+  private final int level;
+  private final Predicate<Entry> kept;
+  private final long nowMs;
+  private final EntryCursor newest;
+
+  /// @param tables one table of a deeper level, or all of level 0
+  LiveEntries(Version version, int level, List<Table> tables, Predicate<Entry> kept, long nowMs)
+      throws IOException {
+    this.version = version;
+    this.level = level;
+    this.kept = kept;
+    this.nowMs = nowMs;
+    var sources = new ArrayList<EntryCursor>();
+    for (var table : tables) {
+      sources.add(table.cursorPastCache(Span.all()));
+    }
+    newest = MergingCursor.of(sources, Span.Way.ASCENDING);
+  }
+
+  @Override
+  public boolean next() throws IOException {
+    while (newest.next()) {
+      if (isNeeded()) {
+        at(newest);
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean isNeeded() throws IOException {
+    byte[] key = newest.copyOfKey();
+    if (!kept.test(newest) || version.holds(0, level, key)) {
+      return false;
+    }
+    boolean isDead = newest.tombstone() || newest.isExpired(nowMs);
+    // Without a dead entry, an older value below it would be read again.
+    return !isDead || version.holds(level + 1, Version.LEVELS, key);
+  }
+}

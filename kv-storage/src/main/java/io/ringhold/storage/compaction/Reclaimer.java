@@ -1,0 +1,140 @@
+package io.ringhold.storage.compaction;
+
+import io.ringhold.storage.entry.Entry;
+import io.ringhold.storage.manifest.Version;
+import io.ringhold.storage.manifest.VersionEdit;
+import io.ringhold.storage.sstable.Table;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.WeakHashMap;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Frees the space of all dead entries on a disk that may have no room for a merge.
+///
+/// A pass rewrites each table in its own level, so it needs room only for the live part of one
+/// table. It begins at the deepest level: once a deleted value is gone, its delete can go, too.
+/// Level 0 is rewritten as a whole, because the order of its tables depends on what they hold.
+///
+/// Only one thread at a time may use it.
+public final class Reclaimer {
+  /// Tables that have dead entries.
+  ///
+  /// @param liveBytes roughly what the new tables will take
+  public record Rewrite(Compaction compaction, long liveBytes) {}
+
+  /// A table had no dead entry when the writes up to `sequence` were in tables.
+  private record Clean(long sequence, long firstExpiryMs) {}
+
+  /// @param table null for the whole of level 0
+  private record Step(int level, @Nullable Table table) {}
+
+  private final TableOutput output;
+  private final Deque<Step> pass = new ArrayDeque<>();
+
+  /// Saves reading all tables again in each pass while the disk stays full.
+  private final Map<Table, Clean> clean = new WeakHashMap<>();
+
+  private final List<Table> replaced = new ArrayList<>();
+
+  public Reclaimer(TableOutput output) {
+    this.output = output;
+  }
+
+  public boolean isInPass() {
+    return !pass.isEmpty();
+  }
+
+  public void beginPass(Version version) {
+    for (int level = Version.LEVELS - 1; level > 0; level--) {
+      for (var table : version.level(level)) {
+        pass.add(new Step(level, table));
+      }
+    }
+    pass.add(new Step(0, null));
+  }
+
+  public void endPass() {
+    pass.clear();
+  }
+
+  /// Reads the next table of the pass that may have dead entries. Returns null if it has none.
+  public @Nullable Rewrite next(Version version, Predicate<Entry> kept, long nowMs)
+      throws IOException {
+    while (pass.poll() instanceof Step(var level, var wanted)) {
+      var tables =
+          version.level(level).stream()
+              .filter(table -> wanted == null || table.equals(wanted))
+              .toList();
+      var above =
+          IntStream.range(0, Math.max(1, level))
+              .mapToObj(version::level)
+              .flatMap(List::stream)
+              .toList();
+      for (var table : tables) {
+        if (!table.info().endsIn(kept) || mayHaveDeadEntries(table, above, nowMs)) {
+          return measure(
+              new Compaction(level, level, tables, List.of(), true),
+              new LiveEntries(version, level, tables, kept, nowMs),
+              above.stream().mapToLong(Compaction::sequenceMax).max().orElse(0));
+        }
+      }
+    }
+    return null;
+  }
+
+  private boolean mayHaveDeadEntries(Table table, List<Table> above, long nowMs)
+      throws IOException {
+    var properties = table.info().properties();
+    var known =
+        clean.getOrDefault(
+            table, new Clean(0, properties.mergeAtMs() == Entry.NEVER ? Entry.NEVER : 0));
+    var newer =
+        above.stream().filter(other -> Compaction.sequenceMax(other) > known.sequence()).toList();
+    return properties.tombstones() > 0
+        || known.firstExpiryMs() <= nowMs
+        || Compaction.haveKeyIn(newer, table.info());
+  }
+
+  private @Nullable Rewrite measure(Compaction compaction, LiveEntries live, long sequence)
+      throws IOException {
+    long dead = compaction.inputs().mapToLong(table -> table.info().properties().entries()).sum();
+    long liveBytes = 0;
+    long firstExpiryMs = Entry.NEVER;
+    while (live.next()) {
+      dead--;
+      liveBytes += live.bytes() + Long.BYTES;
+      firstExpiryMs = Math.min(firstExpiryMs, live.expiresAtMs());
+    }
+    if (dead > 0) {
+      return new Rewrite(compaction, Math.min(liveBytes, compaction.inputBytes()));
+    }
+    for (var table : compaction.upper()) {
+      clean.put(table, new Clean(sequence, firstExpiryMs));
+    }
+    return null;
+  }
+
+  /// Writes the new tables. The edit is not yet committed.
+  public VersionEdit write(
+      Version version, Compaction compaction, Predicate<Entry> kept, long nowMs)
+      throws IOException {
+    int level = compaction.level();
+    var live = new LiveEntries(version, level, compaction.upper(), kept, nowMs);
+    var added = Compactor.at(level, output.write(live, List.of(), true, nowMs));
+    replaced.addAll(compaction.upper());
+    return new VersionEdit(
+        null, compaction.inputs().map(table -> table.info().number()).toList(), added);
+  }
+
+  /// Whether a snapshot keeps a table on the disk that was rewritten.
+  public boolean isHeldUp() {
+    replaced.removeIf(Table::isGone);
+    return !replaced.isEmpty();
+  }
+}
