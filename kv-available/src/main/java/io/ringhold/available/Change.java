@@ -19,6 +19,11 @@ public sealed interface Change {
 
   record Remove(Bytes element, VersionVector context) implements Change {}
 
+  /// Whether it only takes values away.
+  default boolean removes() {
+    return this instanceof Delete || this instanceof Remove;
+  }
+
   /// Of its value or element.
   default int bytes() {
     return switch (this) {

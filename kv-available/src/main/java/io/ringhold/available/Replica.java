@@ -1,5 +1,6 @@
 package io.ringhold.available;
 
+import io.ringhold.bytes.Bytes;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 
@@ -93,6 +94,16 @@ public final class Replica {
   /// disk was set back, and lacks writes of its own.
   public boolean isCatchingUp() {
     return contents.isCatchingUp();
+  }
+
+  public boolean hasValue(Bytes key) {
+    return contents.get(key).live().findAny().isPresent();
+  }
+
+  /// Whether these siblings have a value that this replica has not heard of.
+  public boolean lacksValueOf(Bytes key, Siblings theirs) {
+    VersionVector known = contents.get(key).vector();
+    return theirs.live().anyMatch(value -> !known.covers(value.dot()));
   }
 
   /// Equal on replicas that hold the same writes.

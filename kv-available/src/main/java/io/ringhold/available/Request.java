@@ -6,7 +6,9 @@ import java.util.Map;
 /// What a [Replica] is asked. A request may be lost, come late, or come twice.
 public sealed interface Request {
   /// For a [Reply.Ticket].
-  record Reserve() implements Request {}
+  ///
+  /// @param removes see [Change#removes]
+  record Reserve(boolean removes) implements Request {}
 
   /// Gives a change its dot. It is the only request that must not be carried out twice, so it
   /// spends a ticket. For a [Reply.State].

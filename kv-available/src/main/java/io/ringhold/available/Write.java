@@ -76,7 +76,7 @@ final class Write {
     var replica = untried.remove();
     group.ask(
         replica,
-        new Request.Reserve(),
+        new Request.Reserve(change.removes()),
         reply -> {
           switch (reply) {
             case Reply.Ticket ticket when ticket.catchingUp() -> {

@@ -72,7 +72,7 @@ class ReplicaTest {
 
   @Test
   void aTicketIsSpentEvenByARequestThatIsRefused() {
-    var ticket = (Reply.Ticket) trio.replica(A).answer(1, new Request.Reserve());
+    var ticket = (Reply.Ticket) trio.replica(A).answer(1, new Request.Reserve(false));
     var issue = new Request.Issue(ticket.number(), KEY, put("v"), 0);
     assertThat(trio.replica(A).answer(2, issue)).isEqualTo(new Reply.WrongEpoch(1));
     trio.replica(A).adopt(trio.set.finish(2));

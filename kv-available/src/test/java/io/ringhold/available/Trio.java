@@ -78,7 +78,7 @@ final class Trio implements Peers {
 
   /// A write that only one replica hears of.
   Reply issue(Actor actor, Bytes key, Change change, long nowMs) {
-    var ticket = (Reply.Ticket) replica(actor).answer(1, new Request.Reserve());
+    var ticket = (Reply.Ticket) replica(actor).answer(1, new Request.Reserve(false));
     return replica(actor).answer(1, new Request.Issue(ticket.number(), key, change, nowMs));
   }
 

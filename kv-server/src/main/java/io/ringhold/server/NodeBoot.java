@@ -40,6 +40,7 @@ import io.ringhold.server.metrics.TransactionMeters;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.raft.RaftNode;
+import io.ringhold.server.raft.SpaceRecovery;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.raft.log.LogDirectories;
 import io.ringhold.server.raft.replica.ReplicaTransfers;
@@ -392,6 +393,9 @@ final class NodeBoot {
         new History.Bounds(
             Duration.ofMinutes(Math.max(1, config.historyMinutes())).toMillis(),
             Math.max(1L, config.historyMib()) << 20);
+    started(new Periodic(Thread.ofVirtual().name("space-recovery")))
+        .every(
+            timing.reclaimPeriod(), new SpaceRecovery(raft, parts.disk()::admits, bounds)::round);
     return new Requests(
         keyspaces,
         new Gate(view::state, holder.audit(), time),

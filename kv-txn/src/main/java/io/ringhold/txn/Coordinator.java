@@ -114,7 +114,23 @@ public final class Coordinator implements Machine {
     return phase == Phase.DONE || givenUp != null ? List.of() : giveUp(Reason.DEADLINE);
   }
 
-  private boolean awaits(Command sent) {
+  /// Gives up while it awaits a prepare. Only this coordinator could decide the attempt, so the
+  /// anchor need not record an abort, and shards that no prepare has reached write nothing.
+  ///
+  /// @param reached the keys of all prepares that a shard may have applied, or may apply later
+  public List<Action> withdraw(List<Bytes> reached) {
+    if (phase != Phase.PREPARING) {
+      throw new IllegalStateException("an attempt cannot be withdrawn while " + phase);
+    }
+    phase = Phase.DONE;
+    var report = new Action.Report(new Outcome.NotApplied(Reason.DEADLINE));
+    return reached.isEmpty()
+        ? List.of(report)
+        : List.of(run(new Holder(attempt, reached), new Reply.Aborted()), report);
+  }
+
+  /// Whether the reply to a command still matters for the decision.
+  public boolean awaits(Command sent) {
     return sent.attempt().equals(attempt)
         && switch (phase) {
           case COMMITTING -> sent instanceof Command.Commit;

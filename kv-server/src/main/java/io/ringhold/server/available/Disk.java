@@ -191,6 +191,15 @@ final class Disk implements AutoCloseable {
     }
   }
 
+  /// See [LocalStore#reclaim].
+  void reclaimIf(boolean isFull) {
+    if (isFull) {
+      store().reclaim();
+    } else {
+      store().stopReclaiming();
+    }
+  }
+
   long unsyncedBytes() {
     return unsyncedBytes;
   }

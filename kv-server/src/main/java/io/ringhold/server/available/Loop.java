@@ -11,6 +11,7 @@ import io.ringhold.server.cluster.AvailablePlans;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Member;
 import io.ringhold.server.disk.DiskGuard;
+import io.ringhold.server.disk.DiskUse;
 import io.ringhold.server.membership.ClusterView;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -43,6 +44,7 @@ final class Loop implements Executor, AutoCloseable {
   private static final Logger LOG = System.getLogger(Loop.class.getName());
   private static final long TICK_NANOS = Duration.ofMillis(Gossip.TICK_MS).toNanos();
   private static final int TICKS_PER_HEALING = 4;
+  private static final long TICKS_PER_RECLAIM = 3_000 / Gossip.TICK_MS;
   private static final int TASKS_PER_TURN = 4_096;
   private static final long BYTES_PER_TURN = 2 << 20;
 
@@ -81,7 +83,8 @@ final class Loop implements Executor, AutoCloseable {
     this.transport = transport;
     this.room = room;
     disk = new Disk(root, cause -> execute(() -> fail(cause)));
-    replicas = new Replicas(self.storeId(), disk, ShardPeers::new, room);
+    replicas =
+        new Replicas(self.storeId(), disk, ShardPeers::new, room, new DiskAdmission(guard::admits));
     gossip =
         new Gossip(
             self.storeId(),
@@ -192,8 +195,11 @@ final class Loop implements Executor, AutoCloseable {
     replicas.sweep();
     if (++ticks % TICKS_PER_HEALING == 0) {
       coordinators.handOff(state, System.currentTimeMillis());
-      replicas.heal(hasRoom());
+      replicas.heal();
       tellMetaGroup();
+    }
+    if (ticks % TICKS_PER_RECLAIM == 0 && disk.isOpen()) {
+      disk.reclaimIf(!guard.admits(DiskUse.GROWS));
     }
     report =
         new Report(
@@ -241,18 +247,13 @@ final class Loop implements Executor, AutoCloseable {
   }
 
   private Reply answer(Ask ask) {
-    boolean writes =
-        ask.request() instanceof Request.Reserve || ask.request() instanceof Request.Merge;
+
     try {
-      return writes && !hasRoom() ? new Reply.Unknown() : replicas.answer(ask);
+      return replicas.answer(ask);
     } catch (RuntimeException e) {
       fail(e);
       return new Reply.Unknown();
     }
-  }
-
-  private boolean hasRoom() {
-    return guard.level() != DiskGuard.Level.CRITICAL;
   }
 
   private Link link(String storeId) {
@@ -263,9 +264,13 @@ final class Loop implements Executor, AutoCloseable {
   private void askForPage(Link link, Ask ask, Consumer<Reply> then) {
     Consumer<Reply> counted =
         reply -> {
-          keysPulled += reply instanceof Reply.Page page ? page.keys().size() : 0;
           var _ = charge(reply.bytes());
-          then.accept(reply);
+          Reply taken =
+              reply instanceof Reply.Page page && !replicas.takes(ask.shard(), page)
+                  ? new Reply.Unknown()
+                  : reply;
+          keysPulled += taken instanceof Reply.Page page ? page.keys().size() : 0;
+          then.accept(taken);
         };
     CompletableFuture.delayedExecutor(charge(PAGE_COST_BYTES), TimeUnit.NANOSECONDS, this)
         .execute(() -> link.ask(ask, 0, counted));

@@ -59,6 +59,7 @@ final class Replicas {
   private final Disk disk;
   private final Function<ShardId, Peers> peers;
   private final Room room;
+  private final DiskAdmission admission;
   private final Map<ShardId, Open> open = new LinkedHashMap<>();
 
   private Deadline pause = Deadline.in(Duration.ZERO);
@@ -72,7 +73,9 @@ final class Replicas {
   /// Keys from here on may belong to replicas that have gone; null if none do.
   private @Nullable Bytes unswept;
 
-  Replicas(String self, Disk disk, Function<ShardId, Peers> peers, Room room) {
+  Replicas(
+      String self, Disk disk, Function<ShardId, Peers> peers, Room room, DiskAdmission admission) {
+    this.admission = admission;
     this.self = self;
     this.disk = disk;
     this.peers = peers;
@@ -139,17 +142,24 @@ final class Replicas {
 
   /// The reply may leave only after the next sync.
   Reply answer(Ask ask) {
-    return open.get(ask.shard()) instanceof Open here
+    if (!(open.get(ask.shard()) instanceof Open here)) {
+      return new Reply.WrongEpoch(0);
+    }
+    return admission.admits(here.replica, ask.request())
         ? here.replica.answer(ask.epoch(), ask.request())
-        : new Reply.WrongEpoch(0);
+        : new Reply.Unknown();
   }
 
-  /// On a full disk only replicas that leave go on: they cannot leave without it.
-  void heal(boolean hasRoom) {
+  /// A replica that leaves takes every page, also on a full disk: it cannot leave without them.
+  boolean takes(ShardId shard, Reply.Page page) {
+    return open.get(shard) instanceof Open here
+        && (here.set.to().stream().noneMatch(actor -> actor.store().equals(self))
+            || admission.admits(here.replica, page));
+  }
+
+  void heal() {
     for (Open one : open.values()) {
-      if (hasRoom || one.set.to().stream().noneMatch(actor -> actor.store().equals(self))) {
-        one.replica.heal();
-      }
+      one.replica.heal();
       if (one.replica.takeRound()) {
         one.comparedAtNanos = System.nanoTime();
       }

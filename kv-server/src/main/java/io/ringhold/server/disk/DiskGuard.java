@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// Refuses writes while the disk is nearly full: long before the Raft log or a flush would meet the
 /// end of it.
 ///
-/// Two marks: below the low one people should act, below the critical one no write is taken. A
+/// Two marks: below the low one people should act, below the critical one no data is added. A
 /// [Ballast] file is given up at the critical mark, so that compaction has room to shrink what is
 /// there; until it is back the mark lies higher by its size, or writes would take that room.
 public final class DiskGuard {
@@ -20,6 +20,13 @@ public final class DiskGuard {
 
   /// The low mark, as a multiple of the critical one.
   private static final int LOW = 4;
+
+  /// Transactions that only read stop here, so that they leave room for deletes.
+  private static final long TEMPORARY_FLOOR_BYTES = 64L << 20;
+
+  /// Deletes stop here, so that a table can still be rewritten. It is less than the ballast, so
+  /// deletes also work on a disk that something else has filled.
+  private static final long DELETES_FLOOR_BYTES = 24L << 20;
 
   /// How much room there is.
   public enum Level {
@@ -35,8 +42,7 @@ public final class DiskGuard {
   private volatile long freeBytes;
   private volatile long lookedAtNanos = System.nanoTime();
 
-  /// @param freeBytesMin below this much free space no write is taken; deletes free nothing at once
-  ///   and are refused too
+  /// @param freeBytesMin the reserve: with less free space, [DiskUse#GROWS] is refused
   public DiskGuard(Path root, long freeBytesMin) throws IOException {
     this(root, Files.getFileStore(root), freeBytesMin);
   }
@@ -49,15 +55,35 @@ public final class DiskGuard {
     this.freeBytes = disk.getUsableSpace();
   }
 
-  public @Nullable Refusal refusal(String node) {
-    long free = freeBytes();
-    long min = criticalBytes();
-    return free >= min
-        ? null
-        : Refusal.of(
-            Refusal.Reason.DISK_FULL,
-            "node %s has %d MiB free on the disk of %s and takes no writes below %d MiB; not applied, nothing is lost. Free space or enlarge the disk; writes go on by themselves"
-                .formatted(node, free >> 20, root, min >> 20));
+  /// Null if there is room for such a request.
+  public @Nullable Refusal refusal(String node, DiskUse use) {
+    if (admits(use)) {
+      return null;
+    }
+    String refused =
+        switch (use) {
+          case GROWS -> "writes";
+          case TEMPORARY -> "transactions that only read";
+          case FREES -> "deletes";
+        };
+    String remedy =
+        admits(DiskUse.FREES) ? "Delete keys" : "Wait while the node frees space, drop a keyspace";
+    return Refusal.of(
+        Refusal.Reason.DISK_FULL,
+        "node %s has %d MiB free on the disk of %s and takes no %s below %d MiB; not applied, nothing is lost. %s or enlarge the disk; writes go on by themselves"
+            .formatted(node, freeBytes >> 20, root, refused, floorBytes(use) >> 20, remedy));
+  }
+
+  public boolean admits(DiskUse use) {
+    return freeBytes() >= floorBytes(use);
+  }
+
+  private long floorBytes(DiskUse use) {
+    return switch (use) {
+      case GROWS -> criticalBytes();
+      case TEMPORARY -> Math.min(freeBytesMin, TEMPORARY_FLOOR_BYTES);
+      case FREES -> Math.min(freeBytesMin, DELETES_FLOOR_BYTES);
+    };
   }
 
   /// Whether the last look found room. [DiskWatch] takes the next, as a disk may hang.

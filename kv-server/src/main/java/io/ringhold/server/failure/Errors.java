@@ -209,6 +209,19 @@ public final class Errors {
                 .formatted(keepMs / 60_000)));
   }
 
+  public static Failure notFlushed(String node, List<Integer> shards, boolean isDiskFull) {
+    String what =
+        "node %s could not flush shards %s; nothing is lost, their writes stay in the log. "
+            .formatted(node, shards);
+    return refused(
+        isDiskFull
+            ? Refusal.of(
+                Refusal.Reason.DISK_FULL, what + "Its disk is full: free space or enlarge it")
+            : Refusal.of(
+                Refusal.Reason.SHARD_UNAVAILABLE,
+                what + "Try again. If this lasts, see kv health and the node's log"));
+  }
+
   public static Failure readsTooMuch(long limit) {
     String what = "what the transaction reads";
     return error(

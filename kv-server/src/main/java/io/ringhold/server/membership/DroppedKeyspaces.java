@@ -10,12 +10,14 @@ import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.Operation;
+import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.storage.Direction;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Deletes the keys of dropped keyspaces, a page at a time, on the nodes that lead their shards.
 /// Never done for good: a node that had not heard of the drop may still have taken a write.
@@ -24,19 +26,29 @@ record DroppedKeyspaces(RaftNode raft) {
   private static final int BYTES = 256 * 1024;
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /// One page of each range of dropped keys in each shard that is led here.
+  /// A full disk may wait for the space, but the thread that sweeps also ends leases.
+  private static final Duration SWEEP_MAX = Duration.ofMillis(100);
+
+  /// Deletes at least one page of each range of dropped keys in each shard that is led here.
   void sweep(ClusterState state) throws InterruptedException {
+    Deadline end = Deadline.in(SWEEP_MAX);
     for (KeyRange dropped : KeyspaceVerbs.droppedKeys(state)) {
       for (Replica replica : raft.replicas()) {
         if (replica.shard() != ShardGroup.META && replica.leads()) {
-          sweep(replica, dropped);
+          KeyRange rest = dropped;
+          do {
+            rest = deletePage(replica, rest);
+          } while (rest != null && !end.isOver());
         }
       }
     }
   }
 
-  private static void sweep(Replica replica, KeyRange dropped) throws InterruptedException {
-    Query.Scan query = new Query.Scan(dropped, Direction.FORWARD, ROWS, BYTES, replica.arc());
+  /// Returns the rest of the range, or null if this sweep is done with it.
+  private static @Nullable KeyRange deletePage(Replica replica, KeyRange dropped)
+      throws InterruptedException {
+    Query.Scan query =
+        new Query.Scan(dropped, Direction.FORWARD, ROWS, BYTES, replica.arc()).withoutValues();
     Answer answer = replica.read(query, new ReadLevel.Stale(), Deadline.in(TIMEOUT));
     if (answer instanceof Answer.Page page && !page.rows().isEmpty()) {
       List<Operation> deletions =
@@ -44,7 +56,11 @@ record DroppedKeyspaces(RaftNode raft) {
               .<Operation>map(row -> new Operation.Delete(row.key(), new Condition.None()))
               .toList();
       // Refused or in doubt: the next sweep finds what is left.
-      var _ = replica.write(new Command.Write(null, deletions), Deadline.in(TIMEOUT));
+      Outcome outcome = replica.write(new Command.Write(null, deletions), Deadline.in(TIMEOUT));
+      if (outcome instanceof Outcome.Written && page.more()) {
+        return new KeyRange(page.rows().getLast().key(), dropped.to());
+      }
     }
+    return null;
   }
 }

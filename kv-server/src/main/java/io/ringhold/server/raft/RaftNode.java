@@ -47,6 +47,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -421,20 +422,31 @@ public final class RaftNode implements AutoCloseable {
   }
 
   /// Flushes all replicas of this node and cuts their logs; blocks until it is done.
-  public void flush() {
-    replicas().forEach(this::flush);
+  ///
+  /// @return the shards that could not be flushed
+  public List<Integer> flush() {
+    List<Integer> unflushed = new ArrayList<>();
+    for (Replica replica : replicas()) {
+      if (!flush(replica)) {
+        unflushed.add(replica.shard());
+      }
+    }
+    return unflushed;
   }
 
   /// Ratis 3.3.0 lets a request join a snapshot that has begun without a flush. An earlier
   /// request's timeout can also end it early. The tries are limited because a full disk allows no
   /// flush.
-  void flush(Replica replica) {
+  ///
+  /// @return whether all that the replica had applied is in tables
+  boolean flush(Replica replica) {
     long applied = replica.appliedIndex();
     int tries = 0;
     do {
       replica.requestFlush();
       takeSnapshot(replica);
     } while (replica.store().durable().index() < applied && ++tries < FLUSH_TRIES_MAX);
+    return replica.store().durable().index() >= applied;
   }
 
   private void flushDeletes(Replica replica) {

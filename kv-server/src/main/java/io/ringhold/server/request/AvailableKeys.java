@@ -18,6 +18,7 @@ import io.ringhold.server.available.AvailableNode;
 import io.ringhold.server.available.ShardId;
 import io.ringhold.server.cluster.Available;
 import io.ringhold.server.cluster.Keyspace;
+import io.ringhold.server.disk.DiskUse;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Query;
@@ -32,14 +33,14 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The back end of AVAILABLE keyspaces: this node asks the replicas of a key.
 ///
-/// @param noRoom why this node takes no writes; null while it does
+/// @param noRoom why this node has no room for a use; null while it has
 public record AvailableKeys(
-    AvailableNode node, String storeId, Supplier<@Nullable Refusal> noRoom) {
+    AvailableNode node, String storeId, Function<DiskUse, @Nullable Refusal> noRoom) {
   private static final Receipt NO_RECEIPT = new Receipt(0, 0, 0);
 
   In in(Keyspace keyspace, Caller caller) {
@@ -79,7 +80,8 @@ public record AvailableKeys(
       // A replica on a full disk only stays silent. This node can tell why its own one has.
       if (outcome instanceof Outcome.NotApplied(var refusal)
           && refusal.kind() == Kind.UNAVAILABLE
-          && keys.noRoom.get() instanceof Refusal noRoom
+          && keys.noRoom.apply(update.change().removes() ? DiskUse.FREES : DiskUse.GROWS)
+              instanceof Refusal noRoom
           && available.shards().get(shardOf(key)).members().stream()
               .anyMatch(replica -> replica.store().equals(keys.storeId))) {
         throw Errors.refused(noRoom);

@@ -23,7 +23,7 @@ public record Update(
 
   /// Whether it takes away values that are there, which needs the permission to read them.
   boolean takesAway() {
-    return replaces || change instanceof Change.Delete || change instanceof Change.Remove;
+    return replaces || change.removes();
   }
 
   Change after(VersionVector seen) {

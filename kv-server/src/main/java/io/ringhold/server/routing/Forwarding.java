@@ -2,6 +2,7 @@ package io.ringhold.server.routing;
 
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.cluster.Keyspace;
+import io.ringhold.server.disk.DiskUse;
 import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.History;
@@ -32,7 +33,8 @@ public interface Forwarding {
 
   History.Page history(String node, History.Query query, Deadline deadline) throws NoAnswer;
 
-  Outcome.Replied transact(String node, int shard, Command.Transact step, Deadline deadline)
+  Outcome.Replied transact(
+      String node, int shard, Command.Transact step, DiskUse use, Deadline deadline)
       throws NoAnswer;
 
   List<Long> pin(String node, String pin, int shard, PinStep step, Deadline deadline)

@@ -6,6 +6,7 @@ import io.ringhold.api.peer.v1.TransactRequest;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.cluster.Keyspace;
+import io.ringhold.server.disk.DiskUse;
 import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.History;
@@ -88,12 +89,15 @@ public record GrpcForwarding(PeerClients peers) implements Forwarding {
   }
 
   @Override
-  public Outcome.Replied transact(String node, int shard, Command.Transact step, Deadline deadline)
+  public Outcome.Replied transact(
+      String node, int shard, Command.Transact step, DiskUse use, Deadline deadline)
       throws NoAnswer {
     var request =
         TransactRequest.newBuilder()
             .setShard(shard)
             .setCommand(Responses.wrap(Formats.encode(step.step())))
+            .setOnlyReads(use == DiskUse.TEMPORARY)
+            .setOnlyDeletes(use == DiskUse.FREES)
             .build();
     var response = whole(() -> peers.peer(node, deadline).transact(request));
     return new Outcome.Replied(

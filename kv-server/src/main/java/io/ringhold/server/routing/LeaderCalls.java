@@ -2,6 +2,7 @@ package io.ringhold.server.routing;
 
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.cluster.Keyspace;
+import io.ringhold.server.disk.DiskUse;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.History;
@@ -34,7 +35,7 @@ public final class LeaderCalls {
         shards.shardOf(Keyspace.userKey(key)),
         trip.endsHere(),
         replica -> {
-          if (shards.noRoom() instanceof Refusal noRoom) {
+          if (shards.noRoom(DiskUse.GROWS) instanceof Refusal noRoom) {
             throw Errors.refused(noRoom);
           }
           return Errors.written(replica.acquire(write, wait, trip.deadline(), trip.isAbandoned()));
@@ -52,20 +53,22 @@ public final class LeaderCalls {
         (others, node) -> others.renew(node, keyspace, renew, trip.deadline()));
   }
 
-  /// A full disk refuses commits and prepares, since even reads leave rows. It takes the steps that
-  /// end an attempt, because they free keys.
-  public Outcome.Replied transact(int shard, Command.Transact step, Trip trip)
+  /// A full disk never refuses the steps that end an attempt, because they free keys.
+  ///
+  /// @param use of the whole transaction, so that no shard prepares a part of one that the others
+  ///   will refuse
+  public Outcome.Replied transact(int shard, Command.Transact step, DiskUse use, Trip trip)
       throws InterruptedException {
     return shards.onLeader(
         shard,
         trip.endsHere(),
         replica -> {
-          if (step.work() != null && shards.noRoom() instanceof Refusal noRoom) {
+          if (step.work() != null && shards.noRoom(use) instanceof Refusal noRoom) {
             throw Errors.refused(noRoom);
           }
           return Errors.replied(replica.write(step, trip.deadline()));
         },
-        (others, node) -> others.transact(node, shard, step, trip.deadline()));
+        (others, node) -> others.transact(node, shard, step, use, trip.deadline()));
   }
 
   /// @param here reads it, if this node leads

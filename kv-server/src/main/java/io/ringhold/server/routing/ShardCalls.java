@@ -4,6 +4,7 @@ import io.ringhold.bytes.Bytes;
 import io.ringhold.ring.Sharding;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.disk.DiskGuard;
+import io.ringhold.server.disk.DiskUse;
 import io.ringhold.server.failure.Attempt;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
@@ -57,7 +58,7 @@ public record ShardCalls(String self, Routes routes, Forwarding others, DiskGuar
           int shard = shardOf(userKey);
           return switch (routes.forWrite(shard, trip.endsHere())) {
             case Route.Local(var replica) ->
-                noRoom() instanceof Refusal full
+                noRoom(DiskUse.of(write)) instanceof Refusal full
                     ? new Outcome.Refused(full)
                     : replica.write(write, trip.deadline());
             case Route.Remote(var node) -> writeThere(node, shard, keyspace, write, trip);
@@ -261,9 +262,9 @@ public record ShardCalls(String self, Routes routes, Forwarding others, DiskGuar
     };
   }
 
-  /// Null while this node has room for writes.
-  public @Nullable Refusal noRoom() {
-    return disk.refusal(self);
+  /// Null while this node has room for such a request.
+  public @Nullable Refusal noRoom(DiskUse use) {
+    return disk.refusal(self, use);
   }
 
   private void learnFrom(@Nullable Object answer, int shard, String asked) {

@@ -224,6 +224,10 @@ public final class History {
     return key(droppedVersion + 1);
   }
 
+  boolean isEmpty() {
+    return spans.isEmpty();
+  }
+
   boolean wasAskedFor() {
     return !asked.equals(NEVER_ASKED);
   }

@@ -89,6 +89,10 @@ public final class ShardMachine {
     return history;
   }
 
+  public synchronized boolean hasHistory() {
+    return !history.isEmpty();
+  }
+
   /// When the next lease ends, if the shard's time goes on from the last entry without a jump.
   public long nextLeaseEndMs() {
     return leases.nextEndMs();

@@ -110,6 +110,11 @@ public record Timing(double scale) {
     return millis(60_000);
   }
 
+  /// How often a node with a full disk frees what holds no live data.
+  public Duration reclaimPeriod() {
+    return millis(5_000);
+  }
+
   public Duration quotaPeriod() {
     return millis(2_000);
   }

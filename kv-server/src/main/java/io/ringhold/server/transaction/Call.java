@@ -13,6 +13,7 @@ import io.ringhold.txn.Coordinator;
 import io.ringhold.txn.Outcome;
 import io.ringhold.txn.Reply;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,10 @@ final class Call {
   private final Time time;
   private final Trip trip;
   private final Map<Integer, Receipt> receipts = new TreeMap<>();
+
+  /// The prepares that were sent, without those that a node has certainly refused.
+  private final List<Command> prepares = new ArrayList<>();
+
   private @Nullable Outcome outcome;
   private @Nullable Failure trouble;
 
@@ -93,7 +98,8 @@ final class Call {
     }
   }
 
-  private void hear(Steps.Heard heard) {
+  private void hear(Steps.Heard heard) throws InterruptedException {
+    forgetIfRefused(heard);
     if (heard.reply() instanceof Reply.Decided) {
       inDoubt++;
     } else if (commits(heard.sent()) && !(heard.reply() instanceof Reply.Silent)) {
@@ -110,11 +116,42 @@ final class Call {
       if (heard.sent() instanceof Command.Commit && inDoubt == 0 && (isFull || trip.endsHere())) {
         throw why;
       }
-      if (heard.sent() instanceof Command.Prepare && isFull) {
-        act(coordinator.expire());
+      if (heard.sent() instanceof Command.Prepare && isFull && coordinator.awaits(heard.sent())) {
+        withdrawAfter(heard.sent());
+        return;
       }
     }
     act(coordinator.on(heard.sent(), heard.reply()));
+  }
+
+  private void forgetIfRefused(Steps.Heard heard) {
+    if (heard.reply() instanceof Reply.Elsewhere && heard.receipt() == null) {
+      prepares.remove(heard.sent());
+    }
+  }
+
+  /// Waits for the other prepares first, so that no shard that refuses one has to log a clean-up.
+  private void withdrawAfter(Command refused) throws InterruptedException {
+    List<Steps.Heard> others = new ArrayList<>();
+    while (steps.awaitsReplies() && steps.next(Long.MAX_VALUE) instanceof Steps.Heard heard) {
+      others.add(heard);
+    }
+    for (Steps.Heard heard : others) {
+      if (heard.reply() instanceof Reply.Decided) {
+        hear(heard); // An earlier call of this transaction has left its answer.
+      } else {
+        forgetIfRefused(heard);
+      }
+    }
+    if (coordinator.awaits(refused)) {
+      act(
+          coordinator.withdraw(
+              prepares.stream()
+                  .flatMap(one -> one.target().stream())
+                  .distinct()
+                  .sorted()
+                  .toList()));
+    }
   }
 
   private static boolean commits(Command command) {
@@ -134,6 +171,9 @@ final class Call {
 
   private Command counted(Command command) {
     inDoubt += commits(command) ? 1 : 0;
+    if (command instanceof Command.Prepare) {
+      prepares.add(command);
+    }
     return command;
   }
 }

@@ -3,6 +3,7 @@ package io.ringhold.server.transaction;
 import static io.ringhold.server.shard.Command.Write.NOTHING;
 
 import io.ringhold.bytes.Bytes;
+import io.ringhold.server.disk.DiskUse;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
 import io.ringhold.server.raft.replica.Replica;
@@ -50,15 +51,16 @@ public final class Coordinators {
     this.shards = shards;
     this.leaders = leaders;
     this.time = shards.time();
-    this.resolvers = new Resolvers(way(false), time);
+    this.resolvers = new Resolvers(way(false, DiskUse.FREES), time);
   }
 
   /// @param endsHere a transaction of one shard is refused unless this node leads that
-  private Steps.Way way(boolean endsHere) {
+  private Steps.Way way(boolean endsHere, DiskUse use) {
     return (command, deadline) ->
         leaders.transact(
             shards.shardOfStored(command.target().getFirst()),
             new Transact(command),
+            use,
             new Trip(deadline, endsHere && command instanceof Command.Commit));
   }
 
@@ -83,7 +85,8 @@ public final class Coordinators {
     long call = ThreadLocalRandom.current().nextLong();
     var coordinator = new Coordinator(shards::shardOfStored, Transactions.LIMITS, id, call, txn);
     Call.Ended ended =
-        new Call(coordinator, resolvers, way(trip.endsHere()), time, trip).run(findsRoom);
+        new Call(coordinator, resolvers, way(trip.endsHere(), DiskUse.of(txn)), time, trip)
+            .run(findsRoom);
     return switch (ended.outcome()) {
       case Outcome.Answered(var answer, var written) ->
           new Answered(answer, written, ended.receipts());

@@ -49,7 +49,7 @@ public final class ReplicaMessages {
         ReplicaRequest.newBuilder()
             .setShard(shard(ask.shard().keyspaceId(), ask.shard().shard(), ask.epoch()));
     switch (ask.request()) {
-      case Request.Reserve _ -> wire.setReserve(true);
+      case Request.Reserve(boolean removes) -> wire.setReserve(true).setRemoves(removes);
       case Request.Issue(long ticket, var key, var change, long nowMs) ->
           wire.getIssueBuilder()
               .setTicket(ticket)
@@ -78,7 +78,7 @@ public final class ReplicaMessages {
   public static Ask ask(ReplicaRequest wire) {
     Request request =
         switch (wire.getKindCase()) {
-          case RESERVE -> new Request.Reserve();
+          case RESERVE -> new Request.Reserve(wire.getRemoves());
           case ISSUE -> {
             var issue = wire.getIssue();
             Bytes key = bytes(issue.getUpdate().getKey());

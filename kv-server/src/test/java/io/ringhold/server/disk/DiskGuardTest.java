@@ -13,12 +13,12 @@ class DiskGuardTest {
 
   @Test
   void aDiskWithRoomTakesWrites() throws IOException {
-    assertThat(new DiskGuard(root, 0).refusal("node-0")).isNull();
+    assertThat(new DiskGuard(root, 0).refusal("node-0", DiskUse.GROWS)).isNull();
   }
 
   @Test
   void aDiskWithoutRoomRefusesThemAndSaysWhatToDo() throws IOException {
-    Refusal refusal = new DiskGuard(root, Long.MAX_VALUE).refusal("node-0");
+    Refusal refusal = new DiskGuard(root, Long.MAX_VALUE).refusal("node-0", DiskUse.GROWS);
     assertThat(refusal).isNotNull();
     assertThat(refusal.reason()).isEqualTo(Refusal.Reason.DISK_FULL);
     assertThat(refusal.message()).contains("node-0", root.toString(), "not applied", "Free space");

@@ -10,6 +10,7 @@ import java.nio.file.attribute.FileAttributeView;
 import java.nio.file.attribute.FileStoreAttributeView;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,9 +49,22 @@ class DiskWatchTest {
   void whatTheBallastFreesIsNotForWrites() throws IOException {
     look(new DiskGuard(root, 1));
     DiskGuard full = new DiskGuard(root, new Disk(1_000), 900);
-    assertThat(full.refusal("node-0")).isNull();
+    assertThat(full.refusal("node-0", DiskUse.GROWS)).isNull();
     full.ballast().release();
-    assertThat(full.refusal("node-0")).isNotNull();
+    assertThat(full.refusal("node-0", DiskUse.GROWS)).isNotNull();
+  }
+
+  @Test
+  void writesStopFirstAndDeletesLast() throws IOException {
+    assertThat(admitted(300L << 20)).containsExactly(DiskUse.values());
+    assertThat(admitted(200L << 20)).containsExactly(DiskUse.TEMPORARY, DiskUse.FREES);
+    assertThat(admitted(Ballast.BYTES)).containsExactly(DiskUse.FREES);
+    assertThat(admitted(16L << 20)).isEmpty();
+  }
+
+  private Stream<DiskUse> admitted(long free) throws IOException {
+    var guard = new DiskGuard(root, new Disk(free), 256L << 20);
+    return Stream.of(DiskUse.values()).filter(use -> guard.refusal("node-0", use) == null);
   }
 
   @Test

@@ -179,18 +179,19 @@ class SameRulesTest extends OnSecureNode {
   }
 
   @TestFactory
-  Stream<DynamicTest> aFullDiskRefusesOnlyWritesAndTheLogSaysSo() {
+  Stream<DynamicTest> aFullDiskRefusesOnlyWhatAddsDataAndTheLogSaysSo() {
     return eachOffered(row -> {
       Target target = target(row);
       String before = stored(target);
-      // A transaction leaves rows, also if it only reads.
-      boolean isTxn = row.covers().stream().anyMatch(name -> name.matches("(?i).*txn"));
-      String result = writes(row) || isTxn ? "DISK_FULL" : OK;
+      boolean deletes =
+          row.verb().audited().equals("delete")
+              || row.request().matches(".*(delete: |remove[:=]).*");
+      String result = writes(row) && !deletes ? "DISK_FULL" : OK;
 
       assertThat(FullDisk.during(() -> row.sender().send(node, "audited", target)))
           .isEqualTo(result);
 
-      assertThat(stored(target)).isEqualTo(before);
+      assertThat(!stored(target).equals(before)).as("changes the key").isEqualTo(deletes);
       assertAudited(result, row, target);
     });
   }

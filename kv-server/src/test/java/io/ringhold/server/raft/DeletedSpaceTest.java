@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ringhold.bytes.Bytes;
+import io.ringhold.server.disk.DiskUse;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
+import io.ringhold.server.shard.History;
 import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.time.Deadline;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -44,8 +47,47 @@ class DeletedSpaceTest {
     }
   }
 
+  @Test
+  void aFullDiskLosesTheLogTheHistoryAndWhatHasExpiredWhileNobodyWrites() throws Exception {
+    try (TestCluster cluster = new TestCluster(root, TestCluster.Weakness.none())) {
+      var bounds = new History.Bounds(Duration.ofDays(1).toMillis(), 1L << 30);
+      write(cluster, new Command.KeepHistory(Long.MAX_VALUE, 0, bounds.ageMs(), bounds.bytes()));
+      byte[] value = new byte[1 << 20];
+      new Random(1).nextBytes(value);
+      for (int i = 0; i < 9; i++) {
+        write(
+            cluster,
+            new Operation.Put(
+                Bytes.utf8("key-" + i), Bytes.wrap(value), new Condition.None(), 600_000));
+      }
+      cluster.clockAhead = Duration.ofHours(1);
+      List<SpaceRecovery> nodes =
+          TestCluster.NAMES.stream()
+              .map(node ->
+                  new SpaceRecovery(cluster.raft(node), use -> use != DiskUse.GROWS, bounds))
+              .toList();
+
+      await()
+          .atMost(TestCluster.TIMEOUT)
+          .untilAsserted(() -> {
+            nodes.forEach(SpaceRecovery::round);
+            assertThat(TestCluster.NAMES)
+                .map(cluster::replica)
+                .allSatisfy(replica -> {
+                  assertThat(replica.bytes()).hasValue(0);
+                  assertThat(replica.report().logBytes()).isLessThan(5L << 20);
+                  assertThat(replica.machine().history().asked().ageMsMax())
+                      .isEqualTo(bounds.ageMs());
+                });
+          });
+    }
+  }
+
   private static void write(TestCluster cluster, Operation operation) {
-    var write = new Command.Write(null, List.of(operation));
+    write(cluster, new Command.Write(null, List.of(operation)));
+  }
+
+  private static void write(TestCluster cluster, Command write) {
     await()
         .atMost(TestCluster.TIMEOUT)
         .until(() ->

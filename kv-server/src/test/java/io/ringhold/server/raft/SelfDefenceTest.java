@@ -91,7 +91,7 @@ class SelfDefenceTest {
       CatchUpTest.awaitCaughtUp(cluster, full);
       Replica replica = cluster.replica(full);
       cluster.fullDisks.add(full);
-      cluster.raft(full).flush();
+      assertThat(cluster.raft(full).flush()).as("not flushed").containsExactly(TestCluster.SHARD);
       CatchUpTest.fill(cluster, cluster.awaitLeader(), "after", 3);
       CatchUpTest.awaitCaughtUp(cluster, full);
       assertThat(cluster.replica(full)).isSameAs(replica);

@@ -1,6 +1,7 @@
 package io.ringhold.server.routing;
 
 import io.ringhold.server.cluster.Keyspace;
+import io.ringhold.server.disk.DiskUse;
 import io.ringhold.server.raft.replica.ShardReplica;
 import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
@@ -40,7 +41,7 @@ public interface KeysOnly {
   interface Nodes extends Forwarding {
     @Override
     default Outcome.Replied transact(
-        String node, int shard, Command.Transact step, Deadline deadline) {
+        String node, int shard, Command.Transact step, DiskUse use, Deadline deadline) {
       throw new UnsupportedOperationException();
     }
 

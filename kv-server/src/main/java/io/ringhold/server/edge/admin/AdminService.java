@@ -17,6 +17,7 @@ import io.ringhold.api.admin.v1.ReadDigestResponse;
 import io.ringhold.api.admin.v1.ReadHistoryRequest;
 import io.ringhold.api.admin.v1.StatusRequest;
 import io.ringhold.api.admin.v1.StatusResponse;
+import io.ringhold.server.disk.DiskUse;
 import io.ringhold.server.edge.calls.AnswerStream;
 import io.ringhold.server.edge.calls.Calls;
 import io.ringhold.server.edge.calls.Methods;
@@ -34,6 +35,7 @@ import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.time.Time;
 import io.ringhold.server.wire.HistoryPages;
 import io.ringhold.server.wire.Responses;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -160,7 +162,10 @@ public class AdminService implements BindableService {
   }
 
   private static FlushResponse flush(ServingNode node) {
-    node.raft().flush();
+    List<Integer> unflushed = node.raft().flush();
+    if (!unflushed.isEmpty()) {
+      throw Errors.notFlushed(node.name(), unflushed, !node.disk().admits(DiskUse.GROWS));
+    }
     return FlushResponse.getDefaultInstance();
   }
 

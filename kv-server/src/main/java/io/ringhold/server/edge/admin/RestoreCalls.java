@@ -10,6 +10,7 @@ import io.ringhold.api.admin.v1.UploadShardRequest;
 import io.ringhold.api.admin.v1.UploadShardResponse;
 import io.ringhold.ring.Arc;
 import io.ringhold.server.cluster.Feature;
+import io.ringhold.server.disk.DiskUse;
 import io.ringhold.server.edge.calls.Calls;
 import io.ringhold.server.failure.Causes;
 import io.ringhold.server.failure.Errors;
@@ -51,7 +52,7 @@ final class RestoreCalls {
     Replica replica = replica(node, request.getShard());
     Uploads uploads = node.raft().transfers().uploads(replica.shard());
     try {
-      if (node.disk().refusal(node.name()) instanceof Refusal noRoom) {
+      if (node.disk().refusal(node.name(), DiskUse.GROWS) instanceof Refusal noRoom) {
         uploads.giveUp(version); // the write that would void it is refused, too
         throw Errors.refused(noRoom);
       }

@@ -5,6 +5,7 @@ import io.ringhold.api.peer.v1.PinShardResponse;
 import io.ringhold.api.peer.v1.TransactRequest;
 import io.ringhold.api.peer.v1.TransactResponse;
 import io.ringhold.ring.Arc;
+import io.ringhold.server.disk.DiskUse;
 import io.ringhold.server.edge.calls.Calls;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.node.ServingNode;
@@ -28,8 +29,12 @@ final class TransactionCalls {
       throws InterruptedException {
     var step = new Command.Transact(Formats.command(RequestReader.bytes(request.getCommand())));
     var trip = new Trip(Calls.deadline(), true);
+    DiskUse use =
+        request.getOnlyDeletes()
+            ? DiskUse.FREES
+            : request.getOnlyReads() ? DiskUse.TEMPORARY : DiskUse.GROWS;
     Outcome.Replied replied =
-        node.requests().strong().leaders().transact(request.getShard(), step, trip);
+        node.requests().strong().leaders().transact(request.getShard(), step, use, trip);
     return TransactResponse.newBuilder()
         .setReceipt(Responses.receipt(replied.receipt()))
         .setReply(Responses.wrap(Formats.encode(replied.reply())))

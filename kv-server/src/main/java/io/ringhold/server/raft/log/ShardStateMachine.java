@@ -55,7 +55,7 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
   /// Entries that stay in front of the last one that all replicas are known to have. One is what
   /// the next is appended behind: without it Ratis wants to send a snapshot. The others are for a
   /// leader that died before its own disk had what the others had already committed.
-  private static final long ENTRIES_KEPT_FOR_PEERS = 32;
+  public static final long ENTRIES_KEPT_FOR_PEERS = 32;
 
   /// To a client that waits for it, it is unknown whether the others have applied its write.
   private static final Message WITHOUT_OUTCOME = Message.EMPTY;
@@ -77,6 +77,7 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
   private Unflushed unflushed = new Unflushed();
   private volatile boolean flushRequested;
   private volatile boolean rotationRequested;
+  private volatile boolean keepsLogForPeers = true;
   private volatile long flushedDeletedBytes;
   private volatile long appliedAtNanos = System.nanoTime();
   private final Appenders appenders = new Appenders();
@@ -273,6 +274,12 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
     return appenders;
   }
 
+  /// While this is off, the log is cut right behind each flush, and a replica that is further
+  /// behind must fetch the tables.
+  public void keepLogForPeers(boolean keeps) {
+    keepsLogForPeers = keeps;
+  }
+
   /// Makes the next [#takeSnapshot] or [#publishAside] flush first.
   public void requestFlush() {
     flushRequested = true;
@@ -331,7 +338,8 @@ public final class ShardStateMachine extends BaseStateMachine implements Appende
     try {
       RaftServer.Division division = getServer().join().getDivision(getGroupId());
       publish(division.getRaftLog());
-      long cut = keeping.cut(store.durable().index(), neededByNobody(division));
+      long durable = store.durable().index();
+      long cut = keeping.cut(durable, keepsLogForPeers ? neededByNobody(division) : durable - 1);
       if (cut > cutAt) {
         RaftConfiguration voters = division.getRaftConf();
         if (voters.getLogEntryIndex() <= cut) {

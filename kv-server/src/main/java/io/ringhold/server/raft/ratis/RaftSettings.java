@@ -26,7 +26,7 @@ public final class RaftSettings {
   /// often for it.
   public static final int ENTRIES_PER_SYNC_MAX = 8;
 
-  static final int SEGMENT_BYTES = 8 * 1024 * 1024;
+  public static final int SEGMENT_BYTES = 8 * 1024 * 1024;
 
   private RaftSettings() {}
 

@@ -1,0 +1,48 @@
+package io.ringhold.server.available;
+
+import io.ringhold.available.Replica;
+import io.ringhold.available.Reply;
+import io.ringhold.available.Request;
+import io.ringhold.available.Siblings;
+import io.ringhold.bytes.Bytes;
+import io.ringhold.server.disk.DiskUse;
+import java.util.function.Predicate;
+
+/// What an AVAILABLE replica takes while its disk is full: deletes, but no new values.
+///
+/// @param hasRoom whether the disk has room for a use
+record DiskAdmission(Predicate<DiskUse> hasRoom) {
+  boolean admits(Replica replica, Request request) {
+    return hasRoom.test(DiskUse.GROWS)
+        || switch (request) {
+          case Request.Reserve(var removes) -> removes && hasRoom.test(DiskUse.FREES);
+          // A write that got its ticket in time is finished, or its outcome would be unknown.
+          case Request.Issue issue ->
+              !issue.change().removes() || admitsDelete(replica, issue.key());
+          case Request.Merge(var key, var siblings) -> admitsMerge(replica, key, siblings);
+          case Request.Get _,
+              Request.GetDigest _,
+              Request.GetStatus _,
+              Request.GetHashes _,
+              Request.GetPage _,
+              Request.GetRange _ ->
+              true;
+        };
+  }
+
+  /// Anti-entropy goes on as far as it brings no values, because only it collects tombstones.
+  boolean admits(Replica replica, Reply.Page page) {
+    return hasRoom.test(DiskUse.GROWS)
+        || page.keys().entrySet().stream()
+            .allMatch(row -> admitsMerge(replica, row.getKey(), row.getValue()));
+  }
+
+  private boolean admitsMerge(Replica replica, Bytes key, Siblings siblings) {
+    return !replica.lacksValueOf(key, siblings) && admitsDelete(replica, key);
+  }
+
+  /// The delete of an absent key frees nothing, so it must leave room for those that do.
+  private boolean admitsDelete(Replica replica, Bytes key) {
+    return hasRoom.test(replica.hasValue(key) ? DiskUse.FREES : DiskUse.TEMPORARY);
+  }
+}

@@ -1,0 +1,32 @@
+package io.ringhold.server.disk;
+
+import io.ringhold.server.shard.Command;
+import io.ringhold.server.shard.Operation;
+import io.ringhold.txn.Txn;
+import io.ringhold.txn.Write;
+
+/// What a request does to the disk. That decides how much of the reserve it may use.
+public enum DiskUse {
+  /// It may store more than it frees, so it gets nothing of the reserve.
+  GROWS,
+  /// It leaves rows that go by themselves, as a transaction that only reads does.
+  TEMPORARY,
+  /// It only deletes.
+  FREES;
+
+  public static DiskUse of(Command.Write write) {
+    for (Operation operation : write.operations()) {
+      if (!(operation instanceof Operation.Delete)) {
+        return GROWS;
+      }
+    }
+    return FREES;
+  }
+
+  public static DiskUse of(Txn txn) {
+    if (txn.writes().isEmpty()) {
+      return TEMPORARY;
+    }
+    return txn.writes().stream().allMatch(Write.Delete.class::isInstance) ? FREES : GROWS;
+  }
+}

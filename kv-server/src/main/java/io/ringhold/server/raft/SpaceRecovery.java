@@ -1,0 +1,96 @@
+package io.ringhold.server.raft;
+
+import io.ringhold.server.disk.DiskUse;
+import io.ringhold.server.raft.group.ShardGroup;
+import io.ringhold.server.raft.log.ShardStateMachine;
+import io.ringhold.server.raft.ratis.RaftSettings;
+import io.ringhold.server.raft.replica.Replica;
+import io.ringhold.server.shard.Command;
+import io.ringhold.server.shard.History;
+import io.ringhold.server.shard.Outcome;
+import io.ringhold.server.time.Deadline;
+import java.lang.System.Logger;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Predicate;
+
+/// Frees what the replicas of a node keep without need while its disk is full: logs, dead entries
+/// of tables, and at last the histories. One thread calls it, round after round.
+public final class SpaceRecovery {
+  private static final Logger LOG = System.getLogger(SpaceRecovery.class.getName());
+
+  /// Watchers and backups that keep up lose nothing when the history is cut to this age.
+  static final Duration HISTORY_KEPT = Duration.ofSeconds(15);
+
+  /// Cutting the history can end a watch or a backup, so it waits until the rest has not helped.
+  static final int ROUNDS_BEFORE_HISTORY = 2;
+
+  private static final Duration ENTRY_WITHIN = Duration.ofSeconds(2);
+
+  private final RaftNode raft;
+  private final Predicate<DiskUse> hasRoom;
+  private final History.Bounds history;
+  private long fullRounds;
+
+  /// @param history what shards keep while there is room
+  public SpaceRecovery(RaftNode raft, Predicate<DiskUse> hasRoom, History.Bounds history) {
+    this.raft = raft;
+    this.hasRoom = hasRoom;
+    this.history = history;
+  }
+
+  public void round() {
+    fullRounds = hasRoom.test(DiskUse.GROWS) ? 0 : fullRounds + 1;
+    // A replica that misses the log must copy the whole shard, which its own disk may not hold.
+    boolean keepsLogForPeers = hasRoom.test(DiskUse.TEMPORARY);
+    try {
+      for (Replica replica : raft.replicas()) {
+        replica.stateMachine().keepLogForPeers(keepsLogForPeers);
+        if (fullRounds == 0) {
+          replica.store().stopReclaiming();
+        } else if (replica.problem() == null) {
+          free(replica);
+        }
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    } catch (RuntimeException e) {
+      LOG.log(
+          Logger.Level.WARNING, "no disk space was freed this time; retrying: {0}", e.getMessage());
+    }
+  }
+
+  private void free(Replica replica) throws InterruptedException {
+    if (replica.shard() != ShardGroup.META && replica.leads()) {
+      advance(replica);
+      if (fullRounds > ROUNDS_BEFORE_HISTORY && replica.machine().hasHistory()) {
+        cutHistory(replica);
+      }
+    }
+    var _ = raft.flush(replica); // Without room for it, earlier deletes can still be reclaimed.
+    String store = ShardGroup.storeName(replica.shard());
+    replica.store().reclaim(raft.transfers().checkpoints().heldFrom(store) != Long.MAX_VALUE);
+  }
+
+  /// Values and the rows of transactions expire only when an entry moves the shard's time on. And
+  /// every replica keeps the last entries of its log, however large, so empty ones take their
+  /// place.
+  private static void advance(Replica leader) throws InterruptedException {
+    boolean isLogLarge = leader.report().logBytes() > RaftSettings.SEGMENT_BYTES;
+    long entries = isLogLarge ? ShardStateMachine.ENTRIES_KEPT_FOR_PEERS + 1 : 1;
+    while (entries > 0 && write(leader, Command.Write.NOTHING)) {
+      entries--;
+    }
+  }
+
+  /// If the second entry fails, the next round or a reader of the history sets the age back.
+  private void cutHistory(Replica leader) throws InterruptedException {
+    for (long ageMs : List.of(HISTORY_KEPT.toMillis(), history.ageMs())) {
+      var _ = write(leader, new Command.KeepHistory(0, 0, ageMs, history.bytes()));
+    }
+  }
+
+  private static boolean write(Replica leader, Command command) throws InterruptedException {
+    return leader.write(command, Deadline.in(ENTRY_WITHIN)) instanceof Outcome.Written;
+  }
+}

@@ -1,0 +1,85 @@
+package io.ringhold.server.transaction;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.ringhold.bytes.Bytes;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.failure.Failure;
+import io.ringhold.server.routing.Trip;
+import io.ringhold.server.shard.Outcome.Replied;
+import io.ringhold.server.shard.Receipt;
+import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.shard.Transactions;
+import io.ringhold.server.time.Time;
+import io.ringhold.txn.Command;
+import io.ringhold.txn.Coordinator;
+import io.ringhold.txn.Outcome;
+import io.ringhold.txn.Reply;
+import io.ringhold.txn.Txn;
+import io.ringhold.txn.TxnId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// A shard that has refused a prepare for lack of room is sent nothing more. Each key is a shard.
+class RefusedPreparesTest {
+  private static final Bytes A = Bytes.utf8("a");
+  private static final Bytes B = Bytes.utf8("b");
+
+  private final List<Command> cleanUp = new CopyOnWriteArrayList<>();
+
+  private record Frozen(long nanos) implements Time {
+    @Override
+    public void pass(Duration pause) {}
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"DISK_FULL", "OVERLOADED"})
+  void ifAllRefuseNothingIsWritten(Refusal.Reason reason) throws InterruptedException {
+    Failure full = Errors.refused(Refusal.of(reason, "no room"));
+    Call.Ended ended = call(full, full);
+
+    assertThat(ended.outcome()).isInstanceOf(Outcome.NotApplied.class);
+    assertThat(ended.trouble()).isSameAs(full);
+    assertThat(cleanUp).isEmpty();
+  }
+
+  @Test
+  void aPrepareThatMayHaveArrivedIsCleanedUp() throws InterruptedException {
+    Call.Ended ended =
+        call(
+            Errors.refused(Refusal.of(Refusal.Reason.DISK_FULL, "no room")),
+            Errors.indeterminate("lost"));
+
+    assertThat(ended.outcome()).isInstanceOf(Outcome.NotApplied.class);
+    await().until(() -> !cleanUp.isEmpty());
+    assertThat(cleanUp)
+        .hasOnlyElementsOfType(Command.Resolve.class)
+        .flatMap(Command::target)
+        .containsExactly(B);
+  }
+
+  private Call.Ended call(Failure atA, Failure atB) throws InterruptedException {
+    Steps.Way way =
+        (command, _) -> {
+          if (command instanceof Command.Prepare) {
+            throw command.target().contains(A) ? atA : atB;
+          }
+          cleanUp.add(command);
+          return new Replied(
+              new Receipt(0, 1, 1),
+              command instanceof Command.Abort ? new Reply.Aborted() : new Reply.Done(Map.of()));
+        };
+    var txn = new Txn(List.of(), List.of(A, B), List.of());
+    var coordinator =
+        new Coordinator(key -> key.at(0), Transactions.LIMITS, new TxnId(1, A, 1), 1, txn);
+    Time time = new Frozen(0);
+    var trip = new Trip(time.after(Duration.ofMinutes(1)), false);
+    return new Call(coordinator, new Resolvers(way, time), way, time, trip).run(_ -> true);
+  }
+}
