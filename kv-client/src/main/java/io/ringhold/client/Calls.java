@@ -94,25 +94,32 @@ final class Calls {
   /// apply it once.
   ///
   /// A shard forgets its clients when its time jumps ahead. If no attempt can have been applied,
-  /// the call begins once more with a new identity.
+  /// the call begins once more with a new identity, which is not dated before the shard's time.
   <Q, R> R write(
       MethodDescriptor<Q, R> method, Routing routing, Function<RequestIdentity, Q> request) {
     return inPlace(deadline -> {
       try {
-        return writeWithOneIdentity(method, routing, request, deadline);
+        return writeWithOneIdentity(method, routing, request, 0, deadline);
       } catch (KvException e) {
         if (e.kind() != Kind.REFUSED || !e.reason().equals("SESSION_EXPIRED")) {
           throw e;
         }
-        return writeWithOneIdentity(method, routing, request, deadline);
+        return writeWithOneIdentity(method, routing, request, shardTimeMs(e), deadline);
       }
     });
+  }
+
+  /// Returns 0 if the node has not told it, as older ones do not.
+  private static long shardTimeMs(KvException expired) {
+    String told = expired.metadata().getOrDefault("shard_time_ms", "");
+    return told.matches("[0-9]{1,18}") ? Long.parseLong(told) : 0;
   }
 
   private <Q, R> R writeWithOneIdentity(
       MethodDescriptor<Q, R> method,
       Routing routing,
       Function<RequestIdentity, Q> request,
+      long notBeforeMs,
       Deadline deadline)
       throws InterruptedException {
     int shard = routing.shard(mapCache.clusterMap(deadline));
@@ -120,6 +127,9 @@ final class Calls {
     var identity = ids.open(deadline);
     if (identity == null) {
       throw busy(RequestIds.WINDOW + " later writes to the shard");
+    }
+    if (identity.getIssuedAtMs() < notBeforeMs) {
+      identity = identity.toBuilder().setIssuedAtMs(notBeforeMs).build();
     }
     try {
       return attempts(routing, true, deadline).run(method, request.apply(identity));

@@ -40,6 +40,12 @@ final class Errors {
     return retry("NOT_LEADER", 1, leader.isEmpty() ? Map.of() : Map.of("leader", leader));
   }
 
+  static StatusRuntimeException sessionExpired(long shardTimeMs) {
+    var facts = Map.of("shard_time_ms", Long.toString(shardTimeMs));
+    return StatusProto.toStatusRuntimeException(
+        status(Status.Code.FAILED_PRECONDITION, "SESSION_EXPIRED", facts).build());
+  }
+
   static StatusRuntimeException indeterminate() {
     return refused(Status.Code.UNKNOWN, "INDETERMINATE");
   }

@@ -343,6 +343,19 @@ class RetriesTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"9000000000000, true", "1, false"})
+  void theSecondIdentityIsDatedByTheShardIfThatIsAhead(long shardTimeMs, boolean isAhead) {
+    try (var client = cluster.client()) {
+      cluster.node("a").next(error(Errors.sessionExpired(shardTimeMs)));
+      put(client);
+      put(client);
+      assertThat(cluster.seen)
+          .map(seen -> ((PutRequest) seen.request()).getIdentity().getIssuedAtMs() == shardTimeMs)
+          .containsExactly(false, isAhead, false);
+    }
+  }
+
   @Test
   void aClosedClientSaysSo() {
     var client = cluster.client();

@@ -51,8 +51,11 @@ class ReclaimTest {
     work();
     assertThat(bytes()).as("with merges alone").isGreaterThan(before);
 
-// A table that changes its level during a pass is left to the next one.
-for (int pass = 0; pass < 3; pass++) { shard.reclaim(false); work(); }
+    // A table that changes its level during a pass is left to the next one.
+    for (int pass = 0; pass < 3; pass++) {
+      shard.reclaim(false);
+      work();
+    }
 
     assertThat(bytes()).isLessThan(before / 2);
     for (int i = 0; i < KEYS; i += 4) {

@@ -168,13 +168,8 @@ public final class Participant {
             instanceof Reply blocked) {
       return Vote.against(blocked);
     }
-    Map<Bytes, Integer> checked = new HashMap<>();
-    for (Condition condition : txn.conditions()) {
-      Bytes key = condition.key();
-      int place = checked.merge(key, 1, Integer::sum) - 1;
-      if (!condition.holds(rows.value(key), rows.isLease(key))) {
-        return failed(key, place);
-      }
+    if (firstFailure(txn.conditions()) instanceof Answer.Failed failed) {
+      return Vote.against(new Reply.Voted(failed));
     }
     List<Write> effects = new ArrayList<>();
     for (Write write : txn.writes()) {
@@ -191,6 +186,32 @@ public final class Participant {
       }
     }
     return new Vote(read(txn.reads()), effects);
+  }
+
+  /// Looks each key up once, however many conditions name it, and holds one value at a time.
+  private Answer.@Nullable Failed firstFailure(List<Condition> conditions) {
+    Map<Bytes, List<Condition>> unchecked =
+        conditions.stream()
+            .collect(Collectors.groupingBy(Condition::key, HashMap::new, Collectors.toList()));
+    Map<Condition, Answer.Failed> failures = new HashMap<>();
+    for (Condition condition : conditions) {
+      Bytes key = condition.key();
+      if (unchecked.remove(key) instanceof List<Condition> ofKey) {
+        Value value = rows.value(key);
+        for (int place = 0; place < ofKey.size(); place++) {
+          if (!ofKey.get(place).holds(value, rows.isLease(key))) {
+            failures.put(
+                ofKey.get(place),
+                new Answer.Failed(key, place, value == null ? 0 : value.version()));
+            break;
+          }
+        }
+      }
+      if (failures.get(condition) instanceof Answer.Failed failed) {
+        return failed;
+      }
+    }
+    return null;
   }
 
   private Vote failed(Bytes key, int place) {
@@ -310,6 +331,19 @@ public final class Participant {
         .filter(intent ->
             Locks.hasExpired(intent, nowMs)
                 || (intent.writes() && (awaited == null || awaited.contains(intent.attempt()))))
+        .map(Row::attempt)
+        .collect(Collectors.toSet());
+  }
+
+  /// Comes before each weaker read. It waits for these attempts, which may give more time to a
+  /// value that looks expired: whoever has found a value expired must never see it again.
+  public Set<Attempt> beforeWeakRead(KeyRange range) {
+    return locks
+        .intents(range)
+        .filter(intent ->
+            Locks.hasExpired(intent, nowMs)
+                && intent.write() instanceof Write.Edited edited
+                && (edited.ttlMs() != 0 || edited.expiresAtMs() > nowMs))
         .map(Row::attempt)
         .collect(Collectors.toSet());
   }

@@ -21,6 +21,8 @@ final class MemoryRows implements Rows {
   final Set<Bytes> withAttachedKeys = new HashSet<>();
   final Set<Bytes> due = new HashSet<>();
 
+  int lookUps;
+
   private final Set<Bytes> keys;
   private final long keepMs;
   private final Consumer<Change> watcher;
@@ -76,6 +78,7 @@ final class MemoryRows implements Rows {
 
   @Override
   public @Nullable Value value(Bytes key) {
+    lookUps++;
     return latest.get(key) instanceof Change change && change.expiresAtMs() > nowMs
         ? change.value()
         : null;

@@ -18,6 +18,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -36,6 +37,21 @@ class ParticipantTest {
   private final List<Change> changes = new ArrayList<>();
   private final MemoryRows rows = new MemoryRows(List.of(A, B, C), LIMITS.keepMs(), changes::add);
   private final Participant shard = new Participant(rows, Marks.NEW, LIMITS);
+
+  @Test
+  void manyChecksOfAKeyLookItUpOnceAndTheFirstThatFailsIsNamed() {
+    commit(OLD, putting("old", A));
+    List<Condition> checks =
+        new ArrayList<>(Collections.nCopies(100, new Condition.IfVersion(A, 1)));
+    checks.addAll(
+        List.of(
+            new Condition.IfAbsent(B), new Condition.IfVersion(B, 1), new Condition.IfAbsent(A)));
+    rows.lookUps = 0;
+
+    assertThat(shard.apply(new Command.Prepare(YOUNG, new Txn(checks, List.of(), List.of()))))
+        .isEqualTo(new Reply.Voted(new Answer.Failed(B, 1, 0)));
+    assertThat(rows.lookUps).isEqualTo(2);
+  }
 
   @Test
   void oneShardCommitsInOneEntryAndReadsWhatWasBefore() {

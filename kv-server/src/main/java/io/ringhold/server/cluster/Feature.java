@@ -3,7 +3,8 @@ package io.ringhold.server.cluster;
 /// What each feature level allows. A cluster uses a feature once all its nodes understand it.
 ///
 /// Nodes store the numbers and tell them to each other, so a number never changes. A new feature
-/// takes the next one, and raises the level in `ringhold-build.properties`.
+/// takes the next one, and raises the level in `ringhold-build.properties`. The features of one
+/// release may share a level.
 public enum Feature {
   /// Members, placement, moves and keyspaces. Every build understands these.
   CLUSTER_DOCUMENT(1),
@@ -36,7 +37,11 @@ public enum Feature {
 
   /// Older builds neither keep the marks by which a disk that was set back is found, nor heed the
   /// note that it must not vote.
-  DISK_MARKS(12);
+  DISK_MARKS(12),
+
+  /// The values that transactions check count towards what one log entry may read. Older builds
+  /// would apply what newer ones refuse.
+  COUNTED_CHECKS(12);
 
   private final int level;
 

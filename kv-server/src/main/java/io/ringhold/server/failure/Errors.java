@@ -26,6 +26,7 @@ public final class Errors {
   public static final String NO_SUCH_KEY = "NO_SUCH_KEY";
   public static final String LEASED = "LEASED";
   public static final String SESSION_EXPIRED = "SESSION_EXPIRED";
+  public static final String SHARD_TIME_MS = "shard_time_ms";
   public static final String CLOCK_AHEAD = "CLOCK_AHEAD";
   public static final String INDETERMINATE = "INDETERMINATE";
   public static final String NOT_APPLIED = "NOT_APPLIED";
@@ -197,16 +198,22 @@ public final class Errors {
   }
 
   public static Failure sessionExpired(Outcome.SessionExpired expired) {
-    var metadata = Map.of("shard", Integer.toString(expired.receipt().shard()));
+    var metadata =
+        Map.of(
+            "shard",
+            Integer.toString(expired.receipt().shard()),
+            SHARD_TIME_MS,
+            Long.toString(expired.shardTimeMs()));
     return error(Kind.FAILED_PRECONDITION, SESSION_EXPIRED, expired.message(), metadata, null);
   }
 
-  public static Failure transactionForgotten(int shard, long keepMs) {
+  public static Failure transactionForgotten(int shard, long keepMs, long shardTimeMs) {
     return sessionExpired(
         new Outcome.SessionExpired(
             new Receipt(shard, 0, 0),
-            "this transaction was not applied now, and whether an earlier attempt was is no longer known: by the client's clock it was issued more than %d minutes ago. Read the keys to find out. If it is new, set that clock"
-                .formatted(keepMs / 60_000)));
+            "this transaction was not applied now, and whether an earlier attempt was is no longer known: it is dated more than %d minutes before the time of its shards. Read the keys to find out. If it is new, check the client's clock, or send it with a new identity that is dated by shard_time_ms"
+                .formatted(keepMs / 60_000),
+            shardTimeMs));
   }
 
   public static Failure notFlushed(String node, List<Integer> shards, boolean isDiskFull) {

@@ -34,7 +34,30 @@ record Commit(Requests requests, Txn txn, @Nullable RequestIdentity identity) {
   /// @param ofWrite the same for a write
   Transaction.Done run(Caller caller, IntUnaryOperator ofCheck, IntUnaryOperator ofWrite)
       throws InterruptedException {
-    TxnId id = id();
+    Coordinators coordinators = requests.strong().coordinators();
+    // One that writes nothing may run again, so its retry does not look for the first answer.
+    if (identity != null && !txn.writes().isEmpty()) {
+      return runAs(idOf(identity, caller), caller, ofCheck, ofWrite);
+    }
+    try {
+      return runAs(coordinators.newId(txn, requests.nowMs().getAsLong()), caller, ofCheck, ofWrite);
+    } catch (Failure why) {
+      if (!why.is(Errors.SESSION_EXPIRED)) {
+        throw why;
+      }
+      // A shard is further ahead than this node knew. No other call had that id, so nothing was
+      // applied.
+      return runAs(
+          coordinators.newId(txn, coordinators.shardTimeMs(txn, caller.trip())),
+          caller,
+          ofCheck,
+          ofWrite);
+    }
+  }
+
+  private Transaction.Done runAs(
+      TxnId id, Caller caller, IntUnaryOperator ofCheck, IntUnaryOperator ofWrite)
+      throws InterruptedException {
     Memory memory = caller.line().memory();
     var answered = requests.strong().coordinators().commit(id, txn, caller.trip(), memory::finds);
     return switch (answered.answer()) {
@@ -59,17 +82,17 @@ record Commit(Requests requests, Txn txn, @Nullable RequestIdentity identity) {
     };
   }
 
-  /// One that writes nothing may run again, so its retry does not look for the first answer.
-  private TxnId id() {
-    long nowMs = requests.nowMs().getAsLong();
-    if (identity == null || txn.writes().isEmpty()) {
-      return requests.strong().coordinators().newId(txn, nowMs);
-    }
+  private TxnId idOf(RequestIdentity identity, Caller caller) throws InterruptedException {
     // The time is part of a transaction's name, so with another one a retry would be applied again.
     if (!identity.isTimed()) {
       throw Errors.invalid(
           "INVALID_IDENTITY",
           "this write is a transaction, and its retries can be recognised only by an idempotency key that contains its time; nothing was changed. Use a UUID of version 7");
+    }
+    long nowMs = requests.nowMs().getAsLong();
+    if (identity.issuedAtMs() > nowMs + CLOCK_AHEAD_MS_MAX) {
+      // The client may have dated it by a shard whose time is ahead of the clocks.
+      nowMs = Math.max(nowMs, requests.strong().coordinators().shardTimeMs(txn, caller.trip()));
     }
     if (identity.issuedAtMs() > nowMs + CLOCK_AHEAD_MS_MAX) {
       long aheadMs = identity.issuedAtMs() - nowMs;

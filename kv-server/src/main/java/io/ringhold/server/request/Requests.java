@@ -286,7 +286,15 @@ public record Requests(
 
   /// Nothing is read before the first page is asked for.
   public Result<Scan> scan(Caller caller, Scan.Options options) {
-    return Result.of(() -> new Scan(this, caller.anywhere(), options));
+    Result<Scan> scan = Result.of(() -> new Scan(this, caller.anywhere(), options));
+    if (Scan.isEndOfSnapshot(scan) && options.snapshot() instanceof String snapshot) {
+      try {
+        endSnapshot(snapshot);
+      } catch (Failure _) {
+        // The text is damaged, and names no snapshot.
+      }
+    }
+    return scan;
   }
 
   /// Frees what a snapshot keeps, when its reader has all that it wants.

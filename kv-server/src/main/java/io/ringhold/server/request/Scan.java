@@ -141,10 +141,26 @@ public final class Scan {
                     : gate.pass(caller.who(), use, 0, this::withinMemory, Scan::bytes)));
     if (page instanceof Result.Done<Page>) {
       opensSnapshot = false;
-    } else if (cut != null && opensSnapshot) {
-      requests.strong().snapshots().end(cut); // nobody else could
+    } else if (opensSnapshot || isEndOfSnapshot(page)) {
+      endSnapshot();
     }
     return page;
+  }
+
+  /// Whether a failure leaves the reader no way to go on with its snapshot. After any other, it may
+  /// ask for the page again.
+  static boolean isEndOfSnapshot(Result<?> result) {
+    return result instanceof Result.Failed<?>(var why)
+        && (why.isRefusal(Refusal.Reason.CLOCKS_DIFFER)
+            || why.is(Errors.SNAPSHOT_ENDED)
+            || why.is("UNKNOWN_KEYSPACE"));
+  }
+
+  /// Frees all parts of its snapshot, if it reads one.
+  public void endSnapshot() {
+    if (cut != null) {
+      requests.strong().snapshots().end(cut);
+    }
   }
 
   private static long bytes(ScatterScan.Page page) {

@@ -37,6 +37,8 @@ public interface Forwarding {
       String node, int shard, Command.Transact step, DiskUse use, Deadline deadline)
       throws NoAnswer;
 
+  long timeMs(String node, int shard, Deadline deadline) throws NoAnswer;
+
   List<Long> pin(String node, String pin, int shard, PinStep step, Deadline deadline)
       throws NoAnswer;
 

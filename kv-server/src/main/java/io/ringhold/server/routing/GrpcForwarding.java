@@ -2,6 +2,7 @@ package io.ringhold.server.routing;
 
 import io.grpc.StatusRuntimeException;
 import io.ringhold.api.peer.v1.PinShardRequest;
+import io.ringhold.api.peer.v1.ShardTimeRequest;
 import io.ringhold.api.peer.v1.TransactRequest;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.bytes.Bytes;
@@ -103,6 +104,12 @@ public record GrpcForwarding(PeerClients peers) implements Forwarding {
     return new Outcome.Replied(
         Responses.receipt(response.getReceipt()),
         Formats.reply(RequestReader.bytes(response.getReply())));
+  }
+
+  @Override
+  public long timeMs(String node, int shard, Deadline deadline) throws NoAnswer {
+    var request = ShardTimeRequest.newBuilder().setShard(shard).build();
+    return whole(() -> peers.peer(node, deadline).shardTime(request)).getAppliedAtMs();
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.ringhold.bytes.Bytes;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.disk.DiskUse;
 import io.ringhold.server.failure.Errors;
+import io.ringhold.server.raft.replica.ShardReplica;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.History;
 import io.ringhold.server.shard.Outcome;
@@ -69,6 +70,15 @@ public final class LeaderCalls {
           return Errors.replied(replica.write(step, trip.deadline()));
         },
         (others, node) -> others.transact(node, shard, step, use, trip.deadline()));
+  }
+
+  /// The time of a shard, which stays ahead of the clocks after they were set back.
+  public long timeMs(int shard, Trip trip) throws InterruptedException {
+    return shards.onLeader(
+        shard,
+        trip.endsHere(),
+        ShardReplica::appliedAtMs,
+        (others, node) -> others.timeMs(node, shard, trip.deadline()));
   }
 
   /// @param here reads it, if this node leads

@@ -19,6 +19,7 @@ public final class LogEntryCodec {
   private static final byte FORMAT = 1;
   private static final byte FORMAT_THAT_LIMITS_ANSWERS = 2;
   private static final byte FORMAT_WITH_CLOCKS = 3;
+  private static final byte FORMAT_THAT_COUNTS_CHECKS = 4;
   private static final byte WRITE = 1;
   private static final byte WRITE_WITH_IDENTITY = 2;
   private static final byte DIGEST_MARK = 3;
@@ -101,7 +102,8 @@ public final class LogEntryCodec {
     }
     ByteBuffer out = ByteBuffer.allocate(bytes);
     if (entry.clocks() instanceof LogEntry.Clocks(var doubtMs, var elapsedMs, var term)) {
-      out.put(FORMAT_WITH_CLOCKS).putLong(doubtMs).putLong(elapsedMs).putLong(term);
+      out.put(entry.countsChecks() ? FORMAT_THAT_COUNTS_CHECKS : FORMAT_WITH_CLOCKS);
+      out.putLong(doubtMs).putLong(elapsedMs).putLong(term);
     } else {
       out.put(entry.limitsAnswers() ? FORMAT_THAT_LIMITS_ANSWERS : FORMAT);
     }
@@ -221,18 +223,19 @@ public final class LogEntryCodec {
 
   private static LogEntry decodeEntry(ByteBuffer in) {
     byte format = in.get();
-    if (format < FORMAT || format > FORMAT_WITH_CLOCKS) {
+    if (format < FORMAT || format > FORMAT_THAT_COUNTS_CHECKS) {
       throw new IllegalArgumentException(
           "log entry of format %d, known are %d to %d"
-              .formatted(format, FORMAT, FORMAT_WITH_CLOCKS));
+              .formatted(format, FORMAT, FORMAT_THAT_COUNTS_CHECKS));
     }
     LogEntry.Clocks clocks =
-        format == FORMAT_WITH_CLOCKS
+        format >= FORMAT_WITH_CLOCKS
             ? new LogEntry.Clocks(in.getLong(), in.getLong(), in.getLong())
             : null;
     long timestampMs = in.getLong();
     List<Command> commands = getList(in, () -> decodeCommand(in));
-    return new LogEntry(timestampMs, commands, format != FORMAT, clocks);
+    return new LogEntry(
+        timestampMs, commands, format != FORMAT, clocks, format == FORMAT_THAT_COUNTS_CHECKS);
   }
 
   private static Command decodeCommand(ByteBuffer in) {

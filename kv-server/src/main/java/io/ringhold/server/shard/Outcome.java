@@ -32,7 +32,9 @@ public sealed interface Outcome {
 
   /// Nothing was changed by this attempt: whether an earlier attempt was applied is no longer
   /// known.
-  record SessionExpired(Receipt receipt, String message) implements Outcome {}
+  ///
+  /// @param shardTimeMs a new request that is dated by it is not too old; 0 if it is not known
+  record SessionExpired(Receipt receipt, String message, long shardTimeMs) implements Outcome {}
 
   /// Nothing was changed, nor by an earlier attempt that the shard has judged: the client's clock
   /// is too far ahead of the shard's time. The same request will do later.

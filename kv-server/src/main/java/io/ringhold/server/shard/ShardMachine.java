@@ -128,7 +128,7 @@ public final class ShardMachine {
       // A holder counts the time that really passes, wherever the shard's time jumps.
       leases.shift(nowMs - beforeMs - elapsedMs);
     }
-    transactions.beginEntry(moment, elapsedMs);
+    transactions.beginEntry(moment, elapsedMs, entry.countsChecks());
     Receipt receipt = new Receipt(shard, term, index);
     List<Outcome> outcomes = new ArrayList<>(entry.commands().size());
     // A split changes no key: the new shard begins from the state before its entry.
@@ -275,13 +275,15 @@ public final class ShardMachine {
           when written.existed().size() != write.operations().size() ->
           new Outcome.SessionExpired(
               receipt,
-              "this request was applied by an earlier attempt, together with others whose keys belong to another shard since a split. Read the key to find its version");
+              "this request was applied by an earlier attempt, together with others whose keys belong to another shard since a split. Read the key to find its version",
+              moment.nowMs());
       case Sessions.Verdict.Repeat(var answer) -> answer;
       case Sessions.Verdict.Refuse(var why) ->
           new Outcome.SessionExpired(
               receipt,
               "this request was not applied now, and whether an earlier attempt was is no longer known: %s. Read the key to find out"
-                  .formatted(why));
+                  .formatted(why),
+              moment.nowMs());
       case Sessions.Verdict.TooEarly(var aheadMs, var allowedMs) -> {
         long waitMs = aheadMs - allowedMs;
         yield new Outcome.ClockAhead(
@@ -408,6 +410,15 @@ public final class ShardMachine {
   ///
   /// @param awaited from the [Answer.Locked] of this read's last try
   public Answer answerUnlessLocked(Query query, @Nullable Set<Attempt> awaited) {
+    return answerUnless(query, shared -> shared.beforeRead(query.range(), awaited));
+  }
+
+  /// The same for a weaker read. See [Participant#beforeWeakRead].
+  public Answer answerUnlessProlonged(Query query) {
+    return answerUnless(query, shared -> shared.beforeWeakRead(query.range()));
+  }
+
+  private Answer answerUnless(Query query, Function<Participant, Set<Attempt>> inTheWay) {
     long freeSince = transactions.freeSince();
     if (freeSince != Transactions.LOCKED) {
       Answer answer = answer(query);
@@ -417,7 +428,7 @@ public final class ShardMachine {
     }
     ShardView view;
     synchronized (this) {
-      Set<Attempt> writers = ask(shared -> shared.beforeRead(query.range(), awaited), Set.of());
+      Set<Attempt> writers = ask(inTheWay, Set.of());
       if (!writers.isEmpty()) {
         return new Answer.Locked(writers);
       }

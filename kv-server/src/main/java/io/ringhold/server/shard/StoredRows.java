@@ -30,6 +30,8 @@ final class StoredRows implements Rows {
   interface Keys {
     Arc arc();
 
+    @Nullable Value value(Bytes key);
+
     long nowMs();
 
     Write.Effect effect(Write.Edit edit);
@@ -72,9 +74,7 @@ final class StoredRows implements Rows {
 
   @Override
   public @Nullable Value value(Bytes key) {
-    return Versioned.living(store.get(key), keys.nowMs()) instanceof Versioned found
-        ? new Value(found.value(), found.version(), found.expiresAtMs())
-        : null;
+    return keys.value(key);
   }
 
   @Override

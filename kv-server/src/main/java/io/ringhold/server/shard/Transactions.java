@@ -37,9 +37,6 @@ public final class Transactions implements StoredRows.Keys {
   /// All replicas must reckon alike: other limits need another feature level.
   public static final Limits LIMITS = new Limits(2_000, 600_000, 3 << 20, 16 << 10, 8 << 20);
 
-  /// A small log entry could otherwise read gigabytes into the memory.
-  private static final int READ_BYTES_PER_ENTRY = 8 << 20;
-
   static final long LOCKED = -1;
 
   private final int shard;
@@ -51,7 +48,7 @@ public final class Transactions implements StoredRows.Keys {
   private final StoredRows rows;
   private @Nullable Participant participant;
   private Moment moment;
-  private long readBytesInEntry;
+  private ReadBudget budget = new ReadBudget(false);
   private volatile long freeSince;
   private volatile long completeAtMs;
   private volatile boolean isAtRest;
@@ -103,9 +100,9 @@ public final class Transactions implements StoredRows.Keys {
     open(marks());
   }
 
-  void beginEntry(Moment now, long elapsedMs) {
+  void beginEntry(Moment now, long elapsedMs, boolean countsChecks) {
     moment = now;
-    readBytesInEntry = 0;
+    budget = new ReadBudget(countsChecks);
     if (participant != null) {
       participant.advance(now.nowMs(), elapsedMs);
     }
@@ -186,11 +183,12 @@ public final class Transactions implements StoredRows.Keys {
   }
 
   Outcome apply(Command.Transact command, Receipt receipt) {
+    budget.beginStep();
     if (command.work() instanceof Txn work) {
       if (moment.doubtMs() > 0 && dependsOnTheTime(work)) {
         return new Outcome.Refused(Refusal.clocksDiffer(shard, moment.doubtMs()));
       }
-      if (readBytesInEntry >= READ_BYTES_PER_ENTRY && reads(work)) {
+      if (!budget.admits(work)) {
         return new Outcome.Refused(
             Refusal.of(
                 Refusal.Reason.OVERLOADED,
@@ -200,20 +198,16 @@ public final class Transactions implements StoredRows.Keys {
     }
     if (participant == null) {
       open(Marks.NEW);
-      beginEntry(moment, 0);
+      requireNonNull(participant).advance(moment.nowMs(), 0);
     }
     Reply reply = requireNonNull(participant).apply(command.step());
-    readBytesInEntry +=
+    budget.answered(
         switch (reply) {
           case Reply.Voted(var answer) -> answer.bytes();
           case Reply.Decided(var decision) -> decision.answer().bytes();
           default -> 0;
-        };
+        });
     return new Outcome.Replied(receipt, reply);
-  }
-
-  private static boolean reads(Txn work) {
-    return !work.reads().isEmpty() || work.writes().stream().anyMatch(Write.Edit.class::isInstance);
   }
 
   private long beginsTtlMs(Write write) {
@@ -242,6 +236,15 @@ public final class Transactions implements StoredRows.Keys {
   }
 
   @Override
+  public @Nullable Value value(Bytes key) {
+    if (!(Versioned.living(store.get(key), moment.nowMs()) instanceof Versioned found)) {
+      return null;
+    }
+    budget.lookedUp(key, found.value().length());
+    return new Value(found.value(), found.version(), found.expiresAtMs());
+  }
+
+  @Override
   public long nowMs() {
     return moment.nowMs();
   }
@@ -253,7 +256,7 @@ public final class Transactions implements StoredRows.Keys {
     }
     Rewrite rewrite = rewrite(edit);
     Versioned current = current(edit);
-    readBytesInEntry += current == null ? 0 : current.value().length();
+    budget.edited(edit.key(), current == null ? 0 : current.value().length());
     return switch (rewrite.applyTo(current, moment.nowMs())) {
       case Rewrite.Impossible(var cause) -> new Write.Impossible(cause);
       case Rewrite.Stored(var value, var expiresAtMs, var number) ->

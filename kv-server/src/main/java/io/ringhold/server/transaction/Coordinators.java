@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongPredicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Carries out the transactions that this node is asked for, and ends those that others have left.
@@ -72,6 +73,26 @@ public final class Coordinators {
     return new TxnId(atMs, Bytes.wrap(client), 0);
   }
 
+  /// The latest time of a transaction's shards. It asks their leaders, because this node may hold
+  /// no replica of them.
+  ///
+  /// @throws Failure when a shard has no leader
+  public long shardTimeMs(Txn txn, Trip trip) throws InterruptedException {
+    long latestMs = 0;
+    for (int shard : txn.keys().stream().mapToInt(shards::shardOfStored).distinct().toArray()) {
+      try {
+        latestMs = Math.max(latestMs, leaders.timeMs(shard, new Trip(trip.deadline(), false)));
+      } catch (Failure why) {
+        if (!why.isIndeterminate()) {
+          throw why;
+        }
+        // A leader of an older build does not know the question.
+        latestMs = shardTimes.dateOf(() -> IntStream.of(shard), latestMs);
+      }
+    }
+    return latestMs;
+  }
+
   /// For [#newId].
   public void noteTimes(List<Replica> replicas) {
     shardTimes = ShardTimes.of(replicas);
@@ -92,8 +113,8 @@ public final class Coordinators {
           new Answered(answer, written, ended.receipts());
       case Outcome.Unknown(var reason) when !txn.writes().isEmpty() ->
           throw unknown(reason, ended.trouble());
-      case Outcome.Unknown(var reason) -> throw notApplied(reason, txn, ended.trouble());
-      case Outcome.NotApplied(var reason) -> throw notApplied(reason, txn, ended.trouble());
+      case Outcome.Unknown(var reason) -> throw notApplied(reason, txn, trip, ended.trouble());
+      case Outcome.NotApplied(var reason) -> throw notApplied(reason, txn, trip, ended.trouble());
     };
   }
 
@@ -105,12 +126,15 @@ public final class Coordinators {
                 + (trouble == null ? "" : ". The cause: " + Errors.asCause(trouble)));
   }
 
-  private Failure notApplied(Reason reason, Txn txn, @Nullable Failure trouble) {
+  private Failure notApplied(Reason reason, Txn txn, Trip trip, @Nullable Failure trouble)
+      throws InterruptedException {
     return switch (reason) {
       case TOO_LARGE -> Errors.readsTooMuch(Transactions.LIMITS.readBytes());
       case FORGOTTEN ->
           Errors.transactionForgotten(
-              shards.shardOfStored(txn.anchor()), Transactions.LIMITS.keepMs());
+              shards.shardOfStored(txn.anchor()),
+              Transactions.LIMITS.keepMs(),
+              shardTimeMs(txn, trip));
       case FULL ->
           Errors.overloaded(
               "a shard has no room for the locks of another transaction; not applied, try again later");

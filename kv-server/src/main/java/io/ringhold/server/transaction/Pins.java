@@ -34,6 +34,10 @@ public final class Pins implements PinCalls.Here, AutoCloseable {
   /// The last pages may be lost on their way, and be asked for again.
   static final Duration AFTER_ITS_END = Duration.ofSeconds(5);
 
+  /// A part is confirmed or read right after it was taken. If not, its snapshot has failed, and the
+  /// order to drop it was lost or came before it.
+  static final Duration UNUSED_MAX = Duration.ofSeconds(30);
+
   static final int COUNT_MAX = 1_000;
 
   private record Name(String pin, int shard) {}
@@ -120,7 +124,7 @@ public final class Pins implements PinCalls.Here, AutoCloseable {
 
   private synchronized void keep(Name name, PinnedShard pinned) {
     drop(name);
-    kept.put(name, new Kept(pinned, time.after(UNREAD_MAX), false));
+    kept.put(name, new Kept(pinned, time.after(UNUSED_MAX), false));
     sweep();
   }
 

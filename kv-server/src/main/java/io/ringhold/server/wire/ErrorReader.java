@@ -62,7 +62,9 @@ public final class ErrorReader {
               new Outcome.ConditionFailed(
                   receipt(info), (int) number(info, "operation"), number(info, "current_version")));
       case Errors.SESSION_EXPIRED ->
-          Optional.of(new Outcome.SessionExpired(receipt(info), description(e)));
+          Optional.of(
+              new Outcome.SessionExpired(
+                  receipt(info), description(e), number(info, Errors.SHARD_TIME_MS)));
       case Errors.CLOCK_AHEAD ->
           Optional.of(
               new Outcome.ClockAhead(receipt(info), description(e), retryAfterMs(e).orElse(0L)));

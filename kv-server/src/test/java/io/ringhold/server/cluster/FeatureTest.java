@@ -24,7 +24,8 @@ class FeatureTest {
             "9 EDITS",
             "10 LARGE_DATA",
             "11 TRANSACTIONS",
-            "12 DISK_MARKS");
+            "12 DISK_MARKS",
+            "12 COUNTED_CHECKS");
   }
 
   @Test

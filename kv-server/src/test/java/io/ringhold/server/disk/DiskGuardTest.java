@@ -21,7 +21,7 @@ class DiskGuardTest {
     Refusal refusal = new DiskGuard(root, Long.MAX_VALUE).refusal("node-0", DiskUse.GROWS);
     assertThat(refusal).isNotNull();
     assertThat(refusal.reason()).isEqualTo(Refusal.Reason.DISK_FULL);
-    assertThat(refusal.message()).contains("node-0", root.toString(), "not applied", "Free space");
+    assertThat(refusal.message()).contains("node-0", root.toString(), "not applied", "Delete keys");
   }
 
   @Test

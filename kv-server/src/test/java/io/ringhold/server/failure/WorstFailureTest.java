@@ -12,7 +12,7 @@ class WorstFailureTest {
   void ofABatchWhoseAllPartsFailedTheLeastCertainAnswerIsGiven() {
     Receipt receipt = new Receipt(0, 1, 1);
     Failure refused = Errors.conditionFailed(new Outcome.ConditionFailed(receipt, 0, 7));
-    Failure expired = Errors.sessionExpired(new Outcome.SessionExpired(receipt, "idle"));
+    Failure expired = Errors.sessionExpired(new Outcome.SessionExpired(receipt, "idle", 7));
     Failure unknown = Errors.indeterminate("no answer");
     assertThat(Errors.worst(List.of(refused, expired))).isSameAs(expired);
     assertThat(Errors.worst(List.of(refused, expired, unknown))).isSameAs(unknown);

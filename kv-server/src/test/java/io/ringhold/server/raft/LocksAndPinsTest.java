@@ -327,6 +327,12 @@ class LocksAndPinsTest {
       pins.sweep();
       assertThat(pins.count()).isZero();
 
+      pins.step("failed", 0, new PinStep.Drop(), soon());
+      pins.step("failed", 0, new PinStep.Take(Arc.ALL, false), soon());
+      now.addAndGet(Duration.ofSeconds(30).toNanos());
+      pins.sweep();
+      assertThat(pins.count()).as("its drop has overtaken it").isZero();
+
       var small = new Pins("node", _ -> leader, time, 1);
       small.step("large", 0, new PinStep.Ready(), soon());
       small.step("large", 0, new PinStep.Take(Arc.ALL, false), soon());

@@ -18,6 +18,11 @@ import java.util.function.BooleanSupplier;
 public interface KeysOnly {
   interface Replica extends ShardReplica {
     @Override
+    default long appliedAtMs() {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
     Outcome write(Command command, Deadline deadline);
 
     @Override
@@ -39,6 +44,11 @@ public interface KeysOnly {
   }
 
   interface Nodes extends Forwarding {
+    @Override
+    default long timeMs(String node, int shard, Deadline deadline) {
+      throw new UnsupportedOperationException();
+    }
+
     @Override
     default Outcome.Replied transact(
         String node, int shard, Command.Transact step, DiskUse use, Deadline deadline) {

@@ -357,19 +357,23 @@ class ShardCallsTest {
   }
 
   @Test
-  void aFullDiskTakesNoWritesButIsReadAndPassesWritesOn() throws Exception {
+  void aFullDiskTakesNoPutsButDeletesAndReadsAndPassesPutsOn() throws Exception {
+    var put =
+        new Command.Write(
+            null, List.of(new Operation.Put(KEYSPACE.storageKey(KEY), KEY, new Condition.None())));
     calls = calls(Long.MAX_VALUE / 2);
     routes.next = new Route.Local(here);
-    assertThat(write(client(LONG)))
+    assertThat(calls.write(KEYSPACE, put, client(LONG)))
         .isInstanceOfSatisfying(
             Outcome.Refused.class,
             refused -> assertThat(refused.refusal().reason()).isEqualTo(Refusal.Reason.DISK_FULL));
     assertThat(here.asked).isZero();
     assertThat(get(client(LONG))).isEqualTo(FOUND);
+    assertThat(write(client(LONG))).as("a delete").isEqualTo(WRITTEN);
 
     routes.next = new Route.Remote("b");
     others.says(WRITTEN);
-    assertThat(write(client(LONG))).isEqualTo(WRITTEN);
+    assertThat(calls.write(KEYSPACE, put, client(LONG))).isEqualTo(WRITTEN);
   }
 
   @Test

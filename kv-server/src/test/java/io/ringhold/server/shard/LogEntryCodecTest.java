@@ -61,6 +61,10 @@ class LogEntryCodecTest {
     Golden.check(
         "log-entry-v3",
         LogEntryCodec.encode(new LogEntry(EACH.timestampMs(), EACH.commands(), true, clocks)));
+    Golden.check(
+        "log-entry-v4",
+        LogEntryCodec.encode(
+            new LogEntry(EACH.timestampMs(), EACH.commands(), true, clocks, true)));
   }
 
   @Test
@@ -91,10 +95,10 @@ class LogEntryCodecTest {
   @Test
   void anEntryOfANewerFormatIsRefused() {
     byte[] newer = LogEntryCodec.encode(EACH);
-    newer[0] = 4;
+    newer[0] = 5;
     assertThatIllegalArgumentException()
         .isThrownBy(() -> decode(newer))
-        .withMessageContaining("format 4, known are 1 to 3");
+        .withMessageContaining("format 5, known are 1 to 4");
   }
 
   /// Whatever the bytes are, they are refused or are the one encoding of what they are read as; and

@@ -35,7 +35,7 @@ final class RandomLog {
     }
     long doubtMs = random.nextInt(5) == 0 ? random.nextInt(5_000) : 0;
     var clocks = new LogEntry.Clocks(doubtMs, random.nextInt(2_000), random.nextInt(1, 3));
-    return new LogEntry(clockMs, commands, true, clocks);
+    return new LogEntry(clockMs, commands, true, clocks, random.nextBoolean());
   }
 
   private Command command() {

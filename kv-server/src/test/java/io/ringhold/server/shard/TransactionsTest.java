@@ -21,6 +21,7 @@ import io.ringhold.txn.Command.Commit;
 import io.ringhold.txn.Command.Prepare;
 import io.ringhold.txn.Command.Resolve;
 import io.ringhold.txn.Condition.IfHeld;
+import io.ringhold.txn.Condition.IfVersion;
 import io.ringhold.txn.Fate;
 import io.ringhold.txn.Formats;
 import io.ringhold.txn.Reason;
@@ -48,6 +49,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Transactions beside the store, the leases and the history. Each entry goes through the codec.
 class TransactionsTest {
@@ -63,6 +67,7 @@ class TransactionsTest {
   private long nowMs = 1_000_000;
   private long lastMs = nowMs;
   private long doubtMs;
+  private boolean countsChecks = true;
   private int transactions;
 
   @BeforeEach
@@ -96,7 +101,7 @@ class TransactionsTest {
 
   private List<Outcome> applyAll(List<Command> commands) {
     var clocks = new LogEntry.Clocks(doubtMs, nowMs - lastMs, 1);
-    var entry = new LogEntry(nowMs, commands, true, clocks);
+    var entry = new LogEntry(nowMs, commands, true, clocks, countsChecks);
     lastMs = nowMs;
     assertThat(LogEntryCodec.decode(ByteBuffer.wrap(LogEntryCodec.encode(entry)))).isEqualTo(entry);
     return machine.apply(entry, 1, store.applied().index() + 1);
@@ -222,8 +227,16 @@ class TransactionsTest {
     long commitMs = nowMs;
     Attempt persists = prepared(writing(new SetTtl(A, 0)));
     Attempt keeps = prepared(writing(new SetValue(B, A)));
+    assertThat(machine.answerUnlessProlonged(new Query.Get(A))).isInstanceOf(Answer.Value.class);
     nowMs += 100;
-
+    apply(Command.Write.NOTHING);
+    var all = new Query.Scan(StorageKeys.DATA, Direction.FORWARD, 10, 1_000, Arc.ALL);
+    assertThat(List.of(new Query.Get(A), all))
+        .map(machine::answerUnlessProlonged)
+        .containsOnly(new Answer.Locked(Set.of(persists)));
+    assertThat(((Answer.Page) machine.answer(all)).rows())
+        .as("a read that passes intents")
+        .isEmpty();
     commit(persists, commitMs, A);
     commit(keeps, commitMs, B);
     assertThat(get(A)).isEqualTo("plain");
@@ -241,8 +254,10 @@ class TransactionsTest {
     assertThat(locked(machine)).isEmpty();
   }
 
-  @Test
-  void oneEntryEditsOnlySoMuch() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void oneEntryEditsOnlySoMuch(boolean isNewFormat) {
+    countsChecks = isNewFormat;
     Operation large = new Operation.Put(A, Bytes.wrap(new byte[1 << 20]), new Condition.None());
     apply(new Command.Write(null, List.of(large)));
     List<Command> edits =
@@ -474,8 +489,26 @@ class TransactionsTest {
     assertThat(step(new Commit(attempt(B), putting(B)))).isInstanceOf(Reply.Decided.class);
   }
 
-  @Test
-  void oneEntryReadsOnlySoMuch() {
+  /// Replicas of older builds apply all checks of the entries that they can read.
+  @ParameterizedTest
+  @CsvSource({"true, 8", "false, 20"})
+  void oneEntryChecksOnlySoMuchIfItsFormatSaysSo(boolean isNewFormat, int applied) {
+    countsChecks = isNewFormat;
+    Operation large = new Operation.Put(A, Bytes.wrap(new byte[1 << 20]), new Condition.None());
+    apply(new Command.Write(null, List.of(large)));
+    var checking = new Txn(List.of(new IfVersion(A, 1)), List.of(), List.of());
+    List<Command> checks =
+        Stream.<Command>generate(() -> new Command.Transact(new Prepare(attempt(A), checking)))
+            .limit(20)
+            .toList();
+
+    assertThat(applyAll(checks)).filteredOn(Outcome.Replied.class::isInstance).hasSize(applied);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void oneEntryReadsOnlySoMuch(boolean isNewFormat) {
+    countsChecks = isNewFormat;
     Operation large = new Operation.Put(A, Bytes.wrap(new byte[1 << 20]), new Condition.None());
     apply(new Command.Write(null, List.of(large)));
     List<Command> reads =

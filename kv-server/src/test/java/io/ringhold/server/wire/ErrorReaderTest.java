@@ -30,7 +30,7 @@ class ErrorReaderTest {
         Stream.of(
             new Outcome.ConditionFailed(RECEIPT, 4, 77),
             new Outcome.ConditionFailed(RECEIPT, 0, 0),
-            new Outcome.SessionExpired(RECEIPT, "too old"),
+            new Outcome.SessionExpired(RECEIPT, "too old", 7),
             new Outcome.ClockAhead(RECEIPT, "by 70 s", 10_000),
             new Outcome.ClockAhead(RECEIPT, "by 60 s", 1),
             new Outcome.Indeterminate("lost")));

@@ -69,8 +69,8 @@ class ErrorsTest {
         .isEqualTo(Map.of("operation", "4", "current_version", "77", "shard", "3", "index", "9"));
     var notLeader = new Refusal(Refusal.Reason.NOT_LEADER, "b leads", "b");
     assertThat(metadata(Errors.refused(notLeader))).isEqualTo(Map.of("leader", "b"));
-    assertThat(metadata(Errors.sessionExpired(new Outcome.SessionExpired(RECEIPT, "old"))))
-        .isEqualTo(Map.of("shard", "3"));
+    assertThat(metadata(Errors.sessionExpired(new Outcome.SessionExpired(RECEIPT, "old", 7))))
+        .isEqualTo(Map.of("shard", "3", "shard_time_ms", "7"));
   }
 
   private static List<StatusRuntimeException> errors() {
@@ -101,7 +101,7 @@ class ErrorsTest {
     errors.add(Errors.indeterminate("lost"));
     errors.add(Errors.metaUnavailable("no majority"));
     errors.add(Errors.conditionFailed(new Outcome.ConditionFailed(RECEIPT, 0, 0)));
-    errors.add(Errors.sessionExpired(new Outcome.SessionExpired(RECEIPT, "old")));
+    errors.add(Errors.sessionExpired(new Outcome.SessionExpired(RECEIPT, "old", 7)));
     errors.add(Errors.clockAhead(new Outcome.ClockAhead(RECEIPT, "by 70 s", 10_000)));
     errors.add(Errors.invalid("CROSS_SHARD_BATCH", "two shards"));
     errors.add(refusal(() -> FromGrpc.key(ByteString.EMPTY)));

@@ -104,7 +104,14 @@ final class Exchange {
   private void answer(Endpoint endpoint, Bytes whole) throws Exception {
     try {
       var request = new Request(http, endpoint.parameters(), whole, Calls.caller());
-      send(endpoint.handler().answer(request));
+      Reply reply = endpoint.handler().answer(request);
+      try {
+        send(reply);
+      } finally {
+        if (reply.rest() instanceof Reply.Parts rest) {
+          rest.close();
+        }
+      }
     } catch (JsonText.InvalidException e) {
       throw Problems.invalidJson(e.getMessage());
     }

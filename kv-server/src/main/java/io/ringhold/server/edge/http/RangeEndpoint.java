@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// A range of keys: one page with a cursor, or all of it as a stream of lines.
 record RangeEndpoint(NodeHolder nodes) implements Endpoint.Handler {
@@ -29,8 +30,8 @@ record RangeEndpoint(NodeHolder nodes) implements Endpoint.Handler {
       return new Reply(
           200,
           Map.of("Content-Type", NDJSON),
-          nextLines(scan, keysOnly),
-          () -> scan.hasNext() ? nextLines(scan, keysOnly) : null);
+          lines(scan.next().orThrow(), keysOnly),
+          new LaterPages(scan, keysOnly));
     }
     Scan.Page first = scan.next().orThrow();
     var entries = first.entries().stream().map(entry -> Entries.of(entry, keysOnly)).toList();
@@ -42,13 +43,17 @@ record RangeEndpoint(NodeHolder nodes) implements Endpoint.Handler {
     return Reply.json(Map.of("entries", entries, "cursor", cursor));
   }
 
-  /// A stream has no cursor, so nobody can read on after its limit.
-  private Bytes nextLines(Scan scan, boolean keysOnly) {
-    Scan.Page page = scan.next().orThrow();
-    if (!scan.hasNext()) {
-      nodes.requests().endSnapshot(page.snapshot());
+  private record LaterPages(Scan scan, boolean keysOnly) implements Reply.Parts {
+    @Override
+    public @Nullable Bytes next() {
+      return scan.hasNext() ? lines(scan.next().orThrow(), keysOnly) : null;
     }
-    return lines(page, keysOnly);
+
+    /// A stream has no cursor, so nobody can read on after its limit or a failure.
+    @Override
+    public void close() {
+      scan.endSnapshot();
+    }
   }
 
   /// The keys that `prefix`, `from`, `to` and `cursor` all allow.

@@ -17,6 +17,9 @@ record Reply(int status, Map<String, String> headers, Bytes body, @Nullable Part
   interface Parts {
     /// Null after the last part.
     @Nullable Bytes next() throws InterruptedException;
+
+    /// Called when the stream has ended, also by a failure or because the client has gone.
+    default void close() {}
   }
 
   static Reply of(int status, String type, Bytes body) {

@@ -38,6 +38,7 @@ public class PeerService implements BindableService {
             .raw(PeerGrpc.getCandidacyMethod(), PeerService::candidacy)
             .raw(PeerGrpc.getScanShardMethod(), this::scanShard)
             .unary(PeerGrpc.getTransactMethod(), TransactionCalls::transact)
+            .unary(PeerGrpc.getShardTimeMethod(), TransactionCalls::shardTime)
             .unary(PeerGrpc.getPinShardMethod(), TransactionCalls::pin)
             .unary(PeerGrpc.getIntroduceMethod(), DocumentCalls::introduce)
             .unary(PeerGrpc.getReportDamageMethod(), DocumentCalls::reportDamage)

@@ -2,6 +2,8 @@ package io.ringhold.server.edge.peer;
 
 import io.ringhold.api.peer.v1.PinShardRequest;
 import io.ringhold.api.peer.v1.PinShardResponse;
+import io.ringhold.api.peer.v1.ShardTimeRequest;
+import io.ringhold.api.peer.v1.ShardTimeResponse;
 import io.ringhold.api.peer.v1.TransactRequest;
 import io.ringhold.api.peer.v1.TransactResponse;
 import io.ringhold.ring.Arc;
@@ -39,6 +41,16 @@ final class TransactionCalls {
         .setReceipt(Responses.receipt(replied.receipt()))
         .setReply(Responses.wrap(Formats.encode(replied.reply())))
         .build();
+  }
+
+  static ShardTimeResponse shardTime(ServingNode node, ShardTimeRequest request)
+      throws InterruptedException {
+    long atMs =
+        node.requests()
+            .strong()
+            .leaders()
+            .timeMs(request.getShard(), new Trip(Calls.deadline(), true));
+    return ShardTimeResponse.newBuilder().setAppliedAtMs(atMs).build();
   }
 
   static PinShardResponse pin(ServingNode node, PinShardRequest request)

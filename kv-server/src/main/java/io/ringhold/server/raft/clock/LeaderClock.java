@@ -133,7 +133,8 @@ public final class LeaderClock {
     long term = asked.term();
     var known = new LogEntry.Clocks(now.doubtMs(), stopwatch.lap(term), term);
     return allowed.test(Feature.CLOCKS_IN_ENTRIES)
-        ? new LogEntry(now.earliestMs(), commands, true, known)
+        ? new LogEntry(
+            now.earliestMs(), commands, true, known, allowed.test(Feature.COUNTED_CHECKS))
         : new LogEntry(now.earliestMs(), commands, allowed.test(Feature.LIMITED_ANSWERS));
   }
 }

@@ -206,7 +206,8 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     }
     meter.count(query);
     if (!(level instanceof ReadLevel.Linearizable)) {
-      return answer(query);
+      Answer weak = answer(query);
+      return weak instanceof Answer.Locked ? answerInTurn(query, deadline) : weak;
     }
     Answer answer = answerInTurn(query, deadline);
     return answer.expiresAtMs() == Versioned.NEVER ? answer : atThisTime(query, answer, deadline);
@@ -272,7 +273,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
 
   private Answer answer(Query query) {
     try {
-      return machine.answer(query);
+      return machine.answerUnlessProlonged(query);
     } catch (StorageException e) {
       return new Answer.Refused(unreadable(e));
     }
@@ -404,7 +405,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     return store.lastSequence();
   }
 
-  /// The shard's time: that of the last entry applied.
+  @Override
   public long appliedAtMs() {
     return store.applied().timestampMs();
   }

@@ -38,4 +38,7 @@ public interface ShardReplica {
   /// @throws io.ringhold.server.failure.Failure when there is none
   History.Page history(History.Query query, History.Bounds bounds, long nowMs, Deadline deadline)
       throws InterruptedException;
+
+  /// The shard's time: that of the last entry applied.
+  long appliedAtMs();
 }

@@ -1,0 +1,55 @@
+package io.ringhold.server.shard;
+
+import io.ringhold.bytes.Bytes;
+import io.ringhold.txn.Txn;
+import io.ringhold.txn.Write;
+import java.util.HashSet;
+import java.util.Set;
+
+/// Limits the stored values that the transactions of one log entry read. A small entry could
+/// otherwise copy gigabytes. All replicas must count alike, so other rules need a new entry format.
+final class ReadBudget {
+  private static final int BYTES_PER_ENTRY = 8 << 20;
+
+  private final boolean countsChecks;
+
+  /// A step pays once for each key, so that the result does not depend on how often it looks.
+  private final Set<Bytes> keysOfStep = new HashSet<>();
+
+  private long bytes;
+
+  /// @param countsChecks see [LogEntry]
+  ReadBudget(boolean countsChecks) {
+    this.countsChecks = countsChecks;
+  }
+
+  boolean admits(Txn work) {
+    boolean isLimited =
+        countsChecks
+            || !work.reads().isEmpty()
+            || work.writes().stream().anyMatch(Write.Edit.class::isInstance);
+    return bytes < BYTES_PER_ENTRY || !isLimited;
+  }
+
+  void beginStep() {
+    keysOfStep.clear();
+  }
+
+  void lookedUp(Bytes key, int valueBytes) {
+    if (countsChecks && keysOfStep.add(key)) {
+      bytes += valueBytes;
+    }
+  }
+
+  void edited(Bytes key, int valueBytes) {
+    if (!countsChecks || keysOfStep.add(key)) {
+      bytes += valueBytes;
+    }
+  }
+
+  void answered(long answerBytes) {
+    if (!countsChecks) {
+      bytes += answerBytes;
+    }
+  }
+}
