@@ -54,7 +54,7 @@ func (c Config) connect(network network) (*Client, error) {
 		return nil, &Error{Kind: ErrRefused, Reason: Usage, Message: fmt.Sprint("cannot connect: ", err), cause: err}
 	}
 	client := &Client{nodes: nodes, timeout: cmp.Or(c.Timeout, 10*time.Second), life: life, end: end}
-	client.cluster = cluster{nodes: nodes, witnesses: map[string]bool{}}
+	client.cluster = cluster{nodes: nodes, witnesses: map[string]bool{}, locks: map[*Lock]bool{}}
 	client.releases.open, client.releases.beginClose = context.WithCancel(life)
 	return client, nil
 }

@@ -26,6 +26,7 @@ type cluster struct {
 	mutex     sync.Mutex
 	witnesses map[string]bool // the endpoints that have answered with this id
 	direct    map[string]bool // the members that no tunnel seems to hide
+	locks     map[*Lock]bool  // those that are lost if the cluster changes
 	poll      chan struct{}   // is closed when the endpoints have been asked; nil if nobody asks them
 }
 
@@ -38,6 +39,21 @@ func (c *cluster) id() string {
 func (c *cluster) includes(n *node) (id string, included bool) {
 	id, served := c.id(), n.serves.Load()
 	return id, served != nil && *served == id
+}
+
+// track ends a lock as soon as the client leaves its cluster, until untrack is called.
+func (c *cluster) track(lock *Lock) (untrack func()) {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	if operationOf(lock.calls).refusalIn(c.id()) != nil {
+		lock.end()
+	}
+	c.locks[lock] = true
+	return func() {
+		c.mutex.Lock()
+		defer c.mutex.Unlock()
+		delete(c.locks, lock)
+	}
 }
 
 // greet returns the id that a request to the node must name, or why it must not get the request.
@@ -184,6 +200,9 @@ func (c *cluster) followEndpoints() {
 	for i, answer := range answers {
 		// One mistaken endpoint must not take the client away while the right ones are down.
 		if answer != nil && (c.witnesses[endpoints[i].address] || !slices.Contains(answers, nil)) {
+			for lock := range c.locks {
+				lock.end()
+			}
 			c.known.Store(answer.ClusterId)
 			clear(c.witnesses)
 			for j, endpoint := range endpoints {

@@ -113,6 +113,12 @@ func TestInANewCluster(t *testing.T) {
 	onFake(t, "a lock and its fence do not count", func(t *testing.T, ctx context.Context, f *fake) {
 		same(t, useOldLock(ctx, f), []any{false, nil, "", "", "theirs"})
 	})
+	onFake(t, "a lock is lost before its next renewal", func(t *testing.T, ctx context.Context, f *fake) {
+		old := Must(f.store.Lock(ctx, "lock", time.Hour))
+		f.recreate()
+		current := Must(f.store.Lock(ctx, "lock", time.Hour))
+		same(t, []bool{old.Held(), current.Held()}, "[false true]")
+	})
 	onFake(t, "control: they do if the nodes ignore the id", func(t *testing.T, ctx context.Context, f *fake) {
 		f.ignoresClusterIDs = true
 		same(t, useOldLock(ctx, f), []any{true, nil, "put", "transacted", ""})

@@ -97,7 +97,9 @@ func acquire(ctx context.Context, keys Keyspace, key string, ttl, wait time.Dura
 	}
 	endRequest()
 	l.life, l.end = context.WithCancel(client.releases.open)
+	untrack := client.cluster.track(l)
 	go func() {
+		defer untrack()
 		defer released()
 		defer close(l.released)
 		l.keepAlive()
