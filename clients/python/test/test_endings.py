@@ -107,6 +107,18 @@ def test_asyncio_in_a_forked_child_works_or_says_why_not(cluster: FakeCluster, e
     assert said in run(cluster, ASYNCIO, program)
 
 
+def test_a_forked_child_under_gevent_connects_and_ends(cluster: FakeCluster) -> None:
+    program = """
+        import os, signal
+        store.put("k", "works")
+        if os.fork():
+            sys.exit(os.wait()[1] != 0)
+        signal.alarm(60)
+        print(ringhold.connect(sys.argv[1]).keyspace("").strings().get("k"))
+    """
+    assert run(cluster, GEVENT, program) == "works\n"
+
+
 def test_closing_the_client_releases_all(cluster: FakeCluster, client: Client, store: Store[str]) -> None:
     next(entries := store.snapshot())
     with store.lock("lock") as lock:

@@ -62,11 +62,12 @@ class BlockingChannel:
         return self._threadless.unary_stream(path)(request, timeout=seconds, metadata=headers)
 
     def close(self) -> None:
-        self._usual.close()
-        if self._threadless:
-            self._threadless.close()
+        for channel in filter(None, (self._usual, self._threadless)):
+            _gevent.count_channel(counted=True)
+            channel.close()
 
     def _open(self, options: Sequence[tuple[str, object]]) -> Any:
-        if self._tls:
-            return grpc.secure_channel(self._target, self._tls, options)
-        return grpc.insecure_channel(self._target, options)
+        target, tls = self._target, self._tls
+        channel = grpc.secure_channel(target, tls, options) if tls else grpc.insecure_channel(target, options)
+        _gevent.count_channel(counted=False)
+        return channel
