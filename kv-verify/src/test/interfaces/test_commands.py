@@ -64,7 +64,7 @@ def test_a_command_runs_only_while_it_has_the_lock(cluster):
 
 def test_the_command_of_a_lock_gets_the_variables_of_its_caller(cluster):
     caller = r"""env -u JAVA_HOME LC_ALL=C root=mine a.b=c latin="$(printf 'caf\351')" """
-    assert cluster.run(f"{caller} kv lock jobs -- env | grep -av ^RINGHOLD_FENCE= | od -c") == cluster.run(f"{caller} env | od -c")
+    assert cluster.run(f"{caller} kv lock jobs -- env | grep -av ^RINGHOLD_FENCE | od -c") == cluster.run(f"{caller} env | od -c")
 
 
 def test_a_holder_that_was_paused_past_its_lease_cannot_write(cluster):

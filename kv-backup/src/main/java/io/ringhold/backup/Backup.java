@@ -160,7 +160,8 @@ public final class Backup {
     var saved = AvailableScan.newBuilder().setKeyspaceId(keyspace.getId());
     Duration timeout =
         Collections.min(List.of(nodes.options.deadline().multipliedBy(2), PAGE_TIMEOUT_MAX));
-    try (var client = KvClient.connect(nodes.options.withDeadline(timeout));
+    try (var client =
+            KvClient.connect(nodes.options.withDeadline(timeout)).inCluster(nodes.clusterId());
         Scan scan = client.scan(keyspace.getName(), ScanRange.all())) {
       while (scan.hasNext()) {
         progress.accept(

@@ -158,7 +158,7 @@ record Installer(
   private Attempt attempt(Part part, ClusterResponse cluster) throws InterruptedException {
     int shard = part.target().getShard();
     Map<String, String> addresses = addresses(cluster, shard);
-    try (var replicas = new Nodes(nodes.options, addresses.values())) {
+    try (var replicas = new Nodes(nodes.options, addresses.values(), nodes.clusterId())) {
       progress.accept("shard %d: reserving it".formatted(shard));
       var reserve = ReserveShardRequest.newBuilder().setArc(part.target()).build();
       long version = replicas.ask(admin -> admin.reserveShard(reserve)).getVersion();

@@ -63,10 +63,6 @@ public final class LogShipper implements AutoCloseable {
   public Shipped ship() throws IOException, InterruptedException {
     Segment.Builder read = read();
     ClusterResponse cluster = nodes.cluster();
-    if (!cluster.getClusterId().equals(clusterId)) {
-      throw new BackupException(
-          "another cluster answers at this address now; it needs its own repository");
-    }
     Segment segment =
         read.addAllKeyspaces(cluster.getKeyspacesList())
             .setKeyspacesAtMs(repository.clock.millis())

@@ -2,13 +2,19 @@ package io.ringhold.backup;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.protobuf.Any;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.rpc.ErrorInfo;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.WriteBufferWaterMark;
+import io.grpc.protobuf.StatusProto;
+import io.grpc.stub.MetadataUtils;
 import io.ringhold.api.admin.v1.AdminGrpc;
 import io.ringhold.api.admin.v1.ClusterRequest;
 import io.ringhold.api.admin.v1.ClusterResponse;
@@ -26,6 +32,7 @@ import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -33,7 +40,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
-/// The admin API of the nodes of a cluster. kv-client offers applications only a part of it.
+/// The admin API of the nodes of a cluster. kv-client offers applications only a part of it. All
+/// calls stay in one cluster, wherever the addresses of its members lead from here.
 final class Nodes implements AutoCloseable {
   private static final Duration PAUSE = Duration.ofMillis(200);
   private static final long CALL_SECONDS_MAX = 10;
@@ -48,22 +56,61 @@ final class Nodes implements AutoCloseable {
   private static final WriteBufferWaterMark UNSENT_BYTES =
       new WriteBufferWaterMark(1 << 20, 2 << 20);
 
+  private static final Metadata.Key<String> CLUSTER_ID =
+      Metadata.Key.of("ringhold-cluster-id", Metadata.ASCII_STRING_MARSHALLER);
+
   final KvClientOptions options;
   private final Map<String, ManagedChannel> channels = new HashMap<>();
   private final Deque<String> addresses;
 
+  /// The addresses whose present connection is known to lead to the cluster.
+  private final Set<String> confirmed = new HashSet<>();
+
+  private volatile String clusterId;
+
   Nodes(KvClientOptions options) {
-    this(options, options.endpoints());
+    this(options, options.endpoints(), "");
   }
 
   /// @param addresses of the nodes to ask, in place of the endpoints
-  Nodes(KvClientOptions options, Collection<String> addresses) {
+  /// @param clusterId empty for the cluster that answers [#cluster] first
+  Nodes(KvClientOptions options, Collection<String> addresses, String clusterId) {
     this.options = options;
     this.addresses = new ArrayDeque<>(addresses);
+    this.clusterId = clusterId;
+  }
+
+  String clusterId() {
+    return clusterId;
   }
 
   AdminGrpc.AdminBlockingStub at(String address) {
-    return AdminGrpc.newBlockingStub(channels.computeIfAbsent(address, this::connect));
+    var headers = new Metadata();
+    headers.put(CLUSTER_ID, clusterId);
+    return AdminGrpc.newBlockingStub(channels.computeIfAbsent(address, this::connect))
+        .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
+  }
+
+  /// An older node ignores the header, so a learned address must tell its id before it gets a call.
+  private void confirm(String address) {
+    if (options.endpoints().contains(address) || confirmed.contains(address)) {
+      return;
+    }
+    try {
+      var node = at(address).withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS);
+      if (!node.cluster(ClusterRequest.getDefaultInstance()).getClusterId().equals(clusterId)) {
+        throw Status.UNAVAILABLE
+            .withDescription("it belongs to another cluster")
+            .asRuntimeException();
+      }
+    } catch (StatusRuntimeException e) {
+      // A node of another cluster may refuse our login, and that is no reason to give up.
+      throw Status.UNAVAILABLE
+          .withDescription(e.getStatus().getDescription())
+          .withCause(e.getCause())
+          .asRuntimeException();
+    }
+    confirmed.add(address);
   }
 
   private ManagedChannel connect(String address) {
@@ -79,11 +126,18 @@ final class Nodes implements AutoCloseable {
   /// @throws HistoryGone when a shard says so
   <T> T ask(Function<AdminGrpc.AdminBlockingStub, T> call)
       throws IOException, InterruptedException {
+    Set<String> ofOtherCluster = new HashSet<>();
     for (long began = System.nanoTime(); ; Thread.sleep(PAUSE)) {
       String address = addresses.getFirst();
       try {
+        confirm(address);
         return call.apply(at(address).withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS));
       } catch (StatusRuntimeException e) {
+        if (isWrongCluster(e)
+            && ofOtherCluster.add(address)
+            && ofOtherCluster.containsAll(options.endpoints())) {
+          throw replaced();
+        }
         IOException failure = failure(address, e);
         if (failure instanceof HistoryGone
             || System.nanoTime() - began > options.deadline().toNanos()) {
@@ -91,9 +145,29 @@ final class Nodes implements AutoCloseable {
         }
         // A new connection reads the certificates again, and does not wait before it connects.
         requireNonNull(channels.remove(address)).shutdown();
+        confirmed.remove(address);
         addresses.add(addresses.remove());
       }
     }
+  }
+
+  private static boolean isWrongCluster(StatusRuntimeException e) {
+    try {
+      for (Any detail :
+          StatusProto.fromStatusAndTrailers(e.getStatus(), e.getTrailers()).getDetailsList()) {
+        if (detail.is(ErrorInfo.class)) {
+          return detail.unpack(ErrorInfo.class).getReason().equals("WRONG_CLUSTER");
+        }
+      }
+      return false;
+    } catch (InvalidProtocolBufferException _) {
+      return false;
+    }
+  }
+
+  private static BackupException replaced() {
+    return new BackupException(
+        "another cluster answers at this address now, so the work has stopped. Check the endpoints; a new cluster needs its own repository for its backups");
   }
 
   static final class HistoryGone extends IOException {
@@ -121,6 +195,11 @@ final class Nodes implements AutoCloseable {
 
   ClusterResponse cluster() throws IOException, InterruptedException {
     ClusterResponse cluster = ask(admin -> admin.cluster(ClusterRequest.getDefaultInstance()));
+    if (clusterId.isEmpty()) {
+      clusterId = cluster.getClusterId();
+    } else if (!clusterId.equals(cluster.getClusterId())) {
+      throw replaced();
+    }
     cluster.getMembersList().stream()
         .filter(member -> member.getState() == Member.State.ACTIVE)
         .map(Member::getGrpcAddress)

@@ -99,7 +99,9 @@ public final class Restore {
       throw new IllegalArgumentException("the replay was made for another selection");
     }
     try (var nodes = new Nodes(client.options())) {
-      return new Restore(replay, selection, client, new Catalog(nodes), progress, warnings).run();
+      KvClient sameCluster = client.inCluster(nodes.cluster().getClusterId());
+      return new Restore(replay, selection, sameCluster, new Catalog(nodes), progress, warnings)
+          .run();
     }
   }
 

@@ -110,6 +110,24 @@ class CliTest {
   }
 
   @Test
+  void theFenceOfALockCountsOnlyInItsCluster() {
+    assertThat(putUnderALockOf("another").err()).contains("another cluster");
+    assertThat(putUnderALockOf("id").err()).isEmpty();
+  }
+
+  private Run putUnderALockOf(String clusterId) {
+    var variables =
+        Map.of(
+            "RINGHOLD_ENDPOINTS",
+            server.endpoint(),
+            "RINGHOLD_FENCE",
+            "jobs:1",
+            "RINGHOLD_FENCE_CLUSTER",
+            clusterId);
+    return kvIn(variables, "", "put", "a", "1", "--fence", "jobs:1");
+  }
+
+  @Test
   void connectToLeadsToNodesWhoseOwnAddressesMeanNothingHere() {
     String node = "node-0.invalid:7400";
     var forwarded =

@@ -352,7 +352,7 @@ final class FakeServer implements AutoCloseable {
 
     @Override
     public void clusterMap(ClusterMapRequest request, StreamObserver<ClusterMapResponse> observer) {
-      var map = ClusterMapResponse.newBuilder().setCluster("fake").setEpoch(1);
+      var map = ClusterMapResponse.newBuilder().setCluster("fake").setClusterId("id").setEpoch(1);
       NODES.forEach(node -> map.addNodesBuilder().setName(node).setAddress(address(node)));
       for (int shard = 0; shard < SHARDS; shard++) {
         map.addShardsBuilder().setShard(shard).addAllReplicas(NODES).setLeader("node-0").setTerm(2);

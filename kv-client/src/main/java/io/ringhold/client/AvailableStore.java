@@ -87,8 +87,7 @@ public final class AvailableStore<V> {
     return new Listing<>(
         layout,
         layout.range(""),
-        range ->
-            calls.call("scan", keyspace, kv -> Listing.Step.of(kv.scan(keyspace, range), range)),
+        () -> calls.steps("scan", keyspace, (kv, range) -> kv.scan(keyspace, range)),
         entry -> {
           String key = layout.shortKey(entry.key());
           return Map.entry(key, decode(key, entry.values()));

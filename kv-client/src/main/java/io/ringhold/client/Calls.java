@@ -11,12 +11,12 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// The calls that are under way: gives each its deadline, its place and, if it changes something,
 /// its identity.
 final class Calls {
-  private final Channels channels;
-  private final MapCache mapCache;
+  private final Binding binding;
   private final KvClientOptions options;
   private final Semaphore places;
   private final Patience patience;
@@ -24,9 +24,8 @@ final class Calls {
   private final Speeds speeds;
   private final Map<Integer, RequestIds> requestIds;
 
-  Calls(Channels channels, MapCache mapCache, KvClientOptions options) {
-    this.channels = channels;
-    this.mapCache = mapCache;
+  Calls(Binding binding, KvClientOptions options) {
+    this.binding = binding;
     this.options = options;
     this.places = new Semaphore(options.maxOutstanding());
     this.patience = new Patience(options.attemptTimeout(), System::nanoTime);
@@ -35,16 +34,19 @@ final class Calls {
     this.requestIds = new ConcurrentHashMap<>();
   }
 
-  /// For another deadline. The identities stay the same, since a shard remembers only so many.
-  Calls(Calls shared, KvClientOptions options) {
+  /// For another view. The identities stay the same, since a shard remembers only so many.
+  Calls(Calls shared, Binding binding, KvClientOptions options) {
     this.options = options;
-    channels = shared.channels;
-    mapCache = shared.mapCache;
+    this.binding = binding;
     places = shared.places;
     patience = shared.patience;
     budget = shared.budget;
     speeds = shared.speeds;
     requestIds = shared.requestIds;
+  }
+
+  Calls with(Binding other) {
+    return new Calls(this, other, options);
   }
 
   Duration deadline() {
@@ -58,36 +60,41 @@ final class Calls {
 
   /// A call that changes nothing, so that it does not matter how often it is carried out.
   <Q, R> R read(MethodDescriptor<Q, R> method, Routing routing, Q request) {
-    return inPlace(deadline -> attempts(routing, false, deadline).run(method, request));
+    return inPlace(
+        () -> request,
+        (session, deadline) -> attempts(session, routing, false, deadline).run(method, request));
   }
 
   /// A linearizable read of one shard, which any replica can answer: it goes to one that is quick.
   <Q, R> R readQuickly(MethodDescriptor<Q, R> method, Routing routing, Q request) {
-    return inPlace(deadline -> {
-      int shard = routing.shard(mapCache.clusterMap(deadline));
-      var attempts = attempts(routing, false, deadline);
-      List<String> replicas = mapCache.replicas(shard);
-      if (replicas.isEmpty()) {
-        return attempts.run(method, request);
-      }
-      long began = System.nanoTime();
-      var replica = speeds.choose(shard, replicas, began);
-      int asked = 1;
-      try {
-        if (!replica.address().equals(replicas.get(0))) {
-          R answer = attempts.askFollower(replica.address(), method, request);
-          if (answer != null) {
-            return answer;
+    return inPlace(
+        () -> request,
+        (session, deadline) -> {
+          MapCache mapCache = session.mapCache();
+          int shard = routing.shard(mapCache.clusterMap(deadline));
+          var attempts = attempts(session, routing, false, deadline);
+          List<String> replicas = mapCache.replicas(shard);
+          if (replicas.isEmpty()) {
+            return attempts.run(method, request);
           }
-          asked = 2;
-        }
-        return attempts.run(method, request);
-      } finally {
-        long now = System.nanoTime();
-        // A detour was in vain and shall not look like a slightly slower answer.
-        replica.took(asked * (now - began), now);
-      }
-    });
+          long began = System.nanoTime();
+          var replica = speeds.choose(shard, replicas, began);
+          int asked = 1;
+          try {
+            if (!replica.address().equals(replicas.get(0))) {
+              R answer = attempts.askFollower(replica.address(), method, request);
+              if (answer != null) {
+                return answer;
+              }
+              asked = 2;
+            }
+            return attempts.run(method, request);
+          } finally {
+            long now = System.nanoTime();
+            // A detour was in vain and shall not look like a slightly slower answer.
+            replica.took(asked * (now - began), now);
+          }
+        });
   }
 
   /// A call that changes something. Every attempt bears the same identity, under which the servers
@@ -97,16 +104,18 @@ final class Calls {
   /// the call begins once more with a new identity, which is not dated before the shard's time.
   <Q, R> R write(
       MethodDescriptor<Q, R> method, Routing routing, Function<RequestIdentity, Q> request) {
-    return inPlace(deadline -> {
-      try {
-        return writeWithOneIdentity(method, routing, request, 0, deadline);
-      } catch (KvException e) {
-        if (e.kind() != Kind.REFUSED || !e.reason().equals("SESSION_EXPIRED")) {
-          throw e;
-        }
-        return writeWithOneIdentity(method, routing, request, shardTimeMs(e), deadline);
-      }
-    });
+    return inPlace(
+        () -> request.apply(RequestIdentity.getDefaultInstance()),
+        (session, deadline) -> {
+          try {
+            return writeWithOneIdentity(session, method, routing, request, 0, deadline);
+          } catch (KvException e) {
+            if (e.kind() != Kind.REFUSED || !e.reason().equals("SESSION_EXPIRED")) {
+              throw e;
+            }
+            return writeWithOneIdentity(session, method, routing, request, shardTimeMs(e), deadline);
+          }
+        });
   }
 
   /// Returns 0 if the node has not told it, as older ones do not.
@@ -116,13 +125,14 @@ final class Calls {
   }
 
   private <Q, R> R writeWithOneIdentity(
+      Session session,
       MethodDescriptor<Q, R> method,
       Routing routing,
       Function<RequestIdentity, Q> request,
       long notBeforeMs,
       Deadline deadline)
       throws InterruptedException {
-    int shard = routing.shard(mapCache.clusterMap(deadline));
+    int shard = routing.shard(session.mapCache().clusterMap(deadline));
     var ids = requestIds.computeIfAbsent(shard, number -> new RequestIds());
     var identity = ids.open(deadline);
     if (identity == null) {
@@ -132,28 +142,32 @@ final class Calls {
       identity = identity.toBuilder().setIssuedAtMs(notBeforeMs).build();
     }
     try {
-      return attempts(routing, true, deadline).run(method, request.apply(identity));
+      return attempts(session, routing, true, deadline).run(method, request.apply(identity));
     } finally {
       ids.close(identity);
     }
   }
 
-  private Attempts attempts(Routing routing, boolean changes, Deadline deadline) {
-    return new Attempts(channels, mapCache, budget, routing, changes, deadline, patience);
+  private Attempts attempts(Session session, Routing routing, boolean changes, Deadline deadline) {
+    return new Attempts(
+        session.channels(), session.mapCache(), budget, routing, changes, deadline, patience);
   }
 
   private interface Body<R> {
-    R run(Deadline deadline) throws InterruptedException;
+    R run(Session session, Deadline deadline) throws InterruptedException;
   }
 
-  private <R> R inPlace(Body<R> body) {
+  private <R> R inPlace(Supplier<Object> request, Body<R> body) {
     var deadline = Deadline.in(options.deadline());
     try {
       if (!places.tryAcquire(deadline.remaining().toNanos(), TimeUnit.NANOSECONDS)) {
         throw busy(options.maxOutstanding() + " calls");
       }
       try {
-        return body.run(deadline);
+        return binding.run(
+            deadline,
+            () -> Portability.isPortable(request.get()),
+            session -> body.run(session, deadline));
       } finally {
         places.release();
       }

@@ -12,18 +12,22 @@ import io.grpc.StatusException;
 import io.grpc.stub.BlockingClientCall;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
+import io.ringhold.api.admin.v1.AdminGrpc;
+import io.ringhold.api.v1.ClusterMapResponse;
 import io.ringhold.client.Failure.Verdict;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// One connection for each node, made on first use; single attempts over them.
+/// One connection for each node of one cluster, made on first use; single attempts over them.
 final class Channels implements AutoCloseable {
   private static final Metadata.Key<String> NO_FORWARD =
       Metadata.Key.of("ringhold-no-forward", Metadata.ASCII_STRING_MARSHALLER);
@@ -37,11 +41,16 @@ final class Channels implements AutoCloseable {
   private final Duration attemptTimeout;
   private final Duration connectTimeout;
   private final Map<String, Link> links = new ConcurrentHashMap<>();
-  private volatile boolean closed;
+  private final ClusterIdentity identity;
+  private final AtomicBoolean asksEndpoints = new AtomicBoolean();
+
+  /// What every attempt fails with once the client is closed, or has left this cluster.
+  private final AtomicReference<@Nullable Failure> end = new AtomicReference<>();
 
   /// Connections to addresses, made by the given function.
   Channels(
       Function<String, ManagedChannelBuilder<?>> connecting,
+      List<String> endpoints,
       Epochs epochs,
       Duration attemptTimeout,
       Duration connectTimeout) {
@@ -49,6 +58,16 @@ final class Channels implements AutoCloseable {
     this.connecting = connecting;
     this.epochs = epochs;
     this.attemptTimeout = attemptTimeout;
+    identity = new ClusterIdentity(endpoints, this::send);
+  }
+
+  ClusterIdentity identity() {
+    return identity;
+  }
+
+  /// Whether the endpoints have been found to lead to another cluster. That is final.
+  boolean isReplaced() {
+    return Failure.OF_OTHER_CLUSTER.equals(end.get());
   }
 
   // A connection, how it is used, and the same with the header that forbids to forward.
@@ -82,6 +101,7 @@ final class Channels implements AutoCloseable {
   void retain(Set<String> addresses) {
     links.forEach((address, link) -> {
       if (!addresses.contains(address) && links.remove(address, link)) {
+        identity.disconnected(address);
         link.connection().shutdown();
       }
     });
@@ -89,6 +109,55 @@ final class Channels implements AutoCloseable {
 
   /// One attempt of a call with one answer.
   <Q, R> R call(Target target, MethodDescriptor<Q, R> method, Q request, Duration timeout)
+      throws FailedException {
+    // The status changes nothing, and a node tells it even when it has no map to show.
+    if (!identity.needsConfirmation(target.address())
+        || method.equals(AdminGrpc.getStatusMethod())) {
+      return send(target, method, request, timeout);
+    }
+    var deadline = Deadline.in(timeout);
+    confirm(target.address(), deadline);
+    return send(target, method, request, deadline.remaining());
+  }
+
+  /// Returns the map at an address, if it is of this cluster.
+  ClusterMapResponse mapAt(String address, Deadline deadline) throws FailedException {
+    try {
+      return identity.mapAt(address, deadline);
+    } catch (FailedException e) {
+      throw unconfirmed(address, e.failure());
+    }
+  }
+
+  private void confirm(String address, Deadline deadline) throws FailedException {
+    try {
+      identity.confirm(address, deadline);
+    } catch (FailedException e) {
+      throw unconfirmed(address, e.failure());
+    }
+  }
+
+  /// The request that was to follow has not been sent, so it is not in doubt. And a refusal at a
+  /// learned address says nothing about it, because that may come from another cluster.
+  private FailedException unconfirmed(String address, Failure failure) throws FailedException {
+    requireOpen();
+    Verdict verdict =
+        switch (failure.verdict()) {
+          case LOST, IN_DOUBT -> Verdict.UNREACHABLE;
+          case REFUSED -> identity.isEndpoint(address) ? Verdict.REFUSED : Verdict.STRANGER;
+          case NOT_NOW, UNABLE, UNREACHABLE, STRANGER -> failure.verdict();
+        };
+    return new FailedException(
+        new Failure(
+            verdict,
+            failure.reason(),
+            failure.message(),
+            failure.metadata(),
+            failure.retryAfter(),
+            failure.cause()));
+  }
+
+  private <Q, R> R send(Target target, MethodDescriptor<Q, R> method, Q request, Duration timeout)
       throws FailedException {
     var link = link(target.address());
     try {
@@ -101,8 +170,12 @@ final class Channels implements AutoCloseable {
   }
 
   /// One attempt of a call with a stream of answers.
-  <Q, R> Answers<R> stream(Target target, MethodDescriptor<Q, R> method, Q request)
+  <Q, R> Answers<R> stream(
+      Target target, MethodDescriptor<Q, R> method, Q request, Deadline deadline)
       throws FailedException {
+    if (identity.needsConfirmation(target.address())) {
+      confirm(target.address(), Deadline.in(deadline.remaining(attemptTimeout)));
+    }
     var link = link(target.address());
     var mark = new SendTracker();
     var call =
@@ -130,6 +203,7 @@ final class Channels implements AutoCloseable {
 
     /// The next answer; null behind the last one.
     @Nullable R next(Duration timeout) throws FailedException, InterruptedException {
+      requireOpen();
       try {
         return call.read(timeout.toNanos(), TimeUnit.NANOSECONDS);
       } catch (StatusException e) {
@@ -150,14 +224,18 @@ final class Channels implements AutoCloseable {
     }
   }
 
-  private Link link(String address) throws FailedException {
-    if (closed) {
-      throw new FailedException(
-          Failure.own(Verdict.UNABLE, "CLOSED", "the client is closed", null));
+  private void requireOpen() throws FailedException {
+    Failure why = end.get();
+    if (why != null) {
+      throw new FailedException(why);
     }
+  }
+
+  private Link link(String address) throws FailedException {
+    requireOpen();
     var link = links.computeIfAbsent(address, this::connect);
-    if (closed) { // meanwhile, perhaps without having seen this connection
-      link.connection().shutdownNow();
+    if (end.get() != null) { // meanwhile, perhaps without having seen this connection
+      link.connection().shutdown();
     }
     return link;
   }
@@ -166,7 +244,7 @@ final class Channels implements AutoCloseable {
     var forbidding = new Metadata();
     forbidding.put(NO_FORWARD, "1");
     var connection = connecting.apply(address).build();
-    var channel = ClientInterceptors.intercept(connection, epochs);
+    var channel = ClientInterceptors.intercept(connection, epochs, identity);
     return new Link(
         connection,
         new Pipeline(address, channel, attemptTimeout),
@@ -179,6 +257,17 @@ final class Channels implements AutoCloseable {
   }
 
   private FailedException failed(FailedException e, String address, Link link) {
+    if (e.failure().mayBeAnotherNodeNext()) {
+      identity.disconnected(address);
+    }
+    if (e.failure().reason().equals(Failure.WRONG_CLUSTER)) {
+      // The name may have other addresses, which only a new connection can reach.
+      links.remove(address, link);
+      link.connection().shutdown();
+      if (identity.isEndpoint(address) && asksEndpoints.compareAndSet(false, true)) {
+        Daemons.start("ringhold-endpoints", this::endIfReplaced);
+      }
+    }
     if (e.failure().verdict() != Verdict.UNREACHABLE) {
       link.sent();
       return e;
@@ -191,9 +280,20 @@ final class Channels implements AutoCloseable {
     return e;
   }
 
+  /// Calls that are under way may finish, because cutting them off would leave them in doubt.
+  private void endIfReplaced() {
+    try {
+      if (identity.haveEndpointsLeft() && end.compareAndSet(null, Failure.OF_OTHER_CLUSTER)) {
+        retain(Set.of());
+      }
+    } finally {
+      asksEndpoints.set(false);
+    }
+  }
+
   @Override
   public void close() {
-    closed = true;
+    end.set(Failure.CLOSED);
     links.values().forEach(link -> link.connection().shutdownNow());
   }
 }

@@ -3,7 +3,9 @@ package io.ringhold.client;
 import io.grpc.Status;
 import io.ringhold.client.Failure.Verdict;
 import java.nio.channels.UnresolvedAddressException;
+import java.time.Duration;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -41,9 +43,20 @@ final class Diagnosis {
     if (error != null && error.info().getReason().equals("UNKNOWN_REQUEST")) {
       return byTransport(Status.UNIMPLEMENTED, thrown, sent, address);
     }
+    if (error != null && error.info().getReason().equals(Failure.WRONG_CLUSTER)) {
+      return otherCluster(address, error.info().getMetadataMap());
+    }
     return error == null
         ? byTransport(status, thrown, sent, address)
         : byServer(status, error, thrown);
+  }
+
+  static Failure otherCluster(String address, Map<String, String> metadata) {
+    String message =
+        address
+            + " leads to another cluster, so nothing was done there; check the endpoints, and behind a tunnel set RINGHOLD_CONNECT_TO";
+    return new Failure(
+        Verdict.STRANGER, Failure.WRONG_CLUSTER, message, metadata, Duration.ZERO, null);
   }
 
   private static Failure byServer(Status status, ServerError error, Exception thrown) {

@@ -28,6 +28,18 @@ record Failure(
   /// An unfinished transaction holds a key. Nothing is wrong with the node.
   static final String LOCKED = "LOCKED";
 
+  /// The request is for one cluster, and its address leads to another.
+  static final String WRONG_CLUSTER = "WRONG_CLUSTER";
+
+  static final Failure CLOSED = own(Verdict.UNABLE, "CLOSED", "the client is closed", null);
+
+  static final Failure OF_OTHER_CLUSTER =
+      own(
+          Verdict.REFUSED,
+          WRONG_CLUSTER,
+          "the endpoints lead to another cluster than the one that this operation, or its version or fence, belongs to; nothing was changed there. If that cluster is meant, read again and begin anew",
+          null);
+
   /// What may be concluded, and done.
   enum Verdict {
     /// The server said no, and will say so again.
@@ -42,7 +54,7 @@ record Failure(
     LOST,
     /// The server answers that it failed on the way: it may have been applied.
     IN_DOUBT,
-    /// Somebody answers there who does not speak Ringhold.
+    /// Somebody answers there who does not speak Ringhold, or belongs to another cluster.
     STRANGER
   }
 
@@ -53,11 +65,18 @@ record Failure(
   /// Whether it is certain that no node is at the address now, so that waiting for an answer is in
   /// vain.
   boolean isNobodyThere() {
-    return verdict == Verdict.STRANGER
+    return (verdict == Verdict.STRANGER && !reason.equals(WRONG_CLUSTER))
         || (verdict == Verdict.UNREACHABLE
             && Diagnosis.causes(cause)
                 .anyMatch(
                     c -> c instanceof ConnectException || c instanceof UnresolvedAddressException));
+  }
+
+  /// Whether the node that was at the address may have made way for another.
+  boolean mayBeAnotherNodeNext() {
+    return verdict == Verdict.UNREACHABLE
+        || verdict == Verdict.STRANGER
+        || reason.equals("CONNECTION_LOST");
   }
 
   KvException as(KvException.Kind kind, String message) {

@@ -47,18 +47,16 @@ public final class KvAdmin {
   /// A node waits for an election of the meta group, up to 6 s, before it gives up.
   private static final Duration META_ATTEMPT = Duration.ofSeconds(7);
 
-  private final Channels channels;
-  private final MapCache mapCache;
+  private final Binding binding;
   private final Calls calls;
   private final KvClientOptions options;
   private final MetaCalls meta;
 
-  KvAdmin(Channels channels, MapCache mapCache, Calls calls, KvClientOptions options) {
-    this.channels = channels;
-    this.mapCache = mapCache;
+  KvAdmin(Binding binding, Calls calls, KvClientOptions options) {
+    this.binding = binding;
     this.calls = calls;
     this.options = options;
-    meta = new MetaCalls(channels, mapCache, options.deadline(), META_ATTEMPT);
+    meta = new MetaCalls(binding, options.deadline(), META_ATTEMPT);
   }
 
   /// Users and roles.
@@ -348,7 +346,21 @@ public final class KvAdmin {
   }
 
   private <Q, R> R once(String node, MethodDescriptor<Q, R> method, Q request, Duration timeout) {
-    var target = new Target(address(node), true);
+    var deadline = Deadline.in(options.deadline());
+    return binding.run(
+        deadline,
+        session -> {
+          var target = new Target(address(session.mapCache(), node, deadline), true);
+          return once(session.channels(), target, method, request, timeout);
+        });
+  }
+
+  private static <Q, R> R once(
+      Channels channels,
+      Target target,
+      MethodDescriptor<Q, R> method,
+      Q request,
+      Duration timeout) {
     try {
       return channels.call(target, method, request, timeout);
     } catch (FailedException e) {
@@ -358,21 +370,17 @@ public final class KvAdmin {
     }
   }
 
-  private String address(String node) {
+  private static String address(MapCache mapCache, String node, Deadline deadline)
+      throws InterruptedException {
     if (node.contains(":")) {
       return node;
     }
-    try {
-      var deadline = Deadline.in(options.deadline());
-      var known = mapCache.clusterMap(deadline).node(node);
-      if (known.isPresent()) {
-        return known.get().address();
-      }
-      var map = mapCache.fetch(deadline); // it may have joined since
-      return map.node(node).orElseThrow(() -> unknown(node, map)).address();
-    } catch (InterruptedException e) {
-      throw Calls.interrupted(e);
+    var known = mapCache.clusterMap(deadline).node(node);
+    if (known.isPresent()) {
+      return known.get().address();
     }
+    var map = mapCache.fetch(deadline); // it may have joined since
+    return map.node(node).orElseThrow(() -> unknown(node, map)).address();
   }
 
   private static KvException unknown(String node, ClusterMap map) {

@@ -20,6 +20,7 @@ import io.ringhold.api.v1.WatchRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -46,8 +47,7 @@ public final class KvClient implements AutoCloseable {
   static final int MESSAGE_BYTES_MAX = 16 * 1024 * 1024;
 
   private final KvClientOptions options;
-  private final Channels channels;
-  private final MapCache mapCache;
+  private final Binding binding;
   private final Calls calls;
 
   /// With limits of their own, so that writes and leases never wait for each other.
@@ -57,25 +57,31 @@ public final class KvClient implements AutoCloseable {
   private final Wire.Guard guard;
 
   private KvClient(KvClient owner, Wire.Guard guard, KvClientOptions options) {
+    this(owner, guard, options, owner.binding, false);
+  }
+
+  private KvClient(
+      KvClient owner,
+      Wire.Guard guard,
+      KvClientOptions options,
+      Binding binding,
+      boolean ownsChannels) {
     this.guard = guard;
     this.options = options;
-    channels = owner.channels;
-    mapCache = owner.mapCache;
-    calls = new Calls(owner.calls, options);
+    this.binding = binding;
+    this.ownsChannels = ownsChannels;
+    calls = new Calls(owner.calls, binding, options);
     leaseCalls = owner.leaseCalls;
-    ownsChannels = false;
   }
 
   KvClient(KvClientOptions options, Function<String, ManagedChannelBuilder<?>> connecting) {
     this.options = options;
     this.ownsChannels = true;
     this.guard = Wire.Guard.NONE;
-    var epochs = new Epochs();
-    this.channels =
-        new Channels(connecting, epochs, options.attemptTimeout(), Channels.CONNECT_TIME_MAX);
-    this.mapCache = new MapCache(channels, epochs, options.endpoints());
-    this.leaseCalls = new Calls(channels, mapCache, options);
-    this.calls = new Calls(channels, mapCache, options);
+    var resources = new Resources(options.attemptTimeout());
+    this.binding = new Binding(new Connection(() -> Session.open(options, connecting), resources));
+    this.leaseCalls = new Calls(binding, options);
+    this.calls = new Calls(binding, options);
   }
 
   /// Connects on first use, so this never fails for want of a server.
@@ -201,7 +207,7 @@ public final class KvClient implements AutoCloseable {
         GetRequest.newBuilder()
             .setKeyspace(keyspace)
             .setKey(Wire.bytes(key))
-            .setLevel(Wire.level(level))
+            .setLevel(Wire.level(usable(level)))
             .build();
     Calls.Routing routing = map -> map.shardOf(key);
     return level instanceof ReadLevel.Linearizable
@@ -209,9 +215,17 @@ public final class KvClient implements AutoCloseable {
         : calls.read(KvGrpc.getGetMethod(), routing, request);
   }
 
+  /// A receipt may be of the earlier cluster, and name a state that this one will never reach. A
+  /// linearizable read is at least as fresh as any receipt of this one asks for.
+  private ReadLevel usable(ReadLevel level) {
+    return level instanceof ReadLevel.Session && binding.connection().hasChangedCluster()
+        ? ReadLevel.LINEARIZABLE
+        : level;
+  }
+
   /// Gets any number of keys, and answers in their order. The answers are no snapshot.
   public List<Read> getMany(String keyspace, List<byte[]> keys, ReadLevel level) {
-    return many(keyspace).get(keys, level);
+    return many(keyspace).get(keys, usable(level));
   }
 
   public Deleted delete(String keyspace, byte[] key, Condition condition) {
@@ -242,7 +256,8 @@ public final class KvClient implements AutoCloseable {
 
   /// @param progress gets the total after each step
   public long deleteRange(String keyspace, ScanRange range, LongConsumer progress) {
-    return many(keyspace).deleteAll(scanKeys(keyspace, range), progress);
+    KvClient operation = inOneCluster();
+    return operation.many(keyspace).deleteAll(operation.scanKeys(keyspace, range), progress);
   }
 
   /// How many keys a scan of the range would find. The nodes visit each of them.
@@ -263,25 +278,40 @@ public final class KvClient implements AutoCloseable {
 
   private long count(
       String keyspace, CountRequest.Builder request, ScanRange range, LongConsumer progress) {
+    Binding operation = binding.forOperation();
     // A step waits for the slowest shard, and so may take longer than other attempts.
     var anyNode =
-        new MetaCalls(
-            channels, mapCache, options.deadline(), options.deadline().dividedBy(2), true);
-    return many(keyspace).count(anyNode, request, range, progress);
+        new MetaCalls(operation, options.deadline(), options.deadline().dividedBy(2), true);
+    try (var snapshot = new HeldSnapshot(operation)) {
+      return many(keyspace).count(anyNode, snapshot, request, range, progress);
+    }
   }
 
   private ManyKeys many(String keyspace) {
-    return new ManyKeys(calls, guard, keyspace);
+    return new ManyKeys(calls.with(binding.forOperation()), guard, keyspace);
   }
 
   /// Applies several changes. When only some parts of a [Scope#PER_SHARD] batch could be applied,
   /// the failure is [KvException.Kind#INDETERMINATE] with the reason `PARTIALLY_APPLIED`.
   public BatchResult batch(String keyspace, List<Operation> operations, Scope scope) {
-    var batches = new Batches(calls, guard);
     return switch (scope) {
-      case ATOMIC -> batches.atomic(keyspace, operations);
-      case PER_SHARD -> batches.perShard(keyspace, operations, known());
+      case ATOMIC -> new Batches(calls, guard).atomic(keyspace, operations);
+      case PER_SHARD -> batchPerShard(keyspace, operations);
     };
+  }
+
+  /// The parts are sent side by side, so they go to a new cluster together or not at all.
+  private BatchResult batchPerShard(String keyspace, List<Operation> operations) {
+    var deadline = Deadline.in(options.deadline());
+    return binding.run(
+        deadline,
+        () ->
+            guard.equals(Wire.Guard.NONE)
+                && operations.stream()
+                    .noneMatch(one -> one.condition() instanceof Condition.IfVersion),
+        session ->
+            new Batches(calls.with(binding.to(session)), guard)
+                .perShard(keyspace, operations, session.mapCache().clusterMap(deadline)));
   }
 
   /// Checks, reads and writes keys of any shards in one step. One without writes is never
@@ -296,35 +326,26 @@ public final class KvClient implements AutoCloseable {
     return new TxnCall(calls, guard).run(txn.request());
   }
 
-  private ClusterMap known() {
-    try {
-      return mapCache.clusterMap(Deadline.in(options.deadline()));
-    } catch (InterruptedException e) {
-      throw Calls.interrupted(e);
-    }
-  }
-
   /// Visits the entries of a range in key order. The scan must be closed.
   public Scan scan(String keyspace, ScanRange range, ReadLevel level) {
-    return new Scan(
-        channels, mapCache, options, scanOf(keyspace, range).setLevel(Wire.level(level)).build());
+    return openScan(scanOf(keyspace, range).setLevel(Wire.level(usable(level))).build());
   }
 
   /// The same for a keyspace of either mode: linearizable in a STRONG one, from R replicas in an
   /// AVAILABLE one.
   public Scan scan(String keyspace, ScanRange range) {
-    return new Scan(channels, mapCache, options, scanOf(keyspace, range).build());
+    return openScan(scanOf(keyspace, range).build());
   }
 
   /// A scan whose entries have empty values.
   public Scan scanKeys(String keyspace, ScanRange range, ReadLevel level) {
-    var request = scanOf(keyspace, range).setKeysOnly(true).setLevel(Wire.level(level));
-    return new Scan(channels, mapCache, options, request.build());
+    var request = scanOf(keyspace, range).setKeysOnly(true).setLevel(Wire.level(usable(level)));
+    return openScan(request.build());
   }
 
   /// The same for a keyspace of either mode.
   public Scan scanKeys(String keyspace, ScanRange range) {
-    return new Scan(channels, mapCache, options, scanOf(keyspace, range).setKeysOnly(true).build());
+    return openScan(scanOf(keyspace, range).setKeysOnly(true).build());
   }
 
   /// A scan of one state that the whole cluster had. Taking it pauses all writes for a moment.
@@ -333,12 +354,19 @@ public final class KvClient implements AutoCloseable {
   /// its part: then discard what you have read, and scan again. An older node causes
   /// `SNAPSHOT_UNSUPPORTED`.
   public Scan scanSnapshot(String keyspace, ScanRange range, boolean keysOnly) {
-    return scanSnapshot(keyspace, range, keysOnly, Scan.NEW_SNAPSHOT);
+    return openScan(
+        scanOf(keyspace, range).setKeysOnly(keysOnly).setSnapshot(Scan.NEW_SNAPSHOT).build());
   }
 
-  Scan scanSnapshot(String keyspace, ScanRange range, boolean keysOnly, String snapshot) {
-    var request = scanOf(keyspace, range).setKeysOnly(keysOnly).setSnapshot(snapshot);
-    return new Scan(channels, mapCache, options, request.build());
+  /// One of several scans that share a snapshot.
+  Scan scanIn(HeldSnapshot snapshot, String keyspace, ScanRange range) {
+    return new Scan(
+        binding, options, scanOf(keyspace, range).setSnapshot(snapshot.text()).build(), snapshot);
+  }
+
+  private Scan openScan(ScanRequest request) {
+    Binding operation = binding.forOperation();
+    return new Scan(operation, options, request, new HeldSnapshot(operation));
   }
 
   private static ScanRequest.Builder scanOf(String keyspace, ScanRange range) {
@@ -355,8 +383,7 @@ public final class KvClient implements AutoCloseable {
     if (!guard.equals(Wire.Guard.NONE)) {
       throw new IllegalStateException("a fence cannot protect an AVAILABLE keyspace");
     }
-    var anyNode =
-        new MetaCalls(channels, mapCache, options.deadline(), options.attemptTimeout(), true);
+    var anyNode = new MetaCalls(binding, options.deadline(), options.attemptTimeout(), true);
     return new AvailableKeyspace(anyNode, keyspace, 0, 0);
   }
 
@@ -367,7 +394,7 @@ public final class KvClient implements AutoCloseable {
   ///   [SqlResult.Json]
   /// @param pages gets the result of each call, with numbers as from [#sqlExact]
   public SqlSummary execute(String statement, List<?> parameters, Consumer<SqlResult> pages) {
-    return new SqlRun(this::sqlResponse).of(statement, parameters, pages);
+    return new SqlRun(inOneCluster()::sqlResponse).of(statement, parameters, pages);
   }
 
   /// Like [#execute], for a SELECT that reads one snapshot. It fails like [#scanSnapshot].
@@ -375,7 +402,7 @@ public final class KvClient implements AutoCloseable {
   /// @throws IllegalArgumentException for any other statement
   public SqlSummary executeSnapshot(
       String statement, List<?> parameters, Consumer<SqlResult> pages) {
-    return new SqlRun(this::sqlResponse).inSnapshot(statement, parameters, pages);
+    return new SqlRun(inOneCluster()::sqlResponse).inSnapshot(statement, parameters, pages);
   }
 
   /// Runs an SQL statement, or continues one. Call it again with the cursor of the result, until
@@ -404,11 +431,7 @@ public final class KvClient implements AutoCloseable {
     }
     // A node works on a call for about 2 s, longer than other attempts may take.
     var anyNode =
-        new MetaCalls(
-            channels,
-            mapCache,
-            options.deadline(),
-            options.deadline().multipliedBy(3).dividedBy(4));
+        new MetaCalls(binding, options.deadline(), options.deadline().multipliedBy(3).dividedBy(4));
     boolean onlyReads = request.getStatement().matches("(?is)\\s*(select|explain)\\b.*");
     return onlyReads
         ? anyNode.read(KvGrpc.getSqlMethod(), request)
@@ -439,7 +462,7 @@ public final class KvClient implements AutoCloseable {
         .setStart(ByteString.copyFrom(range.from()))
         .setEnd(ByteString.copyFrom(range.to()))
         .setOldValues(oldValues);
-    return new Watch(channels, mapCache, options.deadline(), request);
+    return new Watch(binding, options.deadline(), request);
   }
 
   /// Waits until the key `name` is free, and makes it a lease. Others can get or watch that key to
@@ -459,14 +482,44 @@ public final class KvClient implements AutoCloseable {
             .setKey(ByteString.copyFromUtf8(name))
             .setValue(Wire.bytes(holder))
             .setTtlMs(Wire.ttlMs(ttl));
-    return Lease.acquire(
-        new KvClient(this, Wire.Guard.NONE, options), leaseCalls, request, Deadline.in(wait));
+    Binding operation = binding.forOperation();
+    var unfenced = new KvClient(this, Wire.Guard.NONE, options, operation, false);
+    return Lease.acquire(unfenced, leaseCalls.with(operation), request, Deadline.in(wait));
   }
 
   /// [Lease#fenced] or [Lease#attached], for a lease that another process renews. Closing the
   /// result does nothing.
   public KvClient fenced(Fence fence, boolean attach) {
-    return new KvClient(this, Wire.Guard.of(fence, attach), options);
+    return new KvClient(this, Wire.Guard.of(fence, attach), options)
+        .inCluster(FenceOrigins.clusterIdOf(fence));
+  }
+
+  /// The id of the cluster that this client talks to. It is empty if the nodes are older, and the
+  /// user lacks the permission `observe`.
+  public String clusterId() {
+    var deadline = Deadline.in(options.deadline());
+    return binding.run(deadline, session -> session.clusterId(deadline));
+  }
+
+  /// This client, with calls that are refused with `WRONG_CLUSTER` in any other cluster. Use it for
+  /// a version or a fence that was stored or passed on. Closing the result is closing this client.
+  ///
+  /// @param clusterId from [#clusterId]
+  public KvClient inCluster(String clusterId) {
+    return requiring(Set.of(clusterId));
+  }
+
+  /// Like [#inCluster], for the cluster that answers the first call of the result.
+  public KvClient inOneCluster() {
+    return new KvClient(this, guard, options, binding.forOperation(), ownsChannels);
+  }
+
+  KvClient requiring(Set<String> clusterIds) {
+    return new KvClient(this, guard, options, binding.requiring(clusterIds), ownsChannels);
+  }
+
+  Binding binding() {
+    return binding;
   }
 
   /// Leases are still renewed and released with the deadline of the connection.
@@ -479,7 +532,7 @@ public final class KvClient implements AutoCloseable {
   }
 
   boolean hasConnectionOf(KvClient other) {
-    return channels.equals(other.channels);
+    return binding.connection().equals(other.binding.connection());
   }
 
   public KvClientOptions options() {
@@ -499,22 +552,20 @@ public final class KvClient implements AutoCloseable {
 
   /// Asks a node for the map of the cluster now.
   public ClusterMap clusterMap() {
-    try {
-      return mapCache.fetch(Deadline.in(options.deadline()));
-    } catch (InterruptedException e) {
-      throw Calls.interrupted(e);
-    }
+    var deadline = Deadline.in(options.deadline());
+    return binding.run(deadline, session -> session.mapCache().fetch(deadline));
   }
 
   public KvAdmin admin() {
-    return new KvAdmin(channels, mapCache, calls, options);
+    return new KvAdmin(binding, calls, options);
   }
 
-  /// Ends all connections; calls that are under way fail.
+  /// Releases the leases and snapshots of this client, and waits for that no longer than one
+  /// attempt may take. Then it ends all connections; calls that are under way fail.
   @Override
   public void close() {
     if (ownsChannels) {
-      channels.close();
+      binding.connection().close();
     }
   }
 }

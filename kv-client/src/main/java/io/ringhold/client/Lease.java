@@ -2,17 +2,21 @@ package io.ringhold.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.grpc.Context;
 import io.ringhold.api.v1.AcquireLeaseRequest;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.api.v1.PutResponse;
 import io.ringhold.api.v1.RenewLeaseRequest;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
-/// A lock, or the leadership in an election. A thread renews it until you close it. If that fails
-/// for its time to live, the cluster ends it.
+/// A lock, or the leadership in an election. A thread renews it until you close it or its client.
+/// If that fails for its time to live, the cluster ends it.
 ///
 /// ```
 /// try (Lease lease = client.acquire("default", "jobs", myName, Duration.ofSeconds(10))) {
@@ -30,6 +34,7 @@ public final class Lease implements AutoCloseable {
   private final String keyspace;
   private final Fence fence;
   private final Duration ttl;
+  private final Resources.Resource resource;
   private final CountDownLatch ended = new CountDownLatch(1);
 
   /// Counted from when the request was sent, so it comes before the end on the server.
@@ -50,18 +55,18 @@ public final class Lease implements AutoCloseable {
                 identity ->
                     request.setIdentity(identity).setWaitMs(giveUp.remaining().toMillis()).build());
     fence = new Fence(request.getKey().toStringUtf8(), acquired.getVersion());
+    FenceOrigins.remember(fence, client.clusterId());
+    resource = client.binding().connection().resources().add(this::release);
   }
 
   static Optional<Lease> acquire(
       KvClient client, Calls calls, AcquireLeaseRequest.Builder request, Deadline giveUp) {
     do {
       try {
-        var lease = new Lease(client, calls, request, giveUp);
+        Lease lease = request(() -> new Lease(client, calls, request, giveUp));
         lease.makeUpForTheWait();
         if (lease.isHeld()) {
-          var renewer = new Thread(lease::keepAlive, "ringhold-lease");
-          renewer.setDaemon(true);
-          renewer.start();
+          Daemons.start("ringhold-lease", lease::keepAlive);
           return Optional.of(lease);
         }
         lease.close();
@@ -72,6 +77,28 @@ public final class Lease implements AutoCloseable {
       }
     } while (!giveUp.remaining().isZero());
     return Optional.empty();
+  }
+
+  /// The node may grant the lease just when the caller is interrupted. So another thread waits for
+  /// the answer, and releases a lease that nobody wants any more.
+  private static Lease request(Supplier<Lease> asking) {
+    if (Thread.interrupted()) {
+      throw Calls.interrupted(new InterruptedException());
+    }
+    var answer =
+        CompletableFuture.supplyAsync(
+            asking,
+            Context.currentContextExecutor(task -> Daemons.start("ringhold-acquire", task)));
+    try {
+      return answer.get();
+    } catch (InterruptedException e) {
+      var unused = answer.thenAccept(Lease::close);
+      throw Calls.interrupted(e);
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof RuntimeException failure
+          ? failure
+          : new IllegalStateException(e.getCause());
+    }
   }
 
   /// The wait has used up some of its time, and so may a renewal that had to be retried.
@@ -98,7 +125,9 @@ public final class Lease implements AutoCloseable {
   /// A deadline shorter than that of the connection would cut off the wait on the server.
   private Calls acquiring() {
     KvClientOptions view = client.options();
-    return view.deadline().compareTo(calls.deadline()) > 0 ? new Calls(calls, view) : calls;
+    return view.deadline().compareTo(calls.deadline()) > 0
+        ? new Calls(calls, client.binding(), view)
+        : calls;
   }
 
   private static boolean isNotOurs(KvException e) {
@@ -150,7 +179,7 @@ public final class Lease implements AutoCloseable {
         try {
           renew(calls);
         } catch (KvException e) {
-          if (e.kind() == KvException.Kind.REFUSED) {
+          if (e.kind() == KvException.Kind.REFUSED || e.reason().equals(Failure.CLOSED.reason())) {
             return;
           }
           Thread.sleep(AFTER_FAILURE.toMillis());
@@ -181,13 +210,20 @@ public final class Lease implements AutoCloseable {
   /// Releases the lease. If the cluster does not answer, the lease ends after its time to live.
   @Override
   public void close() {
+    resource.release();
+  }
+
+  /// Stops renewing the lease, and never releases it. Use this if work that it protects may still
+  /// run: others then wait for its time to live.
+  public void abandon() {
+    resource.forget();
     ended.countDown();
-    try {
-      client
-          .withDeadline(calls.deadline())
-          .delete(keyspace, key(), Condition.ifVersion(fence.token()));
-    } catch (KvException e) {
-      // It has ended already, or will end by itself.
-    }
+  }
+
+  private void release() {
+    ended.countDown();
+    client
+        .withDeadline(calls.deadline())
+        .delete(keyspace, key(), Condition.ifVersion(fence.token()));
   }
 }

@@ -29,14 +29,6 @@ public final class Listing<T> implements Iterable<T> {
   private final Supplier<Function<ScanRange, Step>> loops;
   private final Function<Entry, T> convert;
 
-  Listing(
-      Layout<?> layout,
-      ScanRange range,
-      Function<ScanRange, Step> fetch,
-      Function<Entry, T> convert) {
-    this(layout, range, () -> fetch, convert);
-  }
-
   /// @param loops gives each loop the function that fetches its steps
   Listing(
       Layout<?> layout,

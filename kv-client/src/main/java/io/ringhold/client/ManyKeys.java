@@ -93,7 +93,11 @@ record ManyKeys(Calls calls, Wire.Guard guard, String keyspace) {
   }
 
   long count(
-      MetaCalls anyNode, CountRequest.Builder request, ScanRange range, LongConsumer progress) {
+      MetaCalls anyNode,
+      HeldSnapshot snapshot,
+      CountRequest.Builder request,
+      ScanRange range,
+      LongConsumer progress) {
     request.setKeyspace(keyspace).setStart(Wire.bytes(range.from())).setEnd(Wire.bytes(range.to()));
     long limit = range.limit() == 0 ? Long.MAX_VALUE : range.limit();
     long keys = 0;
@@ -105,6 +109,7 @@ record ManyKeys(Calls calls, Wire.Guard guard, String keyspace) {
           throw Scan.snapshotUnsupported();
         }
         request.setSnapshot(step.getSnapshot());
+        snapshot.received(step.getSnapshot(), keyspace, request.getStart(), !step.hasResume());
       }
       keys = Math.min(limit, keys + step.getKeys());
       progress.accept(keys);

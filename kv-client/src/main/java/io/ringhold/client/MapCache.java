@@ -1,28 +1,23 @@
 package io.ringhold.client;
 
-import io.ringhold.api.v1.ClusterMapRequest;
-import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.client.Failure.Verdict;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// What the client remembers of its cluster: the last map, and which nodes did not answer lately.
+/// What the client remembers of its cluster: the last map, and where to send each request.
 final class MapCache {
-  // How long a node that did not answer is asked after all others.
-  private static final Duration REST = Duration.ofMillis(500);
+
   private static final Duration MAP_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration BETWEEN_REFRESHES = Duration.ofMillis(100);
 
@@ -30,19 +25,19 @@ final class MapCache {
   private final Epochs epochs;
   private final List<String> endpoints;
   private final ReentrantLock fetching = new ReentrantLock();
-  private final Map<String, Long> restingUntil = new ConcurrentHashMap<>();
-  private final Map<String, Long> heardAt = new ConcurrentHashMap<>();
+  private final Reachability reachability;
   private final Set<String> asked = ConcurrentHashMap.newKeySet();
   private final AtomicLong nextRefresh = new AtomicLong(System.nanoTime());
   private final Set<String> deserted = ConcurrentHashMap.newKeySet();
   private volatile boolean reached;
-  private volatile @Nullable Target favourite;
+  private volatile @Nullable String favourite;
   private volatile @Nullable ClusterMap known;
 
   MapCache(Channels channels, Epochs epochs, List<String> endpoints) {
     this.channels = channels;
     this.epochs = epochs;
     this.endpoints = endpoints;
+    reachability = new Reachability(endpoints, System::nanoTime);
     epochs.whenOutdated(this::refresh);
   }
 
@@ -73,13 +68,13 @@ final class MapCache {
       boolean inVain = false;
       for (String address : addresses()) {
         try {
-          return ask(address, deadline);
+          return ask(address, deadline.remaining(MAP_TIMEOUT));
         } catch (FailedException e) {
           if (e.failure().verdict() == Verdict.REFUSED) { // whoever calls may not even see the map
             throw e.failure().as(KvException.Kind.REFUSED, e.failure().message());
           }
           failures.add(e.failure());
-          rest(address);
+          reachability.failed(address);
           inVain = isInVain(address, e.failure());
         }
       }
@@ -104,12 +99,8 @@ final class MapCache {
     return String.join("; ", failures.stream().map(Failure::message).distinct().toList());
   }
 
-  private ClusterMap ask(String address, Deadline deadline) throws FailedException {
-    var target = new Target(address, false);
-    var request = ClusterMapRequest.getDefaultInstance();
-    var answer =
-        channels.call(
-            target, KvGrpc.getClusterMapMethod(), request, deadline.remaining(MAP_TIMEOUT));
+  private ClusterMap ask(String address, Duration timeout) throws FailedException {
+    var answer = channels.mapAt(address, Deadline.in(timeout));
     answered(address);
     return adopt(Wire.clusterMap(answer));
   }
@@ -119,18 +110,19 @@ final class MapCache {
     ClusterMap adopted = old == null ? news : old.updatedBy(news);
     known = adopted;
     epochs.use(adopted.epoch());
-    if (old == null || !old.nodes().equals(adopted.nodes())) {
-      forgetOthers(adopted);
+    if (old != null && !old.nodes().equals(adopted.nodes())) {
+      forgetNodesThatLeft(old, adopted);
     }
     return adopted;
   }
 
-  // Nodes that left, and seeds that are no nodes: those are connected to again if all else fails.
-  private void forgetOthers(ClusterMap map) {
-    var there = map.nodes().stream().map(ClusterMap.Node::address).collect(Collectors.toSet());
-    channels.retain(there);
-    restingUntil.keySet().retainAll(there);
-    heardAt.keySet().retainAll(there);
+  /// An endpoint that is no node's own address is kept, because it may be the only way in.
+  private void forgetNodesThatLeft(ClusterMap old, ClusterMap map) {
+    var kept = new HashSet<>(endpoints);
+    old.nodes().forEach(node -> kept.remove(node.address()));
+    map.nodes().forEach(node -> kept.add(node.address()));
+    channels.retain(kept);
+    reachability.retain(kept);
   }
 
   // Null: it has become doubtful who leads.
@@ -149,9 +141,7 @@ final class MapCache {
     long now = System.nanoTime();
     long due = nextRefresh.get();
     if (now - due >= 0 && nextRefresh.compareAndSet(due, now + BETWEEN_REFRESHES.toNanos())) {
-      var refreshing = new Thread(this::refreshOnce, "ringhold-map");
-      refreshing.setDaemon(true);
-      refreshing.start();
+      Daemons.start("ringhold-map", this::refreshOnce);
     }
   }
 
@@ -160,7 +150,7 @@ final class MapCache {
     for (String address : addresses()) {
       if (asked.add(address)) {
         try {
-          if (refreshFrom(address)) {
+          if (refreshFrom(address, MAP_TIMEOUT)) {
             return;
           }
         } finally {
@@ -170,12 +160,31 @@ final class MapCache {
     }
   }
 
-  private boolean refreshFrom(String address) {
+  /// Whether a request can go to an address now. If not, it is tried in the background.
+  private boolean useOrProbe(String address) {
+    if (reachability.isUsable(address)) {
+      return true;
+    }
+    if (reachability.isProbeDue(address) && asked.add(address)) {
+      Daemons.start(
+          "ringhold-probe",
+          () -> {
+            try {
+              refreshFrom(address, Channels.CONNECT_TIME_MAX);
+            } finally {
+              asked.remove(address);
+            }
+          });
+    }
+    return false;
+  }
+
+  private boolean refreshFrom(String address, Duration timeout) {
     try {
-      ask(address, Deadline.in(MAP_TIMEOUT));
+      ask(address, timeout);
       return true;
     } catch (FailedException e) {
-      rest(address);
+      reachability.failed(address);
       return false;
     }
   }
@@ -189,13 +198,13 @@ final class MapCache {
       return anyone(avoid);
     }
     var leader = map.leaderOf(shard).map(ClusterMap.Node::address);
-    if (leader.isPresent() && !rests(leader.get())) {
+    if (leader.isPresent() && useOrProbe(leader.get())) {
       return new Target(leader.get(), true);
     }
     // Replicas first: they know their leader best.
     var replicas = map.shards().get(shard).replicas().stream();
     var there = replicas.flatMap(name -> map.node(name).stream()).map(ClusterMap.Node::address);
-    return new Target(pick(List.of(there.toList(), addresses()), avoid), false);
+    return new Target(pick(there.toList(), avoid), false);
   }
 
   /// Addresses of a shard's replicas that answer, its leader's first; none when that is not known.
@@ -206,13 +215,13 @@ final class MapCache {
     }
     var addresses = new ArrayList<String>();
     map.leaderOf(shard).ifPresent(leader -> addresses.add(leader.address()));
-    if (addresses.isEmpty() || rests(addresses.get(0))) {
+    if (addresses.isEmpty() || !useOrProbe(addresses.get(0))) {
       return List.of();
     }
     for (String name : map.shards().get(shard).replicas()) {
       map.node(name)
           .map(ClusterMap.Node::address)
-          .filter(address -> !address.equals(addresses.get(0)) && !rests(address))
+          .filter(address -> !address.equals(addresses.get(0)) && useOrProbe(address))
           .ifPresent(addresses::add);
     }
     return addresses;
@@ -220,28 +229,32 @@ final class MapCache {
 
   /// Some node that answers.
   Target anyone(@Nullable String avoid) {
-    return new Target(pick(List.of(addresses()), avoid), false);
+    return new Target(pick(List.of(), avoid), false);
   }
 
   /// The same node as last time, unless that has failed.
   Target favourite(@Nullable String avoid) {
-    Target last = favourite;
-    if (last == null || last.address().equals(avoid) || rests(last.address())) {
-      last = anyone(avoid);
-      favourite = last;
+    String chosen = favourite;
+    if (chosen == null || chosen.equals(avoid) || reachability.hasFailed(chosen)) {
+      // Untried nodes take part, or all clients would stay with their common endpoint.
+      chosen =
+          candidates(List.of(), shuffled(endpoints)).stream()
+              .filter(address -> !address.equals(avoid) && !reachability.hasFailed(address))
+              .findFirst()
+              .orElse(null);
+      favourite = chosen;
     }
-    return last;
+    return chosen != null && useOrProbe(chosen) ? new Target(chosen, false) : anyone(avoid);
   }
 
-  private String pick(List<List<String>> tiers, @Nullable String avoid) {
-    for (List<String> tier : tiers) {
-      for (String address : shuffled(tier)) {
-        if (!address.equals(avoid) && !rests(address)) {
-          return address;
-        }
-      }
-    }
-    return shuffled(tiers.get(tiers.size() - 1)).get(0);
+  /// While some address works, only the first choice is probed, so that a short program does not
+  /// connect to every node.
+  private String pick(List<String> preferred, @Nullable String avoid) {
+    List<String> candidates = candidates(preferred, shuffled(endpoints));
+    String best = reachability.bestFirst(candidates, avoid).get(0);
+    boolean works = reachability.isUsable(best) && !best.equals(avoid);
+    (works ? candidates.subList(0, 1) : candidates).forEach(this::useOrProbe);
+    return best;
   }
 
   private static List<String> shuffled(Collection<String> addresses) {
@@ -250,25 +263,24 @@ final class MapCache {
     return shuffled;
   }
 
-  // All known addresses: nodes in random order, then what the user gave us, those that rest last.
   private List<String> addresses() {
-    var addresses = new LinkedHashSet<String>();
+    return reachability.bestFirst(candidates(List.of(), endpoints), null);
+  }
+
+  /// The preferred addresses and then the other nodes, each in random order, and then `last`.
+  private List<String> candidates(List<String> preferred, List<String> last) {
+    var addresses = new LinkedHashSet<>(shuffled(preferred));
     ClusterMap map = known;
     if (map != null) {
       addresses.addAll(shuffled(map.nodes().stream().map(ClusterMap.Node::address).toList()));
     }
-    addresses.addAll(endpoints);
-    return addresses.stream().sorted(Comparator.comparing(this::rests)).toList();
+    addresses.addAll(last);
+    return List.copyOf(addresses);
   }
 
-  private boolean rests(String address) {
-    Long until = restingUntil.get(address);
-    return until != null && System.nanoTime() - until < 0;
-  }
-
-  /// A node did not answer; others are asked first for a while, and may know more.
+  /// A node did not answer; others are asked first until it does, and may know more.
   void silent(String address) {
-    rest(address);
+    reachability.failed(address);
     refresh();
   }
 
@@ -277,9 +289,8 @@ final class MapCache {
   ///
   /// @param usual timeout of an attempt
   void unanswered(String address, long beganAtNanos, Duration usual) {
-    Long at = heardAt.get(address);
-    if (at == null || at - beganAtNanos <= 0 || System.nanoTime() - at >= usual.toNanos() / 2) {
-      rest(address);
+    if (!reachability.hasAnsweredSince(address, beganAtNanos, usual.dividedBy(2))) {
+      reachability.failed(address);
     }
     refresh();
   }
@@ -303,7 +314,7 @@ final class MapCache {
     if (fetching.tryLock(deadline.remaining(MAP_TIMEOUT).toNanos(), TimeUnit.NANOSECONDS)) {
       try {
         ClusterMap map = known;
-        if ((map == null || map.epoch() < wanted) && !refreshFrom(target.address())) {
+        if ((map == null || map.epoch() < wanted) && !refreshFrom(target.address(), MAP_TIMEOUT)) {
           refreshOnce();
         }
       } finally {
@@ -343,14 +354,6 @@ final class MapCache {
     if (!reached) { // this runs for every answer
       reached = true;
     }
-    heardAt.put(address, System.nanoTime());
-    // Looked up first: nearly always there is nothing to remove.
-    if (!restingUntil.isEmpty()) {
-      restingUntil.remove(address);
-    }
-  }
-
-  private void rest(String address) {
-    restingUntil.put(address, System.nanoTime() + REST.toNanos());
+    reachability.answered(address);
   }
 }

@@ -12,28 +12,21 @@ final class MetaCalls {
   private static final Set<String> MADE_BY_ITSELF =
       Set.of("EPOCH_OLD", "UNAUTHENTICATED", "PERMISSION_DENIED");
 
-  private final Channels channels;
-  private final MapCache mapCache;
+  private final Binding binding;
   private final Duration deadline;
   private final Duration attemptTimeout;
   private final boolean staysWithOneNode;
 
   /// @param attemptTimeout how long one node may take
-  MetaCalls(Channels channels, MapCache mapCache, Duration deadline, Duration attemptTimeout) {
-    this(channels, mapCache, deadline, attemptTimeout, false);
+  MetaCalls(Binding binding, Duration deadline, Duration attemptTimeout) {
+    this(binding, deadline, attemptTimeout, false);
   }
 
   /// @param staysWithOneNode until that fails. Then requests share calls, and a silent node delays
   ///   only those that were under way
-  MetaCalls(
-      Channels channels,
-      MapCache mapCache,
-      Duration deadline,
-      Duration attemptTimeout,
-      boolean staysWithOneNode) {
+  MetaCalls(Binding binding, Duration deadline, Duration attemptTimeout, boolean staysWithOneNode) {
     this.staysWithOneNode = staysWithOneNode;
-    this.channels = channels;
-    this.mapCache = mapCache;
+    this.binding = binding;
     this.deadline = deadline;
     this.attemptTimeout = attemptTimeout;
   }
@@ -60,11 +53,22 @@ final class MetaCalls {
   }
 
   private <Q, R> R run(MethodDescriptor<Q, R> method, Q request, Effect effect) {
-    boolean changes = effect != Effect.NONE;
     var end = Deadline.in(deadline);
+    // A change of the cluster was decided on the state and the epoch of one cluster.
+    return binding.run(
+        end,
+        () -> effect != Effect.REPEATABLE && Portability.isPortable(request),
+        session -> runIn(session, method, request, effect, end));
+  }
+
+  private <Q, R> R runIn(
+      Session session, MethodDescriptor<Q, R> method, Q request, Effect effect, Deadline end)
+      throws InterruptedException {
+    MapCache mapCache = session.mapCache();
+    boolean changes = effect != Effect.NONE;
     var backoff = new Backoff();
     if (staysWithOneNode) {
-      learnNodes(end);
+      mapCache.clusterMap(end);
     }
     Failure doubt = null;
     Failure told = null; // says more than the silence in which the time ran out
@@ -72,7 +76,7 @@ final class MetaCalls {
     while (true) {
       Target target = staysWithOneNode ? mapCache.favourite(avoid) : mapCache.anyone(avoid);
       try {
-        R answer = channels.call(target, method, request, end.remaining(attemptTimeout));
+        R answer = session.channels().call(target, method, request, end.remaining(attemptTimeout));
         mapCache.heardFrom(target);
         return answer;
       } catch (FailedException e) {
@@ -102,20 +106,13 @@ final class MetaCalls {
         boolean tooLate =
             changes
                 && failure.verdict() != Failure.Verdict.UNREACHABLE
+                && !failure.reason().equals(Failure.WRONG_CLUSTER)
                 && end.remaining().compareTo(attemptTimeout) < 0;
         boolean inVain = mapCache.isInVain(target.address(), failure);
         if (inVain || tooLate || !paused(end, backoff.next(failure.retryAfter()))) {
           throw givenUp(told == null ? failure : told, doubt);
         }
       }
-    }
-  }
-
-  private void learnNodes(Deadline end) {
-    try {
-      mapCache.clusterMap(end);
-    } catch (InterruptedException e) {
-      throw Calls.interrupted(e);
     }
   }
 
@@ -129,8 +126,11 @@ final class MetaCalls {
   }
 
   // An attempt in doubt may have made the epoch old, or taken the caller's own rights away.
+  // Another cluster knows nothing of that attempt.
   private static KvException refused(Failure failure, @Nullable Failure doubt) {
-    return doubt != null && MADE_BY_ITSELF.contains(failure.reason())
+    return doubt != null
+            && (MADE_BY_ITSELF.contains(failure.reason())
+                || failure.reason().equals(Failure.WRONG_CLUSTER))
         ? indeterminate(doubt)
         : failure.as(Kind.REFUSED, failure.message());
   }

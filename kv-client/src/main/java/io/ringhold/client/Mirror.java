@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// expire by the clock of this machine. While the cluster does not answer, it serves what it has:
 /// see [#failure]. Once it or its connection is closed, reads throw [IllegalStateException].
 ///
-/// After a load it replays the writes made during the load. So a key that was put and deleted in
-/// that time can appear until its delete arrives.
+/// A key never goes back to an earlier state. If the endpoints come to lead to a new cluster, the
+/// mirror loads the keys of that one.
 public final class Mirror<V> implements AutoCloseable {
   private static final Duration BETWEEN_SWEEPS = Duration.ofSeconds(10);
   private static final String ENDED = "the mirror is closed and out of date; make a new one";
@@ -29,7 +29,14 @@ public final class Mirror<V> implements AutoCloseable {
   private volatile @Nullable KvException failure;
   private volatile boolean closed;
 
-  private record Copy(Watch watch, MirroredEntries entries) {}
+  private record Copy(Watch watch, MirroredEntries entries, WatchPosition afterScan) {
+    void advance() {
+      watch.nextPage().forEach(entries::apply);
+      if (entries.hidesNewKeys() && WatchPosition.parse(watch.position()).hasReached(afterScan)) {
+        entries.showNewKeys();
+      }
+    }
+  }
 
   private Mirror(KvClient client, String keyspace, Layout<V> layout) {
     this.client = client;
@@ -84,11 +91,14 @@ public final class Mirror<V> implements AutoCloseable {
 
   /// The watch begins first, so that no write falls between the two.
   private Copy load() {
-    Watch watch = client.watch(keyspace, layout.range(""), Watch.FROM_NOW, false);
-    try (Scan scan = client.scan(keyspace, layout.range(""), ReadLevel.LINEARIZABLE)) {
+    KvClient source = client.inOneCluster();
+    Watch watch = source.watch(keyspace, layout.range(""), Watch.FROM_NOW, false);
+    try (Scan scan = source.scan(keyspace, layout.range(""), ReadLevel.LINEARIZABLE)) {
       var entries = new MirroredEntries();
       scan.forEachRemaining(entries::put);
-      return new Copy(watch, entries);
+      try (Watch later = source.watch(keyspace, layout.range(""), Watch.FROM_NOW, false)) {
+        return new Copy(watch, entries, WatchPosition.parse(later.position()));
+      }
     } catch (RuntimeException e) {
       watch.close();
       throw e;
@@ -128,7 +138,7 @@ public final class Mirror<V> implements AutoCloseable {
     if (failure instanceof RefusedException) {
       copy = load();
     } else {
-      copy.watch().nextPage().forEach(copy.entries()::apply);
+      copy.advance();
     }
   }
 

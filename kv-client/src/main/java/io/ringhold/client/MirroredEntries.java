@@ -2,28 +2,47 @@ package io.ringhold.client;
 
 import com.google.protobuf.ByteString;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /// What a scan has found, with the changes of a watch that began before it. One thread writes.
 final class MirroredEntries {
   private final Map<ByteString, Entry> entries = new ConcurrentHashMap<>();
+
+  /// The scan may lack a key because it was deleted, and the watch may not have told that yet. So
+  /// new keys stay hidden until the watch has passed the end of the scan. Then this is null.
+  private @Nullable Map<ByteString, Entry> hidden = new HashMap<>();
 
   void put(Entry entry) {
     entries.put(Wire.bytes(entry.key()), entry);
   }
 
   void apply(Change change) {
-    Entry known = entries.get(Wire.bytes(change.key()));
+    ByteString key = Wire.bytes(change.key());
+    Entry known = entries.get(key);
     if (known != null && known.version() >= change.version()) {
       return; // the scan has seen a later state
     }
+    Map<ByteString, Entry> into = known == null && hidden != null ? hidden : entries;
     if (change.value() == null) {
-      entries.remove(Wire.bytes(change.key()));
+      into.remove(key);
     } else {
-      put(new Entry(change.key(), change.value(), change.version(), change.expiresAt()));
+      into.put(key, new Entry(change.key(), change.value(), change.version(), change.expiresAt()));
+    }
+  }
+
+  boolean hidesNewKeys() {
+    return hidden != null;
+  }
+
+  void showNewKeys() {
+    if (hidden != null) {
+      entries.putAll(hidden);
+      hidden = null;
     }
   }
 

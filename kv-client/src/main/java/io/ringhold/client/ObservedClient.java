@@ -2,6 +2,7 @@ package io.ringhold.client;
 
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -30,6 +31,14 @@ record ObservedClient(KvClient client, List<CallObserver> observers) {
     }
     endings.forEach(ending -> tell(() -> ending.end(null)));
     return answer;
+  }
+
+  /// Fetches the steps of one loop over a listing, all from the same cluster.
+  Function<ScanRange, Listing.Step> steps(
+      String verb, String keyspace, BiFunction<KvClient, ScanRange, Scan> scanning) {
+    ObservedClient loop = with(KvClient::inOneCluster);
+    return range ->
+        loop.call(verb, keyspace, kv -> Listing.Step.of(scanning.apply(kv, range), range));
   }
 
   /// An applied write that seemed to have failed would be made again.

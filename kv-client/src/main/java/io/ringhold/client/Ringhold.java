@@ -109,7 +109,8 @@ public final class Ringhold implements AutoCloseable {
     return calls.client().unclosable();
   }
 
-  /// Ends the connection, with its watches and mirrors. Calls that are under way fail.
+  /// Releases its locks and snapshots, and ends the connection with its watches and mirrors. Calls
+  /// that are under way fail.
   @Override
   public void close() {
     owner.close();

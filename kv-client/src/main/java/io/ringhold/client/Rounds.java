@@ -14,7 +14,7 @@ final class Rounds {
 
   /// @param what says that the call ran out of time, and why
   Rounds(KvClient client, Supplier<String> what) {
-    this.client = client;
+    this.client = client.inOneCluster();
     this.what = what;
     Duration time = client.options().deadline();
     deadline = Deadline.in(time);

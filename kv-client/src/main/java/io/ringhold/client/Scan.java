@@ -29,8 +29,7 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
 
   static final String NEW_SNAPSHOT = "";
 
-  private final Channels channels;
-  private final MapCache mapCache;
+  private final Binding binding;
   private final KvClientOptions options;
 
   private Iterator<Entry> entries = Collections.emptyIterator();
@@ -38,7 +37,7 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
   private Set<ByteString> leased = Set.of();
   private Channels.@Nullable Answers<ScanPage> stream;
   private @Nullable String address;
-  private String snapshot = NEW_SNAPSHOT;
+  private final HeldSnapshot snapshot;
   private boolean hasEndedRange;
 
   /// The request that opened the stream.
@@ -47,9 +46,10 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
   /// The request for all that is still to come; null behind the end.
   private @Nullable ScanRequest rest;
 
-  Scan(Channels channels, MapCache mapCache, KvClientOptions options, ScanRequest request) {
-    this.channels = channels;
-    this.mapCache = mapCache;
+  /// @param binding that of the operation, so that all pages come from one cluster
+  Scan(Binding binding, KvClientOptions options, ScanRequest request, HeldSnapshot snapshot) {
+    this.binding = binding;
+    this.snapshot = snapshot;
     this.options = options;
     this.rest = request;
   }
@@ -90,11 +90,6 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
     return leased.contains(ByteString.copyFrom(entry.key()));
   }
 
-  /// That of the last page.
-  String snapshot() {
-    return snapshot;
-  }
-
   /// Whether all pages have come.
   boolean isOver() {
     return rest == null;
@@ -114,31 +109,49 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
         null);
   }
 
-  /// Ends the scan; the servers stop reading.
+  /// Ends the scan; the servers stop reading, and free its snapshot.
   @Override
   public void close() {
+    stopReading();
+    snapshot.close();
+  }
+
+  /// Ends the scan, and leaves its snapshot for another.
+  void stopReading() {
     rest = null;
     drop();
   }
 
   private void fetch(ScanRequest rest) {
     var deadline = Deadline.in(options.deadline());
+    binding.run(
+        deadline,
+        () -> Portability.isPortable(rest),
+        session -> {
+          fetchFrom(session, rest, deadline);
+          return session;
+        });
+  }
+
+  private void fetchFrom(Session session, ScanRequest rest, Deadline deadline) {
     var backoff = new Backoff();
     try {
       // Of its own: a page waits for the slowest shard, which says little about other calls.
       var patience = new Patience(options.attemptTimeout(), System::nanoTime);
-      while (!attempt(rest, deadline, backoff, patience)) {}
+      while (!attempt(session, rest, deadline, backoff, patience)) {}
     } catch (InterruptedException e) {
       close();
       throw Calls.interrupted(e);
     }
   }
 
-  private boolean attempt(ScanRequest rest, Deadline deadline, Backoff backoff, Patience patience)
+  private boolean attempt(
+      Session session, ScanRequest rest, Deadline deadline, Backoff backoff, Patience patience)
       throws InterruptedException {
+    MapCache mapCache = session.mapCache();
     long beganAtNanos = System.nanoTime();
     try {
-      take(rest, stream(rest, deadline).next(patience.next(deadline.remaining(), false)));
+      take(rest, stream(session, rest, deadline).next(patience.next(deadline.remaining(), false)));
       return true;
     } catch (FailedException e) {
       drop();
@@ -153,14 +166,14 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
     }
   }
 
-  private Channels.Answers<ScanPage> stream(ScanRequest rest, Deadline deadline)
+  private Channels.Answers<ScanPage> stream(Session session, ScanRequest rest, Deadline deadline)
       throws FailedException, InterruptedException {
     if (stream == null) {
-      mapCache.clusterMap(deadline);
-      Target target = mapCache.anyone(address);
+      session.mapCache().clusterMap(deadline);
+      Target target = session.mapCache().anyone(address);
       address = target.address();
       opening = rest;
-      stream = channels.stream(target, KvGrpc.getScanMethod(), rest);
+      stream = session.channels().stream(target, KvGrpc.getScanMethod(), rest, deadline);
     }
     return stream;
   }
@@ -178,7 +191,10 @@ public final class Scan implements Iterator<Entry>, AutoCloseable {
       drop();
       throw snapshotUnsupported();
     }
-    snapshot = received.getSnapshot();
+    if (rest.hasSnapshot()) {
+      snapshot.received(
+          received.getSnapshot(), rest.getKeyspace(), rest.getStart(), !received.hasResume());
+    }
     hasEndedRange = !received.hasResume();
     page =
         new Page(

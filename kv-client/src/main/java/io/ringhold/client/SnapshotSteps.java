@@ -15,24 +15,27 @@ final class SnapshotSteps implements Function<ScanRange, Listing.Step> {
 
   private final ObservedClient calls;
   private final String keyspace;
-  private String snapshot = Scan.NEW_SNAPSHOT;
+  private final HeldSnapshot snapshot;
 
   /// A request whose entries were too large for one step.
   private final AtomicReference<@Nullable Scan> unfinished = new AtomicReference<>();
 
   SnapshotSteps(ObservedClient calls, String keyspace) {
-    this.calls = calls;
+    this.calls = calls.with(KvClient::inOneCluster);
+    snapshot = new HeldSnapshot(this.calls.client().binding());
     this.keyspace = keyspace;
-    ABANDONED.register(this, closing(unfinished));
+    ABANDONED.register(this, closing(unfinished, snapshot));
   }
 
-  /// Nobody closes a listing, so the call of a loop that has stopped early would stay open.
-  private static Runnable closing(AtomicReference<@Nullable Scan> unfinished) {
+  /// Nobody closes a listing, so a loop that has stopped early would keep its call and snapshot.
+  private static Runnable closing(
+      AtomicReference<@Nullable Scan> unfinished, HeldSnapshot snapshot) {
     return () -> {
       Scan scan = unfinished.get();
       if (scan != null) {
-        scan.close();
+        scan.stopReading();
       }
+      snapshot.close();
     };
   }
 
@@ -43,7 +46,7 @@ final class SnapshotSteps implements Function<ScanRange, Listing.Step> {
 
   private Listing.Step step(KvClient client, ScanRange range) {
     Scan open = unfinished.getAndSet(null);
-    Scan scan = open == null ? client.scanSnapshot(keyspace, range, false, snapshot) : open;
+    Scan scan = open == null ? client.scanIn(snapshot, keyspace, range) : open;
     var entries = new ArrayDeque<Entry>();
     long bytes = 0;
     for (var page = scan.nextPage(); page != null; page = scan.nextPage()) {
@@ -54,11 +57,11 @@ final class SnapshotSteps implements Function<ScanRange, Listing.Step> {
       }
     }
     if (scan.isOver()) {
-      scan.close();
+      scan.stopReading();
     } else {
       unfinished.set(scan);
     }
-    snapshot = scan.snapshot();
+
     return scan.hasEndedRange()
         ? new Listing.Step(entries, null)
         : Listing.Step.before(entries, bytes, range);

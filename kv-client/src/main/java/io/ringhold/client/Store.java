@@ -148,12 +148,13 @@ public final class Store<V> {
     return new Listing<>(
         layout,
         layout.range(prefix),
-        range -> call("scan", kv -> Listing.Step.of(kv.scan(keyspace, range, level), range)),
+        () -> calls.steps("scan", keyspace, (kv, range) -> kv.scan(keyspace, range, level)),
         layout::stored);
   }
 
   /// Like [#scan(String)], but each loop sees one state that the whole cluster had. It fails like
-  /// [KvClient#scanSnapshot]. If the loop stops early, the nodes keep the snapshot for 5 minutes.
+  /// [KvClient#scanSnapshot]. If the loop stops early, the snapshot ends when its iterator is
+  /// garbage collected or the connection is closed, and after 5 minutes at the latest.
   public Listing<Stored<V>> snapshot(String prefix) {
     return new Listing<>(
         layout, layout.range(prefix), () -> new SnapshotSteps(calls, keyspace), layout::stored);
@@ -169,7 +170,7 @@ public final class Store<V> {
     return new Listing<>(
         layout,
         layout.range(prefix),
-        range -> call("keys", kv -> Listing.Step.of(kv.scanKeys(keyspace, range, level), range)),
+        () -> calls.steps("keys", keyspace, (kv, range) -> kv.scanKeys(keyspace, range, level)),
         entry -> layout.shortKey(entry.key()));
   }
 

@@ -2,11 +2,13 @@ package io.ringhold.client;
 
 import com.google.protobuf.ByteString;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Future;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,7 @@ public final class Transaction {
   private final Map<Place, Optional<Entry>> reads = new LinkedHashMap<>();
   private final Map<Place, Write> writes = new LinkedHashMap<>();
   private final Set<Held> leases = new LinkedHashSet<>();
+  private final Set<String> clusterIds = new HashSet<>();
   private boolean isOver;
 
   /// @param value null for a delete
@@ -54,9 +57,18 @@ public final class Transaction {
       } finally {
         transaction.isOver = true;
       }
+      requireFinished(result);
       if (transaction.commit()) {
         return result;
       }
+    }
+  }
+
+  /// A commit would apply only those writes that the function's other threads have made so far.
+  private static void requireFinished(@Nullable Object result) {
+    if (result instanceof Future<?> future && !future.isDone()) {
+      throw new IllegalArgumentException(
+          "the function of transact has returned a future that is not done, so nothing was written; wait for it inside the function, or start it after transact");
     }
   }
 
@@ -122,6 +134,7 @@ public final class Transaction {
       throw new IllegalArgumentException(
           "the store is of another connection; make it from the Ringhold on which you call transact");
     }
+    clusterIds.addAll(store.client().binding().requiredIds());
     return new Place(store.keyspace(), Wire.bytes(store.layout().key(key)));
   }
 
@@ -167,7 +180,7 @@ public final class Transaction {
     }
     writes.forEach((place, write) -> add(txn, place, write));
     try {
-      rounds.client().txn(txn);
+      rounds.client().requiring(clusterIds).txn(txn);
       return true;
     } catch (ConditionFailedException e) {
       return false;

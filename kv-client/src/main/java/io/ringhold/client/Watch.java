@@ -22,16 +22,15 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// Reading throws [KvException] when no node answers within the client's deadline; read again to
-/// continue. After the reason `HISTORY_GONE` you need a new watch. One thread reads, and any thread
-/// may close.
+/// continue. After `HISTORY_GONE` or `WRONG_CLUSTER` you need a new watch. One thread reads, and
+/// any thread may close.
 public final class Watch implements Iterator<Change>, AutoCloseable {
   public static final String FROM_NOW = "";
 
   /// A node sends something every second.
   private static final Duration SILENCE_MAX = Duration.ofSeconds(5);
 
-  private final Channels channels;
-  private final MapCache mapCache;
+  private final Binding binding;
   private final Duration timeout;
   private final WatchRequest.Builder request;
   private final Outage outage;
@@ -45,9 +44,8 @@ public final class Watch implements Iterator<Change>, AutoCloseable {
   private volatile Channels.@Nullable Answers<WatchResponse> stream;
   private volatile boolean closed;
 
-  Watch(Channels channels, MapCache mapCache, Duration timeout, WatchRequest.Builder request) {
-    this.channels = channels;
-    this.mapCache = mapCache;
+  Watch(Binding binding, Duration timeout, WatchRequest.Builder request) {
+    this.binding = binding.forOperation();
     this.timeout = timeout;
     this.request = request;
     outage = new Outage(timeout, System::nanoTime);
@@ -84,11 +82,18 @@ public final class Watch implements Iterator<Change>, AutoCloseable {
   /// [#next].
   public List<Change> nextPage() {
     var deadline = Deadline.in(timeout);
+    return binding.run(
+        deadline,
+        () -> Portability.isPortable(request.build()),
+        session -> nextPageFrom(session, deadline));
+  }
+
+  private List<Change> nextPageFrom(Session session, Deadline deadline) {
     var backoff = new Backoff();
     try {
       while (!closed) {
         try {
-          WatchResponse response = receive(deadline);
+          WatchResponse response = receive(session, deadline);
           if (response != null) {
             requireRightStart(response);
             request.setPosition(response.getPosition());
@@ -100,7 +105,7 @@ public final class Watch implements Iterator<Change>, AutoCloseable {
           drop();
           if (!closed) {
             outage.failed(e.failure());
-            Scan.recover(e.failure(), mapCache, address, deadline, backoff);
+            Scan.recover(e.failure(), session.mapCache(), address, deadline, backoff);
           }
         }
       }
@@ -150,14 +155,14 @@ public final class Watch implements Iterator<Change>, AutoCloseable {
   }
 
   /// Null when the node has ended the stream.
-  private @Nullable WatchResponse receive(Deadline deadline)
+  private @Nullable WatchResponse receive(Session session, Deadline deadline)
       throws FailedException, InterruptedException {
     var open = stream;
     if (open == null) {
-      mapCache.clusterMap(deadline);
-      Target target = mapCache.anyone(address);
+      session.mapCache().clusterMap(deadline);
+      Target target = session.mapCache().anyone(address);
       address = target.address();
-      open = channels.stream(target, KvGrpc.getWatchMethod(), request.build());
+      open = session.channels().stream(target, KvGrpc.getWatchMethod(), request.build(), deadline);
       stream = open;
       if (!request.getPosition().isEmpty()) {
         open.next(SILENCE_MAX); // repeats our position, so it does not show that the shards answer

@@ -15,6 +15,7 @@ import io.ringhold.api.v1.KvGrpc;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -50,6 +51,7 @@ class ChannelsTest {
               made.incrementAndGet();
               return connecting.get();
             },
+            List.of(),
             new Epochs(),
             timeout,
             connectTimeout)) {

@@ -56,7 +56,13 @@ final class FakeAdmin extends AdminGrpc.AdminImplBase {
   @Override
   public void cluster(ClusterRequest request, StreamObserver<ClusterResponse> observer) {
     orFault(
-        observer, () -> ClusterResponse.newBuilder().setCluster("fake").setEpoch(epoch()).build());
+        observer,
+        () ->
+            ClusterResponse.newBuilder()
+                .setCluster("fake")
+                .setClusterId(cluster.id)
+                .setEpoch(epoch())
+                .build());
   }
 
   @Override

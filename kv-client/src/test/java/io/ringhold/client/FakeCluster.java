@@ -10,9 +10,11 @@ import io.ringhold.api.v1.Receipt;
 import io.ringhold.api.v1.WatchResponse;
 import io.ringhold.ring.Sharding;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +42,15 @@ final class FakeCluster implements AutoCloseable {
   final List<Seen> seen = new CopyOnWriteArrayList<>();
   final List<FakeNode> nodes = new ArrayList<>();
   final TreeMap<byte[], Entry> entries = new TreeMap<>(Arrays::compareUnsigned);
+
+  /// With another id it is a new cluster at the same addresses.
+  volatile String id = UUID.randomUUID().toString();
+
+  /// False for nodes of an older build, which tell their id only through the admin service.
+  volatile boolean checksId = true;
+
+  /// Where each new watch begins.
+  volatile String position = positionAt(0);
 
   /// Those that have not ended.
   final Map<String, NavigableMap<byte[], Entry>> snapshots = new ConcurrentHashMap<>();
@@ -118,6 +129,15 @@ final class FakeCluster implements AutoCloseable {
     return InProcessChannelBuilder.forName(address);
   }
 
+  /// The position of a watch that has these versions in equal arcs.
+  static String positionAt(long... versions) {
+    var bytes = ByteBuffer.allocate(versions.length * 2 * Long.BYTES + Integer.BYTES);
+    for (int arc = 0; arc < versions.length; arc++) {
+      bytes.putLong(Sharding.equal(versions.length).arcOf(arc).start()).putLong(versions[arc]);
+    }
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.array());
+  }
+
   FakeNode node(String name) {
     return nodes.stream().filter(node -> node.name.equals(name)).findFirst().orElseThrow();
   }
@@ -181,6 +201,7 @@ final class FakeCluster implements AutoCloseable {
   synchronized ClusterMapResponse map() {
     looks.incrementAndGet();
     var map = ClusterMapResponse.newBuilder().setCluster("fake").setEpoch(epoch);
+    map.setClusterId(checksId ? id : "");
     members.forEach(name -> map.addNodesBuilder().setName(name).setAddress(node(name).address()));
     for (int shard = 0; shard < SHARDS; shard++) {
       map.addShardsBuilder()

@@ -73,6 +73,8 @@ final class FakeNode extends KvGrpc.KvImplBase {
   private static final Context.Key<Boolean> DIRECT = Context.key("direct");
   private static final Metadata.Key<String> NO_FORWARD =
       Metadata.Key.of("ringhold-no-forward", Metadata.ASCII_STRING_MARSHALLER);
+  private static final Metadata.Key<String> CLUSTER_ID =
+      Metadata.Key.of("ringhold-cluster-id", Metadata.ASCII_STRING_MARSHALLER);
   private static final int PAGE = 3;
 
   final String name;
@@ -104,6 +106,7 @@ final class FakeNode extends KvGrpc.KvImplBase {
             .addService(new FakeAdmin(cluster, name))
             .intercept(new DirectHeader())
             .intercept(new EpochHeader())
+            .intercept(new ClusterHeader())
             .addTransportFilter(new ConnectionCount())
             .build()
             .start();
@@ -116,6 +119,20 @@ final class FakeNode extends KvGrpc.KvImplBase {
       boolean direct = "1".equals(headers.get(NO_FORWARD));
       return Contexts.interceptCall(
           Context.current().withValue(DIRECT, direct), call, headers, next);
+    }
+  }
+
+  private final class ClusterHeader implements ServerInterceptor {
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+        ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+      String named = headers.get(CLUSTER_ID);
+      if (!cluster.checksId || named == null || named.equals(cluster.id)) {
+        return next.startCall(call, headers);
+      }
+      var refusal = Errors.refused(Status.Code.FAILED_PRECONDITION, "WRONG_CLUSTER");
+      call.close(refusal.getStatus(), refusal.getTrailers());
+      return new ServerCall.Listener<>() {};
     }
   }
 
@@ -300,7 +317,11 @@ final class FakeNode extends KvGrpc.KvImplBase {
   /// Counts one page of a scan.
   @Override
   public void count(CountRequest request, StreamObserver<RangeStep> observer) {
-    var scan = ScanRequest.newBuilder().setStart(request.getStart()).setLimit(PAGE);
+    var scan =
+        ScanRequest.newBuilder()
+            .setStart(request.getStart())
+            .setEnd(request.getEnd())
+            .setLimit(PAGE);
     if (request.hasSnapshot()) {
       scan.setSnapshot(request.getSnapshot());
     }
@@ -308,6 +329,8 @@ final class FakeNode extends KvGrpc.KvImplBase {
     var step = RangeStep.newBuilder().setKeys(page.getEntriesCount());
     if (page.hasResume()) {
       step.setResume(page.getResume());
+    } else {
+      cluster.snapshots.remove(page.getSnapshot());
     }
     answer(request, null, observer, step.setSnapshot(page.getSnapshot())::build);
   }
@@ -315,8 +338,11 @@ final class FakeNode extends KvGrpc.KvImplBase {
   @Override
   public void watch(WatchRequest request, StreamObserver<WatchResponse> observer) {
     cluster.seen.add(new FakeCluster.Seen(name, DIRECT.get(), request));
-    observer.onNext(WatchResponse.newBuilder().setPosition("start").build());
-    cluster.watches.add(observer);
+    // The lock keeps the watches in the order in which they were answered.
+    synchronized (cluster.watches) {
+      observer.onNext(WatchResponse.newBuilder().setPosition(cluster.position).build());
+      cluster.watches.add(observer);
+    }
   }
 
   @Override

@@ -3,7 +3,10 @@ package io.ringhold.client;
 import static io.ringhold.client.FakeNode.error;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.ringhold.api.v1.DeleteRequest;
@@ -11,6 +14,7 @@ import io.ringhold.api.v1.PutResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -71,6 +75,71 @@ class LeaseTest {
         .isThrownBy(() -> client.tryAcquire("", "lock", new byte[0], SHORT, Duration.ZERO))
         .returns(KvException.Kind.INDETERMINATE, KvException::kind);
     assertThat(cluster.seen(DeleteRequest.class)).hasSize(1);
+  }
+
+  @Test
+  void closingTheClientReleasesItsLeasesOnce() {
+    var lease = client.acquire("", "lock", new byte[0], AMPLE);
+    client.acquire("", "released", new byte[0], AMPLE).close();
+    client.close();
+
+    assertThat(lease.isHeld()).isFalse();
+    assertThat(cluster.seen(DeleteRequest.class)).hasSize(2);
+  }
+
+  @Test
+  void anAbandonedLeaseIsNeverReleased() {
+    try (var lease = client.acquire("", "lock", new byte[0], AMPLE)) {
+      lease.abandon();
+      assertThat(lease.isHeld()).isFalse();
+    }
+    client.close();
+
+    assertThat(cluster.seen(DeleteRequest.class)).isEmpty();
+  }
+
+  @Test
+  void closingTheClientDoesNotWaitOutAnOutage() {
+    try (var patient = cluster.client(Duration.ofDays(1), SHORT)) {
+      patient.acquire("", "lock", new byte[0], AMPLE);
+      cluster.close();
+    }
+  }
+
+  @Test
+  void anInterruptedTaskReleasesItsLease() {
+    try (var _ = client.acquire("", "lock", new byte[0], AMPLE)) {
+      Thread.currentThread().interrupt();
+    }
+
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(cluster.seen(DeleteRequest.class)).hasSize(1);
+  }
+
+  @Test
+  void theHandlerOfACancelledCallReleasesItsLease() {
+    var lease = client.acquire("", "lock", new byte[0], AMPLE);
+    var call = Context.current().withCancellation();
+    call.close();
+    call.run(lease::close);
+
+    assertThat(cluster.seen(DeleteRequest.class)).hasSize(1);
+  }
+
+  @Test
+  void aLeaseThatIsGrantedToAnInterruptedWaiterIsReleased() {
+    Thread waiter = Thread.currentThread();
+    var granting = new CompletableFuture<Runnable>();
+    leader.next((change, observer) -> {
+      granting.complete(() -> grant(change, observer));
+      waiter.interrupt();
+    });
+
+    assertThatThrownBy(() -> client.acquire("", "lock", new byte[0], AMPLE))
+        .hasFieldOrPropertyWithValue("reason", "INTERRUPTED");
+    assertThat(Thread.interrupted()).isTrue();
+    granting.join().run();
+    await().until(() -> cluster.seen(DeleteRequest.class).size() == 1);
   }
 
   private static FakeNode.Fault busyFor(Duration time) {

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
 import io.ringhold.api.v1.ScanRequest;
 import io.ringhold.api.v1.WatchRequest;
 import io.ringhold.api.v1.WatchResponse;
@@ -22,6 +23,8 @@ class MirrorTest {
   @AutoClose private final Ringhold ringhold = new Ringhold(cluster.client());
   private final Store<String> store = ringhold.keyspace("default").prefix("s/").strings();
 
+  private boolean hasSkippedWatch;
+
   MirrorTest() throws IOException {}
 
   @Test
@@ -30,21 +33,21 @@ class MirrorTest {
 
     assertThat(cluster.seen)
         .extracting(FakeCluster.Seen::request)
-        .hasExactlyElementsOfTypes(WatchRequest.class, ScanRequest.class);
+        .hasExactlyElementsOfTypes(WatchRequest.class, ScanRequest.class, WatchRequest.class);
   }
 
   @Test
   void appliesOnlyChangesThatTheScanHasNotSeen() throws InterruptedException {
     store.put("gone", "1");
     long scanned = store.put("kept", "2");
-    var page = WatchResponse.newBuilder().setPosition("next");
+    var page = WatchResponse.newBuilder().setPosition(FakeCluster.positionAt(9));
     page.addChangesBuilder().setKey(text("s/kept")).setVersion(scanned - 1);
     page.addChangesBuilder().setKey(text("s/gone")).setVersion(scanned + 1);
     page.addChangesBuilder().setKey(text("s/new")).setVersion(scanned + 2).setValue(text("3"));
 
     try (var mirror = store.mirror()) {
       assertThat(mirror.toMap()).containsOnlyKeys("gone", "kept");
-      cluster.watches.take().onNext(page.build());
+      nextWatch().onNext(page.build());
       await().until(() -> mirror.get("new").isPresent());
       assertThat(mirror.toMap()).isEqualTo(Map.of("kept", "2", "new", "3"));
     }
@@ -56,7 +59,7 @@ class MirrorTest {
     try (var mirror = store.mirror()) {
       store.delete("old");
       store.put("new", "2");
-      cluster.watches.take().onError(Errors.refused(Status.Code.OUT_OF_RANGE, "HISTORY_GONE"));
+      nextWatch().onError(Errors.refused(Status.Code.OUT_OF_RANGE, "HISTORY_GONE"));
 
       await().until(() -> mirror.get("new").isPresent() && mirror.failure().isEmpty());
       assertThat(mirror.toMap()).containsOnlyKeys("new");
@@ -67,12 +70,12 @@ class MirrorTest {
   void servesWhatItHasDuringAFailureAndThenGoesOn() throws InterruptedException {
     store.put("a", "1");
     try (var mirror = store.mirror()) {
-      cluster.watches.take().onError(Errors.retry("NO_LEADER", 3_600_000, Map.of()));
-      var resumed = cluster.watches.take();
+      nextWatch().onError(Errors.retry("NO_LEADER", 3_600_000, Map.of()));
+      var resumed = nextWatch();
       assertThat(mirror.failure()).containsInstanceOf(UnavailableException.class);
       assertThat(mirror.get("a")).contains("1");
 
-      resumed.onNext(WatchResponse.newBuilder().setPosition("next").build());
+      resumed.onNext(WatchResponse.newBuilder().setPosition(FakeCluster.positionAt(9)).build());
       await().until(() -> mirror.failure().isEmpty());
       assertThat(cluster.seen(ScanRequest.class)).hasSize(1);
     }
@@ -81,18 +84,18 @@ class MirrorTest {
   @Test
   void tellsOfAShardThatFailsWhileAnotherSendsChanges() throws InterruptedException {
     store.put("a", "1");
-    var page = WatchResponse.newBuilder().setPosition("next");
+    var page = WatchResponse.newBuilder().setPosition(FakeCluster.positionAt(9));
     page.addChangesBuilder().setKey(text("s/b")).setVersion(2).setValue(text("2"));
     try (var mirror = store.withDeadline(Duration.ofSeconds(1)).mirror()) {
       await()
           .until(() -> {
-            var stream = cluster.watches.take();
+            var stream = nextWatch();
             stream.onNext(page.build());
             stream.onError(Errors.retry("NO_LEADER", 1, Map.of()));
             return mirror.failure().isPresent();
           });
 
-      cluster.watches.take().onNext(page.clearChanges().build());
+      nextWatch().onNext(page.clearChanges().build());
       await().until(() -> mirror.failure().isEmpty());
     }
   }
@@ -117,17 +120,24 @@ class MirrorTest {
   }
 
   @Test
-  void showsAKeyThatCameAndWentDuringTheLoadUntilItsDeleteArrives() throws InterruptedException {
-    var page = WatchResponse.newBuilder().setPosition("next");
-    var change = page.addChangesBuilder().setKey(text("s/k")).setVersion(5).setValue(text("1"));
+  void neverShowsAKeyThatCameAndWentDuringTheLoad() throws InterruptedException {
+    store.put("marker", "scanned");
+    cluster.position = FakeCluster.positionAt(6, 6);
     try (var mirror = store.mirror()) {
-      var stream = cluster.watches.take();
+      var stream = nextWatch();
+      var page = WatchResponse.newBuilder().setPosition(FakeCluster.positionAt(9, 5));
+      page.addChangesBuilder().setKey(text("s/gone")).setVersion(3).setValue(text("1"));
+      page.addChangesBuilder().setKey(text("s/new")).setVersion(4).setValue(text("1"));
       stream.onNext(page.build());
-      await().until(() -> mirror.get("k").isPresent());
+      page.clearChanges().addChangesBuilder().setKey(text("s/marker")).setVersion(5);
+      stream.onNext(page.build());
+      await().until(() -> mirror.get("marker").isEmpty());
+      assertThat(mirror.get("gone")).isEmpty();
 
-      change.setVersion(6).clearValue();
-      stream.onNext(page.build());
-      await().until(() -> mirror.get("k").isEmpty());
+      page.clearChanges().addChangesBuilder().setKey(text("s/gone")).setVersion(6);
+      stream.onNext(page.setPosition(FakeCluster.positionAt(9, 9, 6, 6)).build());
+      await().until(() -> mirror.get("new").isPresent());
+      assertThat(mirror.toMap()).containsOnlyKeys("new");
     }
   }
 
@@ -163,6 +173,16 @@ class MirrorTest {
     assertThat(entries.all(end)).isEmpty();
     entries.dropExpired(end);
     assertThat(entries.all(Instant.EPOCH)).isEmpty();
+  }
+
+  /// The second watch of a mirror only tells it where its scan has ended.
+  private StreamObserver<WatchResponse> nextWatch() throws InterruptedException {
+    var next = cluster.watches.take();
+    if (!hasSkippedWatch) {
+      hasSkippedWatch = true;
+      cluster.watches.take();
+    }
+    return next;
   }
 
   private static ByteString text(String text) {

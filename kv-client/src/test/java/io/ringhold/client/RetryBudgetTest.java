@@ -34,7 +34,13 @@ class RetryBudgetTest {
     Duration time = Duration.ofSeconds(20);
     var epochs = new Epochs();
     try (var cluster = new FakeCluster();
-        var channels = new Channels(FakeCluster::connecting, epochs, time, time)) {
+        var channels =
+            new Channels(
+                FakeCluster::connecting,
+                List.of(cluster.node("a").address()),
+                epochs,
+                time,
+                time)) {
       var leader = cluster.node("a").next(FakeNode.error(Errors.retry("OVERLOADED", 0, Map.of())));
       var map = new MapCache(channels, epochs, List.of(leader.address()));
       var _ =

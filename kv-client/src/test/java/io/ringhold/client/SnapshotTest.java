@@ -64,6 +64,22 @@ class SnapshotTest {
   }
 
   @Test
+  void aReaderThatStopsEarlyEndsItsSnapshot() {
+    fill(200, 0);
+
+    try (var scan = client.scanSnapshot("", ScanRange.all().limit(5), true)) {
+      scan.next();
+      assertThat(cluster.snapshots).hasSize(1);
+    }
+    assertThat(cluster.snapshots).isEmpty();
+    client.countSnapshot("", ScanRange.all().limit(5), _ -> {});
+    assertThat(cluster.snapshots).isEmpty();
+    store.snapshot("").iterator().next();
+    client.close();
+    assertThat(cluster.snapshots).isEmpty();
+  }
+
+  @Test
   void aCountStaysInOneSnapshot() {
     fill(10, 0);
 

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -24,6 +25,20 @@ class TransactionTest {
   private int runs;
 
   TransactionTest() throws IOException {}
+
+  @Test
+  void aFunctionThatReturnsUnfinishedWorkWritesNothing() {
+    assertThatThrownBy(
+            () -> {
+              var _ =
+                  ringhold.transact(tx -> {
+                    tx.put(store, "half", "1");
+                    return new CompletableFuture<String>();
+                  });
+            })
+        .hasMessageContaining("a future that is not done");
+    assertThat(store.get("half")).isEmpty();
+  }
 
   @Test
   void readsEachKeyOnceAndSeesItsOwnWrites() {

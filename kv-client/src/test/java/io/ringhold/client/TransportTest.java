@@ -157,6 +157,25 @@ class TransportTest {
   }
 
   @Test
+  void anEndpointServesWhileTheMembersAddressesAreSilent() throws IOException {
+    try (var cluster = new FakeCluster();
+        var silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+        var client =
+            new KvClient(
+                KvClientOptions.to("balancer:1").withDeadline(AMPLE),
+                address ->
+                    address.equals("balancer:1")
+                        ? FakeCluster.connecting(cluster.node("b").address())
+                        : ManagedChannelBuilder.forAddress("127.0.0.1", silent.getLocalPort())
+                            .usePlaintext())) {
+      for (int i = 0; i < 5; i++) {
+        assertThat(put(client, KEY)).isNull();
+        assertThat(client.count("", ScanRange.all())).isOne();
+      }
+    }
+  }
+
+  @Test
   void aWebServerIsNoNode() throws IOException {
     var web = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     web.start();

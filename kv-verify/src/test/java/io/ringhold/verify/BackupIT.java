@@ -322,7 +322,7 @@ class BackupIT extends WithUsers {
         var source = clusters.three(2);
         var client = source.client(Faults.TIMEOUT)) {
       KvAdmin admin = client.admin();
-      client.acquire("", "in the checkpoint", bytes(""), Duration.ofHours(1));
+      client.acquire("", "in the checkpoint", bytes(""), Duration.ofHours(1)).abandon();
       change(admin.access(), epoch -> admin.access().setUser("ada", List.of(), epoch));
       Future<?> writer =
           threads.submit(() -> {
@@ -335,7 +335,7 @@ class BackupIT extends WithUsers {
       await().atMost(Faults.TIMEOUT).untilAsserted(() -> aBackupSparesThePreferredLeaders(client));
       ship(client, repository);
       marks.add(backUp(client, repository));
-      client.acquire("", "in the log", bytes(""), Duration.ofHours(1));
+      client.acquire("", "in the log", bytes(""), Duration.ofHours(1)).abandon();
       EpochRetry.change(
           admin, epoch -> admin.createKeyspace("dropped", Keyspace.Limits.UNCHANGED, epoch));
       Stream.of("a", "b")

@@ -107,13 +107,15 @@ class LeaseIT {
     Fence old;
     try (var cutOff = KvClient.connect(client.options())) {
       // A new client gives up at once while all nodes are down.
-      old =
+      Lease lease =
           await()
               .atMost(Faults.TIMEOUT)
               .pollDelay(Duration.ZERO)
               .ignoreExceptionsMatching(e ->
                   e instanceof KvException failed && failed.kind() == KvException.Kind.UNAVAILABLE)
-              .until(() -> acquire(cutOff, lock, "old").fence(), Objects::nonNull);
+              .until(() -> acquire(cutOff, lock, "old"), Objects::nonNull);
+      lease.abandon();
+      old = lease.fence();
     }
     try (Lease next = acquire(client, lock, "new")) {
       expired.incrementAndGet();
@@ -135,6 +137,7 @@ class LeaseIT {
             .hasMessageContaining("cannot attach");
         assertThat(client.tryAcquire("", "leader", bytes("you"), TTL, ttl.plusSeconds(1)))
             .isEmpty();
+        lease.abandon();
       }
       lease.awaitEnd();
       assertThat(watch.next().value()).isEqualTo(bytes("address"));

@@ -44,12 +44,13 @@ public final class BatchCommand implements Callable<Integer> {
   private boolean perShard;
 
   @Mixin private final EncodingOption encoding = new EncodingOption();
-  @Mixin private final FenceOption fence = new FenceOption();
+  @Mixin private final FenceOption fence;
   @Mixin private final KeyspaceOption keyspace = new KeyspaceOption();
   @Mixin private final Connection connection;
 
   public BatchCommand(Console console) {
     this.console = console;
+    fence = new FenceOption(console.environment());
     connection = new Connection(console);
   }
 

@@ -47,12 +47,13 @@ public final class DeleteCommand implements Callable<Integer> {
   @Mixin private final RangeOption range = new RangeOption();
   @Mixin private final UpdateOptions update = new UpdateOptions();
   @Mixin private final ConditionOption condition = new ConditionOption();
-  @Mixin private final FenceOption fence = new FenceOption();
+  @Mixin private final FenceOption fence;
   @Mixin private final KeyspaceOption keyspace = new KeyspaceOption();
   @Mixin private final Connection connection;
 
   public DeleteCommand(Console console) {
     this.console = console;
+    fence = new FenceOption(console.environment());
     connection = new Connection(console);
   }
 

@@ -3,11 +3,17 @@ package io.ringhold.cli.data;
 import io.ringhold.client.Fence;
 import io.ringhold.client.KvClient;
 import io.ringhold.tooling.console.Failure;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /// Part of the commands that write.
 final class FenceOption {
+  static final String FENCE = "RINGHOLD_FENCE";
+  static final String FENCE_CLUSTER = "RINGHOLD_FENCE_CLUSTER";
+
+  private final Map<String, String> environment;
+
   @Option(
       names = "--fence",
       paramLabel = "LEASE:TOKEN",
@@ -19,6 +25,10 @@ final class FenceOption {
       description = "With --fence: what is put is deleted when the lease ends. Needs its {tag}.")
   private boolean attach;
 
+  FenceOption(Map<String, String> environment) {
+    this.environment = environment;
+  }
+
   boolean isGiven() {
     return fence != null || attach;
   }
@@ -28,9 +38,16 @@ final class FenceOption {
       throw Failure.usage("--attach needs --fence");
     }
     try {
-      return fence == null ? client : client.fenced(Fence.parse(fence), attach);
+      return fence == null
+          ? client
+          : client.fenced(Fence.parse(fence), attach).inCluster(clusterOf(fence));
     } catch (IllegalArgumentException e) {
       throw Failure.usage(String.valueOf(e.getMessage()));
     }
+  }
+
+  /// The cluster is known only for the fence of the `kv lock` that has started this command.
+  private String clusterOf(String given) {
+    return given.equals(environment.get(FENCE)) ? environment.getOrDefault(FENCE_CLUSTER, "") : "";
   }
 }

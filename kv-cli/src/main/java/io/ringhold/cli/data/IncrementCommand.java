@@ -45,12 +45,13 @@ public final class IncrementCommand implements Callable<Integer> {
 
   @Mixin private final UpdateOptions update = new UpdateOptions();
   @Mixin private final ConditionOption condition = new ConditionOption();
-  @Mixin private final FenceOption fence = new FenceOption();
+  @Mixin private final FenceOption fence;
   @Mixin private final KeyspaceOption keyspace = new KeyspaceOption();
   @Mixin private final Connection connection;
 
   public IncrementCommand(Console console) {
     this.console = console;
+    fence = new FenceOption(console.environment());
     connection = new Connection(console);
   }
 

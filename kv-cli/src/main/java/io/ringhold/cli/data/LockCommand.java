@@ -19,6 +19,7 @@ import io.ringhold.tooling.console.Utf8;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Semaphore;
@@ -92,19 +93,29 @@ public final class LockCommand implements Callable<Integer> {
             keeper.terminate();
             released.acquireUninterruptibly();
           })) {
-        return run(keeper, lease);
+        return run(keeper, lease, client.clusterId());
+      } finally {
+        // If it was not released, the command may still run, so closing the client must not free
+        // it.
+        lease.abandon();
       }
     } finally {
       released.release();
     }
   }
 
-  private int run(Keeper keeper, Lease lease) throws IOException, InterruptedException {
+  private int run(Keeper keeper, Lease lease, String clusterId)
+      throws IOException, InterruptedException {
     var launch =
         new Launch(
             command.stream().map(Utf8::bytes).toList(),
             CallerEnvironment.with(
-                "RINGHOLD_FENCE", lease.fence().toString(), console.environment()),
+                Map.of(
+                    FenceOption.FENCE,
+                    lease.fence().toString(),
+                    FenceOption.FENCE_CLUSTER,
+                    clusterId),
+                console.environment()),
             ttl);
     Ending ending = keeper.run(launch, lease::remaining);
     boolean held = lease.isHeld();

@@ -56,12 +56,13 @@ public final class PutCommand implements Callable<Integer> {
 
   @Mixin private final UpdateOptions update = new UpdateOptions();
   @Mixin private final ConditionOption condition = new ConditionOption();
-  @Mixin private final FenceOption fence = new FenceOption();
+  @Mixin private final FenceOption fence;
   @Mixin private final KeyspaceOption keyspace = new KeyspaceOption();
   @Mixin private final Connection connection;
 
   public PutCommand(Console console) {
     this.console = console;
+    fence = new FenceOption(console.environment());
     connection = new Connection(console);
   }
 

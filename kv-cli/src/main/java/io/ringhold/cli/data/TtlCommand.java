@@ -42,12 +42,13 @@ public final class TtlCommand implements Callable<Integer> {
   private boolean clears;
 
   @Mixin private final ConditionOption condition = new ConditionOption();
-  @Mixin private final FenceOption fence = new FenceOption();
+  @Mixin private final FenceOption fence;
   @Mixin private final KeyspaceOption keyspace = new KeyspaceOption();
   @Mixin private final Connection connection;
 
   public TtlCommand(Console console) {
     this.console = console;
+    fence = new FenceOption(console.environment());
     connection = new Connection(console);
   }
 

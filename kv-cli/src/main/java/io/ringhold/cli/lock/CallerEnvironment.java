@@ -17,10 +17,10 @@ import java.util.stream.Stream;
 public final class CallerEnvironment {
   private CallerEnvironment() {}
 
-  /// With one variable more.
+  /// With some variables added or replaced.
   ///
   /// @param own is taken where no launcher has saved any
-  public static List<byte[]> with(String name, String value, Map<String, String> own)
+  public static List<byte[]> with(Map<String, String> added, Map<String, String> own)
       throws IOException {
     String saved = System.getProperty("ringhold.environment");
     Stream<byte[]> variables =
@@ -28,8 +28,9 @@ public final class CallerEnvironment {
             ? own.entrySet().stream().map(each -> variable(each.getKey(), each.getValue()))
             : decoded(Files.readAllBytes(Path.of(saved)));
     return Stream.concat(
-            variables.filter(each -> !new String(each, ISO_8859_1).startsWith(name + "=")),
-            Stream.of(variable(name, value)))
+            variables.filter(
+                each -> !added.containsKey(new String(each, ISO_8859_1).split("=", 2)[0])),
+            added.entrySet().stream().map(each -> variable(each.getKey(), each.getValue())))
         .toList();
   }
 

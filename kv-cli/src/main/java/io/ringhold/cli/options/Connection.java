@@ -73,9 +73,12 @@ public final class Connection {
       Duration attempt =
           options.attemptTimeout().compareTo(deadline) < 0 ? options.attemptTimeout() : deadline;
       options = options.withDeadline(deadline).withAttemptTimeout(attempt);
-      return KEPT.isBound() && deadline.equals(timeout)
-          ? KEPT.get().computeIfAbsent(options, KvClient::connect).unclosable()
-          : KvClient.connect(options);
+      KvClient client =
+          KEPT.isBound() && deadline.equals(timeout)
+              ? KEPT.get().computeIfAbsent(options, KvClient::connect).unclosable()
+              : KvClient.connect(options);
+      // A command that has begun in one cluster must not finish in another.
+      return client.inOneCluster();
     } catch (IllegalArgumentException e) {
       throw Failure.usage(String.valueOf(e.getMessage()));
     }

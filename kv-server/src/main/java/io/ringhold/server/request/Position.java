@@ -13,7 +13,8 @@ import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
 /// How far a watcher has come: a version for each arc of the ring. Both halves of a split shard
-/// count on from the same version, so a position stays valid.
+/// count on from the same version, so a position stays valid. The Java client's mirror reads these
+/// versions, so their encoding must stay as it is.
 final class Position {
   private static final int ARC_BYTES = 2 * Long.BYTES;
 

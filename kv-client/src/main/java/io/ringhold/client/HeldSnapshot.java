@@ -1,0 +1,59 @@
+package io.ringhold.client;
+
+import com.google.protobuf.ByteString;
+import io.ringhold.api.v1.CountRequest;
+import io.ringhold.api.v1.KvGrpc;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/// The snapshot of one reader. The nodes keep it for minutes unless it is read to its end, so this
+/// ends it for a reader that stops early.
+final class HeldSnapshot implements AutoCloseable {
+  private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(3);
+
+  private final Binding binding;
+  private volatile String text = Scan.NEW_SNAPSHOT;
+  private volatile Resources.@Nullable Resource resource;
+
+  /// @param binding that of the reader's operation
+  HeldSnapshot(Binding binding) {
+    this.binding = binding;
+  }
+
+  String text() {
+    return text;
+  }
+
+  /// Notes that a page of the snapshot has come.
+  ///
+  /// @param start of the reader's range, where it has the permission to read
+  void received(String snapshot, String keyspace, ByteString start, boolean isLastPage) {
+    text = snapshot;
+    var held = resource;
+    if (held == null && !isLastPage) {
+      resource = binding.connection().resources().add(() -> end(keyspace, start));
+    } else if (held != null && isLastPage) {
+      held.forget();
+    }
+  }
+
+  /// The last step of any count ends its snapshot, and a count of one key has only one step.
+  private void end(String keyspace, ByteString key) {
+    var count =
+        CountRequest.newBuilder()
+            .setKeyspace(keyspace)
+            .setSnapshot(text)
+            .setStart(key)
+            .setEnd(key.concat(ByteString.copyFrom(new byte[1])));
+    new MetaCalls(binding, RELEASE_TIMEOUT, RELEASE_TIMEOUT)
+        .read(KvGrpc.getCountMethod(), count.build());
+  }
+
+  @Override
+  public void close() {
+    var held = resource;
+    if (held != null) {
+      held.release();
+    }
+  }
+}
