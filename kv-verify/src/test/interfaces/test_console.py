@@ -317,6 +317,16 @@ def test_a_result_is_never_taken_for_that_of_another_statement(cluster, page):
     expect(page.get_by_text("earlier statement")).to_have_count(0)
 
 
+def test_the_page_says_when_its_address_leads_to_another_cluster(cluster, page):
+    page.goto(cluster.url + "/#sql")
+    sql(page, "SELECT 'first' FROM default LIMIT 1")
+    expect(page.locator("td")).to_have_text("first")
+    second = held(page, "**/api/v1/sql", lambda: click(page, "Run"))
+    assert second.request.headers["ringhold-cluster-id"]
+    second.continue_(headers=second.request.headers | {"ringhold-cluster-id": "another"})
+    shows(page, "Reload the page")
+
+
 def test_a_search_shows_nothing_of_an_earlier_one(cluster, page):
     page.goto(cluster.url + "/#keys?prefix=pkg/")
     expect(names(page)).to_have_count(20)

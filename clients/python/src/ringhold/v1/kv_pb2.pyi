@@ -440,16 +440,18 @@ class PipelineResponse(_message.Message):
     def __init__(self, responses: _Optional[_Iterable[_Union[PipelineResponse.One, _Mapping]]] = ...) -> None: ...
 
 class SqlRequest(_message.Message):
-    __slots__ = ("statement", "cursor", "parameters", "snapshot")
+    __slots__ = ("statement", "cursor", "parameters", "snapshot", "end_snapshot")
     STATEMENT_FIELD_NUMBER: _ClassVar[int]
     CURSOR_FIELD_NUMBER: _ClassVar[int]
     PARAMETERS_FIELD_NUMBER: _ClassVar[int]
     SNAPSHOT_FIELD_NUMBER: _ClassVar[int]
+    END_SNAPSHOT_FIELD_NUMBER: _ClassVar[int]
     statement: str
     cursor: str
     parameters: _containers.RepeatedCompositeFieldContainer[SqlValue]
     snapshot: bool
-    def __init__(self, statement: _Optional[str] = ..., cursor: _Optional[str] = ..., parameters: _Optional[_Iterable[_Union[SqlValue, _Mapping]]] = ..., snapshot: _Optional[bool] = ...) -> None: ...
+    end_snapshot: bool
+    def __init__(self, statement: _Optional[str] = ..., cursor: _Optional[str] = ..., parameters: _Optional[_Iterable[_Union[SqlValue, _Mapping]]] = ..., snapshot: _Optional[bool] = ..., end_snapshot: _Optional[bool] = ...) -> None: ...
 
 class SqlResponse(_message.Message):
     __slots__ = ("columns", "rows", "read", "changed", "cursor", "notices", "snapshot")

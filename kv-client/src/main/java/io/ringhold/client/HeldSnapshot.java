@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// The snapshot of one reader. The nodes keep it for minutes unless it is read to its end, so this
 /// ends it for a reader that stops early.
 final class HeldSnapshot implements AutoCloseable {
-  private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(3);
+  static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(3);
 
   private final Binding binding;
   private volatile String text = Scan.NEW_SNAPSHOT;

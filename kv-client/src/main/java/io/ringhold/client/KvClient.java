@@ -402,7 +402,11 @@ public final class KvClient implements AutoCloseable {
   /// @throws IllegalArgumentException for any other statement
   public SqlSummary executeSnapshot(
       String statement, List<?> parameters, Consumer<SqlResult> pages) {
-    return new SqlRun(inOneCluster()::sqlResponse).inSnapshot(statement, parameters, pages);
+    KvClient operation = inOneCluster();
+    KvClient releasing = operation.withDeadline(HeldSnapshot.RELEASE_TIMEOUT);
+    try (var snapshot = new SqlSnapshot(binding.connection().resources(), releasing::sqlResponse)) {
+      return new SqlRun(request -> snapshot.received(request, operation.sqlResponse(request))).inSnapshot(statement, parameters, pages);
+    }
   }
 
   /// Runs an SQL statement, or continues one. Call it again with the cursor of the result, until

@@ -1,5 +1,7 @@
 package io.ringhold.client;
 
+import java.time.Duration;
+import io.ringhold.api.v1.SqlRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -37,6 +39,24 @@ class SqlRunTest {
                 .build());
 
     assertThat(run.inSnapshot("-- all\n Select 1", List.of(), _ -> {}).read()).isEqualTo(2);
+  }
+
+  @Test
+  void onlyASnapshotThatIsLeftEarlyIsEnded() {
+    var resources = new Resources(Duration.ofMinutes(1));
+    var request = SqlRequest.newBuilder().setStatement("SELECT 1").setSnapshot(true).build();
+    var first = FIRST.toBuilder().setSnapshot(true).build();
+    List<SqlRequest> sent = new ArrayList<>();
+
+    try (var finished = new SqlSnapshot(resources, sent::add)) {
+      finished.received(request, first);
+      finished.received(request, first.toBuilder().clearCursor().build());
+    }
+    assertThat(sent).isEmpty();
+    try (var left = new SqlSnapshot(resources, sent::add)) {
+      left.received(request, first);
+    }
+    assertThat(sent).containsExactly(request.toBuilder().setCursor("more").setEndSnapshot(true).build());
   }
 
   @Test

@@ -1,6 +1,9 @@
 // Calls the HTTP API. Credentials stay in this module, and are never stored.
 const TIMEOUT_MS = 15_000;
+const CLUSTER_HEADER = "Ringhold-Cluster-Id";
 let credentials = {};
+// The page stays with the cluster that has answered first, because it shows that cluster's keys and versions.
+let clusterId = null;
 
 export const utf8 = text => new TextEncoder().encode(text);
 
@@ -21,13 +24,18 @@ export function url(path, parameters) {
 
 /** Throws an Error for people. If the node has answered, the error has its `reason`. */
 export async function call(method, path, body, headers) {
-  const request = {method, body, headers: {...credentials, ...headers}, signal: AbortSignal.timeout(TIMEOUT_MS)};
+  const cluster = clusterId && {[CLUSTER_HEADER]: clusterId};
+  const request = {method, body, headers: {...credentials, ...cluster, ...headers}, signal: AbortSignal.timeout(TIMEOUT_MS)};
   const response = await fetch(`api/v1/${path}`, request).catch(() => null);
+  clusterId ??= response?.headers.get(CLUSTER_HEADER);
   if (response?.ok || response?.status === 300) return response; // 300: a key with siblings
   const problem = await response?.json().catch(() => null);
   if (!problem?.reason) {
     const outcome = method === "GET" ? "This page may be out of date." : "A change may have been applied: check before you retry.";
     throw new Error(`The node at ${location.host} does not answer. ${outcome}`);
+  }
+  if (problem.reason === "WRONG_CLUSTER") {
+    problem.detail = `${location.host} leads to another cluster now, where nothing was changed. Reload the page to work with that cluster.`;
   }
   if (response.status === 401) dispatchEvent(new CustomEvent("unauthenticated", {detail: problem.detail}));
   throw Object.assign(new Error(problem.detail), {reason: problem.reason});

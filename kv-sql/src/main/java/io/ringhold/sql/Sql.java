@@ -18,6 +18,10 @@ public final class Sql {
     public Call(String statement, List<Value> parameters, String cursor) {
       this(statement, parameters, cursor, false);
     }
+
+    public Call withCursor(String other) {
+      return new Call(statement, parameters, other, snapshot);
+    }
   }
 
   /// @param columns empty for a statement that writes
@@ -31,9 +35,22 @@ public final class Sql {
       long changed,
       String cursor,
       List<String> notices,
-      boolean snapshot) {}
+      boolean snapshot) {
+    public Result withCursor(String other) {
+      return new Result(columns, rows, read, changed, other, notices, snapshot);
+    }
+  }
 
   private Sql() {}
+
+  /// Returns the snapshot that the cursor of a call carries, or an empty text if it has none.
+  public static String snapshotOf(Call call) {
+    return snapshotOf(Cursor.decode(call));
+  }
+
+  private static String snapshotOf(Cursor cursor) {
+    return cursor.carried() instanceof Carried.Snapshot(var text) ? text : "";
+  }
 
   /// @throws SqlException also after some rows were changed; only the store knows how many
   public static Result run(Call call, Function<String, Store> keyspaces)
@@ -53,7 +70,7 @@ public final class Sql {
     Cursor cursor = Cursor.decode(call);
     Store store = keyspaces.apply(statement.keyspace());
     if (call.snapshot()) {
-      store.readSnapshot(cursor.carried() instanceof Carried.Snapshot(var text) ? text : "");
+      store.readSnapshot(snapshotOf(cursor));
     }
     var rowNotices = new RowNotices(statement, cursor.undecided());
     var writing = new Writing(store, cursor, budget, rowNotices);

@@ -35,6 +35,9 @@ public enum Feature {
   /// hold no snapshot.
   TRANSACTIONS(11),
 
+  /// Older builds would refuse a cursor that names its cluster as damaged.
+  CURSOR_TAGS(12),
+
   /// Older builds neither keep the marks by which a disk that was set back is found, nor heed the
   /// note that it must not vote.
   DISK_MARKS(12),

@@ -126,6 +126,13 @@ public final class Errors {
         Kind.FAILED_PRECONDITION, "WRONG_CLUSTER", message, Map.of("cluster_id", ownId), null);
   }
 
+  /// This is not `WRONG_CLUSTER`, after which a client would try its other addresses in vain.
+  public static Failure cursorOfOtherCluster(String ownId) {
+    return invalid("INVALID_POSITION",
+        "the cursor is from another cluster, and this node belongs to the cluster with the id %s; nothing was done. Check where the address leads, and begin again without the cursor"
+            .formatted(ownId));
+  }
+
   public static Failure notReady(String message) {
     return error(Kind.UNAVAILABLE, "NOT_READY", message, Map.of(), LATER);
   }

@@ -306,6 +306,11 @@ public record Requests(
     }
   }
 
+  public CursorTag cursorTag() {
+    var cluster = keyspaces.state().get();
+    return new CursorTag(cluster.clusterId(), cluster.allows(Feature.CURSOR_TAGS));
+  }
+
   /// Answers the first keys, and at least one. The caller asks again for the others.
   public Result<List<Entry.Found>> getMany(
       Caller caller, String name, List<Bytes> keys, @Nullable ReadLevel level) {

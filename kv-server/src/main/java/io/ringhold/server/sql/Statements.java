@@ -37,7 +37,7 @@ public final class Statements {
       caller.line().memory().requireRoom();
       Sql.Result result =
           Sql.run(
-              call.get(),
+              withoutTag(call.get()),
               keyspace -> {
                 var store = new StatementStore(requests, caller.anywhere(), keyspace);
                 opened.set(store);
@@ -46,7 +46,7 @@ public final class Statements {
       if (result.cursor().isEmpty() && opened.get() instanceof StatementStore store) {
         store.endSnapshot();
       }
-      return result;
+      return result.withCursor(requests.cursorTag().addTo(result.cursor()));
     } catch (RuntimeException e) {
       Failure failure = e instanceof SqlException sql ? refusal(sql) : Errors.of(e);
       long changed = 0;
@@ -60,6 +60,20 @@ public final class Statements {
     } finally {
       running.release();
     }
+  }
+
+  /// Ends the snapshot of a statement whose caller will not read on.
+  public void endSnapshot(Caller caller, Supplier<Sql.Call> call) {
+    requests.admit(caller);
+    try {
+      requests.endSnapshot(Sql.snapshotOf(withoutTag(call.get())));
+    } catch (SqlException e) {
+      throw refusal(e);
+    }
+  }
+
+  private Sql.Call withoutTag(Sql.Call call) {
+    return call.withCursor(requests.cursorTag().removeFrom(call.cursor()));
   }
 
   private static Failure refusal(SqlException e) {

@@ -24,6 +24,7 @@ class FeatureTest {
             "9 EDITS",
             "10 LARGE_DATA",
             "11 TRANSACTIONS",
+            "12 CURSOR_TAGS",
             "12 DISK_MARKS",
             "12 COUNTED_CHECKS");
   }

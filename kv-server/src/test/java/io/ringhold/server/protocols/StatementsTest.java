@@ -1,5 +1,6 @@
 package io.ringhold.server.protocols;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static io.ringhold.server.protocols.Node.bytes;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -103,6 +104,8 @@ class StatementsTest extends OnSecureNode {
     var kv = KvGrpc.newBlockingStub(node.as("boss"));
     var request = SqlRequest.newBuilder().setStatement(select).setSnapshot(true);
     String cursor = kv.sql(request.build()).getCursor();
+    var foreign = request.clone().setCursor(cursor.replaceFirst("~.*", "~00000000")).build();
+    assertThatThrownBy(() -> kv.sql(foreign)).hasMessageContaining("another cluster");
     run("UPDATE default SET n = 1 WHERE key IN ('still1', 'still2/a')");
 
     SqlResponse last = kv.sql(request.setCursor(cursor).build());
@@ -115,6 +118,22 @@ class StatementsTest extends OnSecureNode {
         "POST sql {\"statement\": \"%s\", \"snapshot\": true, \"cursor\": \"%s\"}"
             .formatted(select, cursor);
     Node.await().until(() -> node.send("boss", again).body().contains("SNAPSHOT_ENDED"));
+  }
+
+  @Test
+  void aSelectThatIsLeftEarlyEndsItsSnapshot() {
+    // With three pages, asking for the second one does not end the snapshot by itself.
+    IntStream.range(0, 3).forEach(part -> run(insert("left/" + part + "/", 700)));
+    String select = "SELECT n FROM default WHERE key LIKE 'left/%'";
+    List<String> cursors = new ArrayList<>();
+
+    assertThatThrownBy(() -> node.admin.executeSnapshot(select, List.of(), page -> {
+      cursors.add(page.cursor());
+      throw new IllegalStateException("enough");
+    })).hasMessage("enough");
+
+    String next = "POST sql {\"statement\": \"%s\", \"snapshot\": true, \"cursor\": \"%s\"}".formatted(select, cursors.getFirst());
+    Node.await().until(() -> node.send("boss", next).body().contains("SNAPSHOT_ENDED"));
   }
 
   @Test

@@ -54,7 +54,7 @@ record ManyKeysEndpoints(NodeHolder nodes) {
 
   Reply count(Request request) {
     Requests requests = nodes.requests();
-    Scan.Options range = RangeEndpoint.options(request, 0);
+    Scan.Options range = RangeEndpoint.options(request, requests.cursorTag(), 0);
     return walk(
         "count",
         range,
@@ -84,7 +84,7 @@ record ManyKeysEndpoints(NodeHolder nodes) {
           "give prefix, from or to, and none of them empty; nothing was deleted. To delete every key, give only all=true");
     }
     Requests requests = nodes.requests();
-    Scan.Options range = RangeEndpoint.options(request, 0);
+    Scan.Options range = RangeEndpoint.options(request, requests.cursorTag(), 0);
     return walk(
         "deleted",
         range,
@@ -105,8 +105,8 @@ record ManyKeysEndpoints(NodeHolder nodes) {
     Deadline end = time.after(WALK);
     var start = new Cursor(range.start(), range.snapshot());
     RangeStep done = RangeSteps.walk(start, from, () -> time.until(end) > 0);
-    return Reply.page(
-        Map.of(member, done.keys()),
-        done.resume() instanceof Bytes resume ? Cursor.after(resume, done.snapshot()).text() : "");
+    String cursor =
+        done.resume() instanceof Bytes resume ? Cursor.after(resume, done.snapshot()).text() : "";
+return Reply.page(Map.of(member, done.keys()), nodes.requests().cursorTag().addTo(cursor));
   }
 }

@@ -1,5 +1,6 @@
 package io.ringhold.server.edge.http;
 
+import io.ringhold.server.request.CursorTag;
 import static java.util.Objects.requireNonNullElse;
 
 import io.ringhold.bytes.Bytes;
@@ -24,7 +25,7 @@ record RangeEndpoint(NodeHolder nodes) implements Endpoint.Handler {
     boolean streams = request.header("Accept").contains(NDJSON);
     boolean keysOnly = request.flag("keys_only");
     Requests requests = nodes.requests();
-    Scan.Options options = options(request, limit(request, streams ? 0 : PAGE_ROWS));
+    Scan.Options options = options(request, requests.cursorTag(), limit(request, streams ? 0 : PAGE_ROWS));
     Scan scan = requests.scan(request.caller(), options).orThrow();
     if (streams) {
       return new Reply(
@@ -39,7 +40,7 @@ record RangeEndpoint(NodeHolder nodes) implements Endpoint.Handler {
       requests.endSnapshot(first.snapshot());
       return Reply.json(Map.of("entries", entries));
     }
-    String cursor = Cursor.after(resume, first.snapshot()).text();
+    String cursor = requests.cursorTag().addTo(Cursor.after(resume, first.snapshot()).text());
     return Reply.json(Map.of("entries", entries, "cursor", cursor));
   }
 
@@ -57,9 +58,9 @@ record RangeEndpoint(NodeHolder nodes) implements Endpoint.Handler {
   }
 
   /// The keys that `prefix`, `from`, `to` and `cursor` all allow.
-  static Scan.Options options(Request request, long limit) {
+  static Scan.Options options(Request request, CursorTag tag, long limit) {
     boolean reverse = request.flag("reverse");
-    Cursor cursor = Cursor.of(request.text("cursor"), request.flag("snapshot"));
+    Cursor cursor = Cursor.of(tag.removeFrom(request.text("cursor")), request.flag("snapshot"));
     Bytes resume = cursor.resume();
     Bytes prefix = request.bytes("prefix");
     Bytes from =

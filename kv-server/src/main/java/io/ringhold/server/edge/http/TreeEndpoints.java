@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// Keys as folders, with their sizes. To permissions, quotas and the audit log these are scans.
 record TreeEndpoints(NodeHolder nodes) {
   Reply level(Request request) {
-    Scan.Options all = RangeEndpoint.options(request, 0);
+    Scan.Options all = RangeEndpoint.options(request, nodes.requests().cursorTag(), 0);
     TreeLevel.Pages pages =
         (from, rows) ->
             read(request, new Scan.Options(all.keyspace(), from, all.end(), false, rows, null));
@@ -24,7 +24,7 @@ record TreeEndpoints(NodeHolder nodes) {
   }
 
   Reply size(Request request) {
-    Scan.Page page = read(request, RangeEndpoint.options(request, 0));
+    Scan.Page page = read(request, RangeEndpoint.options(request, nodes.requests().cursorTag(), 0));
     KeyspaceSize size =
         page.entries().stream().map(TreeLevel::size).reduce(KeyspaceSize.NONE, KeyspaceSize::plus);
     return reply(Map.of("keys", size.keys(), "bytes", size.bytes()), page.resume());
@@ -53,10 +53,10 @@ record TreeEndpoints(NodeHolder nodes) {
     return json;
   }
 
-  private static Reply reply(Map<String, Object> members, @Nullable Bytes resume) {
+  private Reply reply(Map<String, Object> members, @Nullable Bytes resume) {
     Map<String, Object> json = new HashMap<>(members);
     if (resume != null) {
-      json.put("cursor", new Cursor(resume, null).text());
+      json.put("cursor", nodes.requests().cursorTag().addTo(new Cursor(resume, null).text()));
     }
     return Reply.json(json);
   }

@@ -37,8 +37,8 @@ record WatchEndpoint(NodeHolder nodes) implements Endpoint.Handler {
     }
   }
 
-  private static Watcher.Options options(Request request) {
-    Scan.Options range = RangeEndpoint.options(request, 0);
+  private Watcher.Options options(Request request) {
+    Scan.Options range = RangeEndpoint.options(request, nodes.requests().cursorTag(), 0);
     Bytes key = request.bytes("key");
     boolean isOneKey = request.isGiven("key");
     if (isOneKey

@@ -226,6 +226,10 @@ public class KeyValueService implements BindableService, KvGrpc.AsyncService {
   }
 
   private static SqlResponse run(ServingNode node, SqlRequest sql) throws InterruptedException {
+    if (sql.getEndSnapshot()) {
+      node.statements().endSnapshot(Calls.caller(), () -> SqlCalls.of(sql));
+      return SqlResponse.getDefaultInstance();
+    }
     SqlResponse whole = Answers.rows(node.statements().run(Calls.caller(), () -> SqlCalls.of(sql)));
     CallMemory.current().sends(whole.getSerializedSize());
     return whole;

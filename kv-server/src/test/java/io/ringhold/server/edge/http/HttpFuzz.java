@@ -1,5 +1,6 @@
 package io.ringhold.server.edge.http;
 
+import io.ringhold.server.request.CursorTag;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.ringhold.bytes.Bytes;
@@ -52,7 +53,7 @@ public final class HttpFuzz {
     var _ = request.millis("ttl");
     var _ = request.level();
     var _ = request.condition();
-    var _ = RangeEndpoint.options(request, 0);
+    var _ = RangeEndpoint.options(request, new CursorTag("id", true), 0);
     return BatchEndpoint.batch(request, 0);
   }
 }
