@@ -2204,7 +2204,10 @@ type SqlRequest struct {
 	// One for each ? in the statement, in their order. A node that does not know them refuses the ?.
 	Parameters []*SqlValue `protobuf:"bytes,3,rep,name=parameters,proto3" json:"parameters,omitempty"`
 	// A SELECT reads one snapshot in all its calls. Send it with each of them.
-	Snapshot      bool `protobuf:"varint,4,opt,name=snapshot,proto3" json:"snapshot,omitempty"`
+	Snapshot bool `protobuf:"varint,4,opt,name=snapshot,proto3" json:"snapshot,omitempty"`
+	// Ends the snapshot of the cursor, and reads nothing. Add it to the next call of a SELECT that you leave early.
+	// An older node ignores it, and answers that call.
+	EndSnapshot   bool `protobuf:"varint,5,opt,name=end_snapshot,json=endSnapshot,proto3" json:"end_snapshot,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2263,6 +2266,13 @@ func (x *SqlRequest) GetParameters() []*SqlValue {
 func (x *SqlRequest) GetSnapshot() bool {
 	if x != nil {
 		return x.Snapshot
+	}
+	return false
+}
+
+func (x *SqlRequest) GetEndSnapshot() bool {
+	if x != nil {
+		return x.EndSnapshot
 	}
 	return false
 }
@@ -4765,7 +4775,7 @@ const file_ringhold_v1_kv_proto_rawDesc = "" +
 	"\x04edit\x18\a \x01(\v2\x19.ringhold.v1.EditResponseH\x00R\x04edit\x12,\n" +
 	"\x03txn\x18\b \x01(\v2\x18.ringhold.v1.TxnResponseH\x00R\x03txnB\n" +
 	"\n" +
-	"\bresponse\"\x95\x01\n" +
+	"\bresponse\"\xb8\x01\n" +
 	"\n" +
 	"SqlRequest\x12\x1c\n" +
 	"\tstatement\x18\x01 \x01(\tR\tstatement\x12\x16\n" +
@@ -4773,7 +4783,8 @@ const file_ringhold_v1_kv_proto_rawDesc = "" +
 	"\n" +
 	"parameters\x18\x03 \x03(\v2\x15.ringhold.v1.SqlValueR\n" +
 	"parameters\x12\x1a\n" +
-	"\bsnapshot\x18\x04 \x01(\bR\bsnapshot\"\x8b\x02\n" +
+	"\bsnapshot\x18\x04 \x01(\bR\bsnapshot\x12!\n" +
+	"\fend_snapshot\x18\x05 \x01(\bR\vendSnapshot\"\x8b\x02\n" +
 	"\vSqlResponse\x12\x18\n" +
 	"\acolumns\x18\x01 \x03(\tR\acolumns\x120\n" +
 	"\x04rows\x18\x02 \x03(\v2\x1c.ringhold.v1.SqlResponse.RowR\x04rows\x12\x12\n" +
