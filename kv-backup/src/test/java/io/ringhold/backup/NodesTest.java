@@ -31,7 +31,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class NodesTest {
   @AutoClose private final Node endpoint = new Node("ours");
   @AutoClose private final Node stranger = new Node("theirs");
-  private final KvClientOptions options = KvClientOptions.to(endpoint.address()).withDeadline(Duration.ofMinutes(1));
+  private final KvClientOptions options =
+      KvClientOptions.to(endpoint.address()).withDeadline(Duration.ofMinutes(1));
 
   NodesTest() throws IOException {}
 
@@ -51,7 +52,8 @@ class NodesTest {
       assertThat(idAt(nodes.at(stranger.address()))).isEqualTo("theirs");
       nodes.cluster();
 
-      assertThatThrownBy(() -> idAt(nodes.at(stranger.address()))).hasMessageContaining("FAILED_PRECONDITION");
+      assertThatThrownBy(() -> idAt(nodes.at(stranger.address())))
+          .hasMessageContaining("FAILED_PRECONDITION");
     }
   }
 
@@ -63,7 +65,9 @@ class NodesTest {
       nodes.cluster();
       endpoint.id = "new";
 
-      assertThatThrownBy(nodes::cluster).isInstanceOf(BackupException.class).hasMessageContaining("another cluster");
+      assertThatThrownBy(nodes::cluster)
+          .isInstanceOf(BackupException.class)
+          .hasMessageContaining("another cluster");
     }
   }
 
@@ -71,7 +75,8 @@ class NodesTest {
     return node.cluster(ClusterRequest.getDefaultInstance()).getClusterId();
   }
 
-  private static final class Node extends AdminGrpc.AdminImplBase implements ServerInterceptor, AutoCloseable {
+  private static final class Node extends AdminGrpc.AdminImplBase
+      implements ServerInterceptor, AutoCloseable {
     private final Server server;
     volatile String id;
 
@@ -80,7 +85,12 @@ class NodesTest {
 
     Node(String id) throws IOException {
       this.id = id;
-      server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)).addService(this).intercept(this).build().start();
+      server =
+          NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+              .addService(this)
+              .intercept(this)
+              .build()
+              .start();
     }
 
     String address() {
@@ -94,13 +104,19 @@ class NodesTest {
     }
 
     @Override
-    public <Q, R> ServerCall.Listener<Q> interceptCall(ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-      String named = headers.get(Metadata.Key.of("ringhold-cluster-id", Metadata.ASCII_STRING_MARSHALLER));
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+        ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+      String named =
+          headers.get(Metadata.Key.of("ringhold-cluster-id", Metadata.ASCII_STRING_MARSHALLER));
       if (!readsHeader || named == null || named.isEmpty() || named.equals(id)) {
         return next.startCall(call, headers);
       }
-      var refusal = StatusProto.toStatusException(com.google.rpc.Status.newBuilder().setCode(Status.Code.FAILED_PRECONDITION.value())
-          .addDetails(Any.pack(ErrorInfo.newBuilder().setReason("WRONG_CLUSTER").build())).build());
+      var refusal =
+          StatusProto.toStatusException(
+              com.google.rpc.Status.newBuilder()
+                  .setCode(Status.Code.FAILED_PRECONDITION.value())
+                  .addDetails(Any.pack(ErrorInfo.newBuilder().setReason("WRONG_CLUSTER").build()))
+                  .build());
       call.close(refusal.getStatus(), refusal.getTrailers());
       return new ServerCall.Listener<>() {};
     }

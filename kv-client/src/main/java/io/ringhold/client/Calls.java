@@ -113,7 +113,8 @@ final class Calls {
             if (e.kind() != Kind.REFUSED || !e.reason().equals("SESSION_EXPIRED")) {
               throw e;
             }
-            return writeWithOneIdentity(session, method, routing, request, shardTimeMs(e), deadline);
+            return writeWithOneIdentity(
+                session, method, routing, request, shardTimeMs(e), deadline);
           }
         });
   }

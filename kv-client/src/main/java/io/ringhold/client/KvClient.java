@@ -405,7 +405,8 @@ public final class KvClient implements AutoCloseable {
     KvClient operation = inOneCluster();
     KvClient releasing = operation.withDeadline(HeldSnapshot.RELEASE_TIMEOUT);
     try (var snapshot = new SqlSnapshot(binding.connection().resources(), releasing::sqlResponse)) {
-      return new SqlRun(request -> snapshot.received(request, operation.sqlResponse(request))).inSnapshot(statement, parameters, pages);
+      return new SqlRun(request -> snapshot.received(request, operation.sqlResponse(request)))
+          .inSnapshot(statement, parameters, pages);
     }
   }
 

@@ -14,19 +14,21 @@ final class SqlSnapshot implements AutoCloseable {
   private volatile @Nullable SqlRequest ending;
 
   SqlSnapshot(Resources resources, Consumer<SqlRequest> node) {
-    resource = resources.add(() -> {
-      SqlRequest request = ending;
-      if (request != null) {
-        node.accept(request);
-      }
-    });
+    resource =
+        resources.add(() -> {
+          SqlRequest request = ending;
+          if (request != null) {
+            node.accept(request);
+          }
+        });
   }
 
   /// Notes the cursor of a page, and returns the page.
   SqlResponse received(SqlRequest request, SqlResponse page) {
-    ending = page.getSnapshot() && !page.getCursor().isEmpty()
-        ? request.toBuilder().setCursor(page.getCursor()).setEndSnapshot(true).build()
-        : null;
+    ending =
+        page.getSnapshot() && !page.getCursor().isEmpty()
+            ? request.toBuilder().setCursor(page.getCursor()).setEndSnapshot(true).build()
+            : null;
     return page;
   }
 

@@ -1,11 +1,11 @@
 package io.ringhold.client;
 
-import java.time.Duration;
-import io.ringhold.api.v1.SqlRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringhold.api.v1.SqlRequest;
 import io.ringhold.api.v1.SqlResponse;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -56,7 +56,8 @@ class SqlRunTest {
     try (var left = new SqlSnapshot(resources, sent::add)) {
       left.received(request, first);
     }
-    assertThat(sent).containsExactly(request.toBuilder().setCursor("more").setEndSnapshot(true).build());
+    assertThat(sent)
+        .containsExactly(request.toBuilder().setCursor("more").setEndSnapshot(true).build());
   }
 
   @Test

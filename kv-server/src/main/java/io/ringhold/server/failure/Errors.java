@@ -128,7 +128,8 @@ public final class Errors {
 
   /// This is not `WRONG_CLUSTER`, after which a client would try its other addresses in vain.
   public static Failure cursorOfOtherCluster(String ownId) {
-    return invalid("INVALID_POSITION",
+    return invalid(
+        "INVALID_POSITION",
         "the cursor is from another cluster, and this node belongs to the cluster with the id %s; nothing was done. Check where the address leads, and begin again without the cursor"
             .formatted(ownId));
   }

@@ -1,9 +1,9 @@
 package io.ringhold.server.request;
 
-import java.util.HexFormat;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ringhold.server.failure.Errors;
+import java.util.HexFormat;
 import java.util.zip.CRC32C;
 
 /// Ends each cursor with a checksum of the cluster's id, so that a range or a statement that has

@@ -1,6 +1,5 @@
 package io.ringhold.server.protocols;
 
-import io.vertx.core.json.JsonObject;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,6 +10,7 @@ import io.ringhold.api.v1.ClusterMapRequest;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.server.routing.PeerClients;
 import io.ringhold.server.wire.ErrorReader;
+import io.vertx.core.json.JsonObject;
 import org.junit.jupiter.api.Test;
 
 @QuarkusTest
@@ -38,14 +38,17 @@ class ClusterIdTest extends OnSecureNode {
     node.send("boss", "PUT kv/tagged1 1");
     node.send("boss", "PUT kv/tagged2 2");
     String range = "kv/range?prefix=tagged";
-    String cursor = new JsonObject(node.send("boss", "GET " + range + "&limit=1").body()).getString("cursor");
+    String cursor =
+        new JsonObject(node.send("boss", "GET " + range + "&limit=1").body()).getString("cursor");
     String foreign = cursor.replaceFirst("~.*", "~00000000");
     String ofOlderNode = cursor.replaceFirst("~.*", "");
 
-    assertThat(node.send("boss", "DELETE " + range + "&cursor=" + foreign).body()).contains("another cluster");
+    assertThat(node.send("boss", "DELETE " + range + "&cursor=" + foreign).body())
+        .contains("another cluster");
 
     assertThat(node.send("boss", "GET " + range + "&cursor=" + cursor).body()).contains("tagged2");
-    assertThat(node.send("boss", "GET " + range + "&cursor=" + ofOlderNode).body()).contains("tagged2");
+    assertThat(node.send("boss", "GET " + range + "&cursor=" + ofOlderNode).body())
+        .contains("tagged2");
   }
 
   @Test

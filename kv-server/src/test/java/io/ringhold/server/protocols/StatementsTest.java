@@ -1,9 +1,9 @@
 package io.ringhold.server.protocols;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static io.ringhold.server.protocols.Node.bytes;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.quarkus.test.junit.QuarkusTest;
@@ -127,12 +127,19 @@ class StatementsTest extends OnSecureNode {
     String select = "SELECT n FROM default WHERE key LIKE 'left/%'";
     List<String> cursors = new ArrayList<>();
 
-    assertThatThrownBy(() -> node.admin.executeSnapshot(select, List.of(), page -> {
-      cursors.add(page.cursor());
-      throw new IllegalStateException("enough");
-    })).hasMessage("enough");
+    assertThatThrownBy(() ->
+            node.admin.executeSnapshot(
+                select,
+                List.of(),
+                page -> {
+                  cursors.add(page.cursor());
+                  throw new IllegalStateException("enough");
+                }))
+        .hasMessage("enough");
 
-    String next = "POST sql {\"statement\": \"%s\", \"snapshot\": true, \"cursor\": \"%s\"}".formatted(select, cursors.getFirst());
+    String next =
+        "POST sql {\"statement\": \"%s\", \"snapshot\": true, \"cursor\": \"%s\"}"
+            .formatted(select, cursors.getFirst());
     Node.await().until(() -> node.send("boss", next).body().contains("SNAPSHOT_ENDED"));
   }
 

@@ -13,7 +13,8 @@ class CursorTagTest {
     String cursor = OURS.addTo("YQ");
 
     assertThat(OURS.removeFrom(cursor)).isEqualTo("YQ");
-    assertThatThrownBy(() -> new CursorTag("theirs", true).removeFrom(cursor)).hasMessageContaining("another cluster");
+    assertThatThrownBy(() -> new CursorTag("theirs", true).removeFrom(cursor))
+        .hasMessageContaining("another cluster");
   }
 
   @Test

@@ -107,6 +107,6 @@ record ManyKeysEndpoints(NodeHolder nodes) {
     RangeStep done = RangeSteps.walk(start, from, () -> time.until(end) > 0);
     String cursor =
         done.resume() instanceof Bytes resume ? Cursor.after(resume, done.snapshot()).text() : "";
-return Reply.page(Map.of(member, done.keys()), nodes.requests().cursorTag().addTo(cursor));
+    return Reply.page(Map.of(member, done.keys()), nodes.requests().cursorTag().addTo(cursor));
   }
 }

@@ -1,10 +1,10 @@
 package io.ringhold.server.edge.http;
 
-import io.ringhold.server.request.CursorTag;
 import static java.util.Objects.requireNonNullElse;
 
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.node.NodeHolder;
+import io.ringhold.server.request.CursorTag;
 import io.ringhold.server.request.Requests;
 import io.ringhold.server.request.Scan;
 import java.io.ByteArrayOutputStream;
@@ -25,7 +25,8 @@ record RangeEndpoint(NodeHolder nodes) implements Endpoint.Handler {
     boolean streams = request.header("Accept").contains(NDJSON);
     boolean keysOnly = request.flag("keys_only");
     Requests requests = nodes.requests();
-    Scan.Options options = options(request, requests.cursorTag(), limit(request, streams ? 0 : PAGE_ROWS));
+    Scan.Options options =
+        options(request, requests.cursorTag(), limit(request, streams ? 0 : PAGE_ROWS));
     Scan scan = requests.scan(request.caller(), options).orThrow();
     if (streams) {
       return new Reply(

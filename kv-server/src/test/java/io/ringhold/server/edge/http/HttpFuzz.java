@@ -1,11 +1,11 @@
 package io.ringhold.server.edge.http;
 
-import io.ringhold.server.request.CursorTag;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.access.Identity;
 import io.ringhold.server.request.Caller;
+import io.ringhold.server.request.CursorTag;
 import io.ringhold.server.request.PatientLine;
 import io.ringhold.server.request.Write;
 import io.vertx.core.MultiMap;
