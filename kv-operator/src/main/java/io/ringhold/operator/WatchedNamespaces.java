@@ -9,7 +9,9 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import jakarta.inject.Singleton;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import org.eclipse.microprofile.health.HealthCheck;
 import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.Readiness;
@@ -23,6 +25,9 @@ final class WatchedNamespaces implements HealthCheck {
 
   private final Operator operator;
   private final MeterRegistry registry;
+
+  /// The registry warns if a gauge is registered twice.
+  private final Set<String> published = ConcurrentHashMap.newKeySet();
 
   WatchedNamespaces(Operator operator, MeterRegistry registry) {
     this.operator = operator;
@@ -39,7 +44,7 @@ final class WatchedNamespaces implements HealthCheck {
     boolean sharedWork = !Boolean.FALSE.equals(watched.remove(Constants.WATCH_ALL_NAMESPACES));
     var response = HealthCheckResponse.named(NAME);
     watched.forEach(response::withData);
-    watched.keySet().forEach(this::publish);
+    watched.keySet().stream().filter(published::add).forEach(this::publish);
     return response
         .status(sharedWork && (watched.isEmpty() || watched.containsValue(true)))
         .build();
