@@ -60,12 +60,16 @@ final class BackupListCommand implements Callable<Integer> {
         console.line(
             logEnd
                 .map(end ->
-                    "The log ends at %s, %d s ago. kv backup verify checks it for gaps."
-                        .formatted(end, Duration.between(end, Instant.now()).toSeconds()))
+                    "The log ends at %s, %s. kv backup verify checks it for gaps."
+                        .formatted(end, age(Duration.between(end, Instant.now()))))
                 .orElse(
                     "There is no log. To restore moments between backups, run kv backup follow."));
       }
     }
     return ExitCode.OK;
+  }
+
+  private static String age(Duration age) {
+    return age.abs().toSeconds() + (age.isNegative() ? " s ahead of this clock" : " s ago");
   }
 }
