@@ -27,6 +27,7 @@ record SetBackRecovery(NodePlan plan, DataDirectory data, DiskMarks marks, PeerC
   void await(SetBackNote note, ClusterState known)
       throws IOException, StartRefused, InterruptedException {
     Path root = data.root();
+    requirePlace(known);
     LOG.log(Level.ERROR, note.explain(plan.node()));
     List<String> seeds =
         Stream.concat(plan.seeds().stream(), known.belonging().map(Member::grpcAddress))
@@ -45,6 +46,18 @@ record SetBackRecovery(NodePlan plan, DataDirectory data, DiskMarks marks, PeerC
       LOG.log(
           Level.WARNING,
           "the disk that was set back is accepted and votes again. Writes after its copy may be lost; compare the replicas with kv digest");
+    }
+  }
+
+  /// Under a name that the cluster has removed, the node would be admitted at once, and would erase
+  /// its files although nobody has asked for that.
+  private void requirePlace(ClusterState known) throws StartRefused {
+    ClusterState newest = known;
+    for (Member member : known.belonging().toList()) {
+      newest = peerCalls.newerState(member, newest.epoch()).orElse(newest);
+    }
+    if (newest.node(plan.node()).isEmpty()) {
+      throw new StartRefused(Admission.removed(newest, plan.self(data.storeId())));
     }
   }
 }

@@ -29,7 +29,11 @@ final class Replacement {
     String name = seen.member(ordinal);
     Optional<KvView.Member> old = kv.member(name);
     if (old.isPresent() && kv.waiting(name).filter(KvView.Member::answers).isPresent()) {
-      return Optional.of(give(kv, old.get()));
+      // A volume that was set back is erased when it gets the place, so that waits for the work on
+      // it.
+      return seen.spec().maintenance.contains(name)
+          ? Optional.empty()
+          : Optional.of(give(kv, old.get()));
     }
     if (seen.kube().isDeleted(ordinal)) {
       return freeVolume(seen, ordinal, name);

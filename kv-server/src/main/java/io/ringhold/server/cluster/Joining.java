@@ -58,7 +58,21 @@ public final class Joining {
     // Whose name it waited for may have been removed meanwhile.
     boolean letIn = known.state() == Member.State.WAITING && state.node(known.name()).isEmpty();
     Member now = letIn ? known.as(self).in(Member.State.ACTIVE) : known.as(self);
-    return new Decision.Accepted(now.equals(known) ? state : state.with(now));
+    ClusterState next = now.equals(known) ? state : state.with(now);
+    List<Member> members = new ArrayList<>(next.members());
+    return new Decision.Accepted(
+        members.removeAll(displacedBy(state, self)) ? next.withMembers(members) : next);
+  }
+
+  /// The disks that wait at the address of a member that runs there again. They are gone, and `kv
+  /// node replace` must not give them its place.
+  public static List<Member> displacedBy(ClusterState state, Member self) {
+    return state.members().stream()
+        .filter(other ->
+            other.state() == Member.State.WAITING
+                && other.grpcAddress().equals(self.grpcAddress())
+                && state.member(self.storeId()).isPresent())
+        .toList();
   }
 
   private static Decision tooOld(ClusterState state, Member self) {

@@ -10,6 +10,7 @@ import io.ringhold.server.time.Timing;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -55,7 +56,6 @@ public final class MarkExchange implements AutoCloseable {
   /// Blocks until all members have answered or failed, for one election timeout at most. Without
   /// this wait, a node that remembers too little could get a vote before a witness is heard.
   public void start(Timing timing) {
-    advance();
     exchangeWith(_ -> true)
         .completeOnTimeout(null, timing.electionMax().toMillis(), TimeUnit.MILLISECONDS)
         .join();
@@ -64,7 +64,7 @@ public final class MarkExchange implements AutoCloseable {
         () -> {
           var _ = exchangeWith(peer -> !detector.isClearedBy(peer));
         });
-    advancing.every(timing.markPeriod(), this::advanceAndReport);
+    advancing.every(Duration.ZERO, timing.markPeriod(), this::advanceAndReport);
   }
 
   private void advanceAndReport() {
@@ -74,8 +74,9 @@ public final class MarkExchange implements AutoCloseable {
     var _ = exchangeWith(peer -> shards.stream().anyMatch(shard -> state.isPlaced(shard, peer)));
   }
 
+  /// An older copy must add no mark: a node that stored it would take the original for set back.
   private synchronized void advance() {
-    if (isClosed || !cluster.get().allows(Feature.DISK_MARKS)) {
+    if (isClosed || detector.finding().isDone() || !cluster.get().allows(Feature.DISK_MARKS)) {
       return;
     }
     try {

@@ -1,6 +1,7 @@
 package io.ringhold.server.membership;
 
 import io.ringhold.server.cluster.ClusterState;
+import io.ringhold.server.cluster.Joining;
 import io.ringhold.server.cluster.Member;
 import io.ringhold.server.cluster.Move;
 import io.ringhold.server.cluster.NextStep;
@@ -146,7 +147,8 @@ public final class NodeReconciler implements AutoCloseable {
   /// Tells the cluster which build runs here, whenever its document says another: what the process
   /// before this one said may have arrived late.
   private void introduce(ClusterState state) {
-    if (isRefused || state.store(self.storeId()).filter(me -> me.runsLike(self)).isPresent()) {
+    boolean isCurrent = state.store(self.storeId()).filter(me -> me.runsLike(self)).isPresent();
+    if (isRefused || (isCurrent && Joining.displacedBy(state, self).isEmpty())) {
       return;
     }
     switch (peerCalls.introduce(self.grpcAddress(), self, state.clusterId())) {

@@ -3,6 +3,7 @@ package io.ringhold.server.membership;
 import io.ringhold.server.disk.DiskHistory;
 import io.ringhold.server.disk.DiskMarks;
 import io.ringhold.server.disk.SetBackNote;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -53,9 +54,16 @@ public final class SetBackDetector {
     return compared.contains(peerStoreId) && !finding.isDone();
   }
 
-  /// Whether this disk may confirm a leader's term. Such a request does not name its sender.
-  public boolean isClearedByAny() {
-    return !compared.isEmpty() && !finding.isDone();
+  /// Whether this disk may confirm the term of a group's leader. Such a request does not name its
+  /// sender, so the disk must have compared with enough of the voters to make a majority. A replica
+  /// that joins may not know the voters yet; any node will do for it.
+  public boolean isClearedAmong(List<String> voters) {
+    int cleared = 1;
+    for (String voter : voters) {
+      cleared += compared.contains(voter) ? 1 : 0;
+    }
+    return !finding.isDone()
+        && (voters.contains(storeId) ? 2 * cleared > voters.size() : !compared.isEmpty());
   }
 
   /// Completes when the disk is found to be set back.

@@ -65,6 +65,13 @@ class JoiningTest {
   }
 
   @Test
+  void aDiskWaitsNoMoreWhenTheOldOneIsBack() {
+    ClusterState waiting = introduced(STATE, build("a", "second", "1.0", 1));
+    assertThat(introduced(waiting, STATE.node("b").orElseThrow()).store("second")).isPresent();
+    assertThat(introduced(waiting, STATE.node("a").orElseThrow()).store("second")).isEmpty();
+  }
+
+  @Test
   void aDiskThatWaitsForANameThatBecomesFreeIsLetIn() {
     ClusterState waiting = introduced(STATE, build("a", "second", "1.0", 1));
     ClusterState free = waiting.with(States.member("a", "").in(Member.State.REMOVED));

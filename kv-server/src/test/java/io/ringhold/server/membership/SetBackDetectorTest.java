@@ -4,12 +4,18 @@ import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.ringhold.server.cluster.Feature;
 import io.ringhold.server.disk.DiskMarks;
+import io.ringhold.server.request.Keyspaces;
+import io.ringhold.server.time.Timing;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,13 +55,39 @@ class SetBackDetectorTest {
   @Test
   void aNodeIsClearedOnlyByThoseThatItHasMet() throws Exception {
     Node a = start("a");
-    assertThat(a.detector.isClearedByAny()).isFalse();
+    assertThat(a.detector.isClearedAmong(List.of("a", "b", "c"))).isFalse();
 
     a.meet(start("b"));
     a.detector.compare("c", start("c").detector.reportFor("another disk"));
 
     assertThat(a.detector.isClearedBy("b")).isTrue();
     assertThat(a.detector.isClearedBy("c")).isFalse();
+    assertThat(a.detector.isClearedAmong(List.of("a", "b", "c"))).isTrue();
+    assertThat(a.detector.isClearedAmong(List.of("a", "c", "d"))).isFalse();
+  }
+
+  @Test
+  void aCopyThatIsRefusedDoesNotMakeTheOriginalLookSetBack() throws Exception {
+    setBack();
+    Node witness = start("b");
+    DiskMarks copy = DiskMarks.under(root.resolve("a"), InstantSource.fixed(Instant.EPOCH), random);
+    var copied = copy.history();
+    var detector = new SetBackDetector("a", copy);
+    var nodes =
+        Stream.of("a", "b").map(id -> new Roster.Entry(id, id, id + ":1", id + ":2", "")).toList();
+    var state =
+        new Roster("c", "id", 1, 2, nodes)
+            .firstState(Keyspaces.DEFAULT)
+            .withFeatureLevel(Feature.DISK_MARKS.level());
+    MarkExchange.Rpc rpc =
+        (_, _) -> CompletableFuture.completedFuture(witness.detector.reportFor("a"));
+
+    try (var exchange = new MarkExchange("a", copy, detector, () -> state, rpc)) {
+      exchange.start(Timing.PRODUCTION);
+    }
+
+    assertThat(detector.finding()).isDone();
+    assertThat(copy.history()).isEqualTo(copied);
   }
 
   @ParameterizedTest
@@ -74,7 +106,7 @@ class SetBackDetectorTest {
         .isCompletedWithValueMatching(note -> note.witness().equals("b"));
     assertThat(a.detector.isClearedBy("b")).isFalse();
     assertThat(a.detector.isClearedBy("c")).isFalse();
-    assertThat(a.detector.isClearedByAny()).isFalse();
+    assertThat(a.detector.isClearedAmong(List.of("a", "b", "c"))).isFalse();
   }
 
   @Test
@@ -137,7 +169,7 @@ class SetBackDetectorTest {
     for (int crash = 0; crash < 120; crash++) {
       Node a = start("a");
       a.meet(crash < 119 ? near : away);
-      assertThat(a.detector.isClearedByAny()).as("after crash %d", crash).isTrue();
+      assertThat(a.detector.finding()).as("after crash %d", crash).isNotDone();
     }
   }
 }

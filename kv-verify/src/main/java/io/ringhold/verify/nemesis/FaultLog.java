@@ -35,6 +35,10 @@ public final class FaultLog implements AutoCloseable {
       members = Set.copyOf(members);
     }
 
+    public boolean losesDisk() {
+      return kind.equals(Kind.WIPE.word()) || kind.equals(Kind.SETBACK.word());
+    }
+
     private Event endingAt(long nanos) {
       return new Event(kind, fault, what, members, beginNanos, nanos, failed);
     }

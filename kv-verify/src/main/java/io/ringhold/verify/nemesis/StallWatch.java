@@ -86,12 +86,18 @@ public final class StallWatch implements AutoCloseable {
   private Set<String> harmed(long sinceNanos) {
     Set<String> harmed = new HashSet<>();
     for (FaultLog.Spell spell : faults.spells()) {
-      if (spell.endNanos() > sinceNanos) {
+      if (spell.endNanos() > sinceNanos && !isLostDisk(spell)) {
         harmed.addAll(spell.outage().down());
         spell.outage().apart().forEach(harmed::addAll);
       }
     }
     return harmed;
+  }
+
+  /// Such a node counts as down until it has its replicas back, but nothing hinders their moves.
+  private boolean isLostDisk(FaultLog.Spell spell) {
+    return faults.events().stream()
+        .anyMatch(fault -> fault.beginNanos() == spell.beginNanos() && fault.losesDisk());
   }
 
   /// The thread closes the client, so that none of its calls meets a closed one.

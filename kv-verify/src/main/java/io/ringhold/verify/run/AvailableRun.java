@@ -262,7 +262,7 @@ final class AvailableRun {
     // A write with W = 1 is promised to survive no loss of a disk.
     long lastWipeNanos =
         faults.stream()
-            .filter(fault -> List.of(Kind.WIPE.word(), Kind.SETBACK.word()).contains(fault.kind()))
+            .filter(FaultLog.Event::losesDisk)
             .mapToLong(FaultLog.Event::endNanos)
             .max()
             .orElse(Long.MIN_VALUE);

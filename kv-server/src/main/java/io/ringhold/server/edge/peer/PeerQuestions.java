@@ -1,5 +1,6 @@
 package io.ringhold.server.edge.peer;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.MessageLite;
 import io.ringhold.api.peer.v1.CandidacyRequest;
 import io.ringhold.api.peer.v1.CandidacyResponse;
@@ -23,7 +24,6 @@ import io.ringhold.server.routing.PeerClients;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.wire.GrpcErrors;
 import java.io.IOException;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
@@ -96,20 +96,18 @@ public record PeerQuestions(NodeHolder nodes) implements NodeEdge {
   ConfirmTermsResponse terms(ConfirmTermsRequest request) {
     ConfirmTermsResponse.Builder response =
         ConfirmTermsResponse.newBuilder().setAnsweredAtMs(System.currentTimeMillis());
-    // A disk that was set back may have forgotten a higher term.
-    SetBackDetector detector = nodes.detectorOrNull();
-    boolean isCleared = detector == null || detector.isClearedByAny();
     for (int shard : request.getShardsList()) {
       Replica replica = replica(shard);
-      response.addTerms(
-          replica != null && (isCleared || isSoleVoter(replica)) ? replica.term() : -1);
+      response.addTerms(replica != null && knowsTermOf(replica) ? replica.term() : -1);
     }
     return response.build();
   }
 
-  /// A node without peers asks itself whether a new shard is open.
-  private static boolean isSoleVoter(Replica replica) {
-    return replica.seat().voters().equals(List.of(replica.seat().peerId()));
+  /// A disk that was set back may have forgotten a higher term.
+  private boolean knowsTermOf(Replica replica) {
+    SetBackDetector detector = nodes.detectorOrNull();
+    return detector == null
+        || detector.isClearedAmong(Lists.transform(replica.seat().voters(), ShardGroup::storeIdOf));
   }
 
   CompletableFuture<ReadIndexResponse> readIndex(ReadIndexRequest request) {
