@@ -445,7 +445,7 @@ class CliTest {
 
     server.digest = _ -> "same";
     server.stop("node-1");
-    Run incomplete = kv("digest", "--timeout", "2s");
+    Run incomplete = kv("digest");
     assertThat(incomplete.exitCode()).isEqualTo(ExitCode.UNAVAILABLE);
     assertThat(incomplete.out()).contains("on node-1: cannot be asked");
   }

@@ -141,10 +141,18 @@ class RetriesTest {
 
   @Test
   void leadersThatNameEachOtherAreNotAskedWithoutPause() {
-    cluster.node("a").always(error(Errors.notLeader("b")));
-    cluster.node("b").always(error(Errors.notLeader("a")));
-    cluster.node("c").always(error(Errors.notLeader("a")));
-    try (var client = cluster.client(Duration.ofSeconds(1), LONG)) {
+    // The nodes end the call. A short deadline could cut an attempt off, and leave it in doubt.
+    var end = Deadline.in(Duration.ofSeconds(1));
+    Map.of("a", "b", "b", "a", "c", "a")
+        .forEach((node, named) ->
+            cluster
+                .node(node)
+                .always((_, observer) ->
+                    observer.onError(
+                        end.remaining().isZero()
+                            ? Errors.retry("NO_LEADER", 3_600_000, Map.of())
+                            : Errors.notLeader(named))));
+    try (var client = cluster.client()) {
       assertThat(failure(client).kind()).isEqualTo(Kind.UNAVAILABLE);
       assertThat(cluster.seen).hasSizeLessThan(40);
     }

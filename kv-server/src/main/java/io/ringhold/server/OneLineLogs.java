@@ -1,6 +1,7 @@
 package io.ringhold.server;
 
 import io.quarkus.logging.LoggingFilter;
+import io.ringhold.server.failure.Causes;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.logging.Filter;
 import java.util.logging.LogRecord;
@@ -68,11 +69,8 @@ public final class OneLineLogs implements Filter {
       return false;
     }
     ExtLogRecord record = ExtLogRecord.wrap(line);
-    StringBuilder message = new StringBuilder(line.getMessage());
-    for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
-      message.append(": ").append(cause);
-    }
-    record.setMessage(message.toString(), ExtLogRecord.FormatStyle.NO_FORMAT);
+    record.setMessage(
+        line.getMessage() + ": " + Causes.message(thrown), ExtLogRecord.FormatStyle.NO_FORMAT);
     record.setThrown(null);
     return true;
   }

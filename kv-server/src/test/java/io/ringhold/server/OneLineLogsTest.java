@@ -21,14 +21,13 @@ class OneLineLogsTest {
   }
 
   @Test
-  void ratisSaysItsCausesOnOneLine() {
+  void ratisSaysItsCauseOnOneLine() {
     ExtLogRecord line =
         line("org.apache.ratis.server.X", new IllegalStateException("b", new IOException("a")));
 
     assertThat(filter.isLoggable(line)).isTrue();
     assertThat(line.getThrown()).isNull();
-    assertThat(line.getMessage())
-        .isEqualTo("it failed: java.lang.IllegalStateException: b: java.io.IOException: a");
+    assertThat(line.getMessage()).isEqualTo("it failed: a");
   }
 
   @Test

@@ -107,7 +107,7 @@ public record PeerQuestions(NodeHolder nodes) implements NodeEdge {
   private boolean knowsTermOf(Replica replica) {
     SetBackDetector detector = nodes.detectorOrNull();
     return detector == null
-        || detector.isClearedAmong(Lists.transform(replica.seat().voters(), ShardGroup::storeIdOf));
+        || detector.isClearedAmong(Lists.transform(replica.voters(), ShardGroup::storeIdOf));
   }
 
   CompletableFuture<ReadIndexResponse> readIndex(ReadIndexRequest request) {
