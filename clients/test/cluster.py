@@ -40,7 +40,7 @@ class Kv:
             try:
                 self(command, "--json")
             except AssertionError as error:
-                if any(reason in str(error) for reason in ("BUILD_TOO_OLD", "NOT_READY", "UNAVAILABLE")):
+                if any(reason in str(error) for reason in ("BUILD_TOO_OLD", "NOT_READY", "UNAVAILABLE", "UNREACHABLE")):
                     return False
                 raise
             return True

@@ -32,6 +32,11 @@ class Proxy(grpc.GenericRpcHandler):
         self.then_refuse = then_refuse
         self.lost = False
 
+    def lead_to(self, address: str) -> None:
+        """From now on, the proxy stands for a cluster with this one node."""
+        old, self.nodes, self.channel = self.channel, [address], grpc.insecure_channel(address)
+        old.close()
+
     def service(self, handler_call_details: grpc.HandlerCallDetails) -> "grpc.RpcMethodHandler[Any, Any]":
         return grpc.unary_stream_rpc_method_handler(partial(self.forward, handler_call_details.method))
 
@@ -46,7 +51,8 @@ class Proxy(grpc.GenericRpcHandler):
             if self.new_identity:
                 request = CLIENT_ID.sub(lambda _: os.urandom(16), request)
         send: Any = self.channel.unary_stream(path)
-        call = send(request, timeout=min(context.time_remaining(), PATIENCE_SECONDS))
+        meant = [header for header in context.invocation_metadata() if header[0] == "ringhold-cluster-id"]
+        call = send(request, metadata=meant, timeout=min(context.time_remaining(), PATIENCE_SECONDS))
         context.add_callback(call.cancel)
         try:
             for answer in call:
@@ -66,7 +72,7 @@ class Proxy(grpc.GenericRpcHandler):
 
     @contextmanager
     def running(self) -> Iterator[None]:
-        with ThreadPoolExecutor(16) as pool, self.channel:
+        with ThreadPoolExecutor(16) as pool:
             server = grpc.server(pool, [self])
             server.add_insecure_port(self.address)
             server.start()
@@ -74,3 +80,4 @@ class Proxy(grpc.GenericRpcHandler):
                 yield
             finally:
                 server.stop(None).wait()
+                self.channel.close()
