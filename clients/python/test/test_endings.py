@@ -129,6 +129,36 @@ def test_closing_the_client_releases_all(cluster: FakeCluster, client: Client, s
         next(entries)
 
 
+@pytest.mark.parametrize("opening", [BLOCKING, GEVENT], ids=["threads", "gevent"])
+@pytest.mark.parametrize("ending", ["pass", "client.close()"])
+def test_a_lock_stays_taken_while_another_thread_is_in_its_block(
+    cluster: FakeCluster, opening: str, ending: str
+) -> None:
+    program = f"""
+        entered, never = threading.Event(), threading.Event()
+        def work():
+            with store.lock("lock", ttl=600):
+                entered.set()
+                never.wait(600)
+        threading.Thread(target=work, daemon=True).start()
+        entered.wait()
+        {ending}
+    """
+    run(cluster, opening, program)
+    assert b"lock" in cluster.entries
+
+
+def test_a_lock_stays_taken_until_its_block_ends_if_another_task_closes(cluster: FakeCluster) -> None:
+    async def hold() -> None:
+        client = aio.connect(cluster.start())
+        async with client.keyspace("default").strings().lock("lock", ttl=600) as lock:
+            await asyncio.gather(lock.lost(), client.close())
+            assert not lock.held and b"lock" in cluster.entries
+
+    asyncio.run(hold())
+    assert b"lock" not in cluster.entries
+
+
 def test_only_a_snapshot_that_is_left_early_is_ended(cluster: FakeCluster, store: Store[str]) -> None:
     next(store.snapshot())
     list(store.snapshot())

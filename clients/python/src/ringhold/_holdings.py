@@ -15,8 +15,14 @@ HELD: dict["Holding", None] = {}
 
 
 class Holding:
-    def __init__(self, calls: Calls, release: Callable[[Calls], Awaitable[bool]]) -> None:
-        """`release` tells whether it has succeeded. It must be safe to run it twice."""
+    def __init__(
+        self, calls: Calls, release: Callable[[Calls], Awaitable[bool]], stop: Callable[[], bool] = lambda: True
+    ) -> None:
+        """`release` tells whether it has succeeded. It must be safe to run it twice.
+
+        `stop` runs when the client closes or the program ends, and tells whether a release is safe now.
+        """
+        self._stop = stop
         self._calls = calls
         self._release = release
         self._released: bool | None = None
@@ -52,7 +58,7 @@ async def release_all(nodes: Nodes) -> None:
     deadline = nodes.runtime.now() + RELEASE_SECONDS
     for holding in reversed(list(HELD)):
         if holding._calls.nodes is nodes:
-            if (left := deadline - nodes.runtime.now()) > 0:
+            if holding._stop() and (left := deadline - nodes.runtime.now()) > 0:
                 await holding.release(left)
             HELD.pop(holding, None)
 

@@ -9,6 +9,7 @@ from ._calls import Calls
 from ._errors import ConditionFailed, Error, Fenced, Indeterminate, Refused, Unavailable
 from ._holdings import Holding
 from ._nodes import ATTEMPT_SECONDS
+from ._runtime import Caller
 from ._values import Fence
 from .v1 import kv_pb2 as wire
 
@@ -32,7 +33,8 @@ class Lock:
         self._ended = calls.runtime.signal()
         # Counted from the request, not from the answer, so that it comes before the end on the shard.
         self._valid_until = asked_at + self._ttl
-        self._holding = Holding(calls, self._end)
+        self._owner = Caller()
+        self._holding = Holding(calls, self._end, self._stop)
 
     @property
     def held(self) -> bool:
@@ -78,6 +80,11 @@ class Lock:
                 message = f"the lock may stay taken for its ttl, because its first renewal failed: {error.message}"
                 raise Indeterminate(error.reason, message, error.metadata) from None
             raise
+
+    def _stop(self) -> bool:
+        """A block that runs elsewhere may be in the middle of a step, so no other process may get the lock yet."""
+        self._ended.set()
+        return not self._owner.runs_elsewhere()
 
     async def _end(self, calls: Calls) -> bool:
         self._ended.set()

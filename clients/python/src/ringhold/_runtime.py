@@ -33,6 +33,23 @@ def finish(work: Coroutine[Any, Any, R]) -> R:
     raise AssertionError("a blocking call has waited for an event loop")
 
 
+class Caller:
+    """The task that has created this object, or the thread if there was no task."""
+
+    def __init__(self) -> None:
+        self._thread = threading.current_thread()
+        self._task: asyncio.Task[Any] | None = None
+        with suppress(RuntimeError):  # This thread runs no event loop.
+            self._task = asyncio.current_task()
+
+    def runs_elsewhere(self) -> bool:
+        """Whether it is still alive, and is not the one that asks."""
+        here = Caller()
+        if self._task:
+            return self._task is not here._task and not self._task.done()
+        return self._thread is not here._thread and self._thread in threading.enumerate()
+
+
 class ThreadSignal(threading.Event):
     async def within(self, seconds: float) -> None:
         self.wait(seconds)

@@ -75,6 +75,7 @@ class Client:
     async def close(self) -> None:
         """Releases the client's locks and snapshots, and ends its watches and mirrors.
 
+        A lock whose block runs in another thread or task is lost, but stays taken until that block or its ttl ends.
         Other attempts that are under way still get their answers.
         """
         if not self._calls.nodes.forked:
