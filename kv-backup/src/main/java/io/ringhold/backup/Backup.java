@@ -73,7 +73,7 @@ public final class Backup {
       Context.CancellableContext calls = Context.current().withCancellation();
       Context before = calls.attach();
       try (var nodes = new Nodes(cluster)) {
-        return new Backup(nodes, repository, pace, progress).run();
+        return new Backup(nodes, repository, pace, progress).run(attempt == ATTEMPTS);
       } catch (IOException e) {
         if (attempt == ATTEMPTS) {
           throw new IOException(
@@ -88,16 +88,12 @@ public final class Backup {
     }
   }
 
-  private Repository.Summary run() throws IOException, InterruptedException {
+  private Repository.Summary run(boolean isLastAttempt) throws IOException, InterruptedException {
     ClusterResponse first = nodes.cluster();
     repository.claimFor(first.getClusterId());
     markAsRunning(repository.clock.millis());
     // Before the checkpoints, so that nothing in the backup is newer than its moment.
-    for (Keyspace keyspace : first.getKeyspacesList()) {
-      if (keyspace.hasAvailable()) {
-        scan(keyspace, throttle(first)).ifPresent(manifest::addScans);
-      }
-    }
+    scanAvailableKeyspaces(first);
     Manifest previous = repository.previous();
     long nowMs = repository.clock.millis();
     boolean digestsAll =
@@ -121,6 +117,9 @@ public final class Backup {
     requireNoneDropped(cluster.getKeyspacesList());
     // The scans may have read the keys of a restore that has finished since.
     requireNoneDropped(first.getKeyspacesList().stream().filter(RestoreMarker::is).toList());
+    if (!isLastAttempt) {
+      requireNoNewAvailable(first.getKeyspacesList());
+    }
     manifest.setAccess(
         nodes.<AccessResponse>ask(admin -> admin.access(AccessRequest.getDefaultInstance())));
     markAsRunning(manifest.getTakenAtMs());
@@ -142,6 +141,28 @@ public final class Backup {
     for (Keyspace keyspace : before) {
       if (manifest.getKeyspacesList().stream().noneMatch(now -> now.getId() == keyspace.getId())) {
         throw new IOException("keyspace %s has just been dropped".formatted(keyspace.getName()));
+      }
+    }
+  }
+
+  /// An AVAILABLE keyspace that was created meanwhile has no scan. The next attempt makes one.
+  private void requireNoNewAvailable(List<Keyspace> before) throws IOException {
+    for (Keyspace keyspace : manifest.getKeyspacesList()) {
+      if (keyspace.hasAvailable()
+          && before.stream().noneMatch(old -> old.getId() == keyspace.getId())) {
+        throw new IOException("keyspace %s has just been created".formatted(keyspace.getName()));
+      }
+    }
+  }
+
+  /// Failed scans are repeated here, because each new run of the command would add a backup.
+  private void scanAvailableKeyspaces(ClusterResponse cluster)
+      throws IOException, InterruptedException {
+    for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
+      for (Keyspace keyspace : cluster.getKeyspacesList()) {
+        if (Repository.lacks(manifest.build(), keyspace)) {
+          scan(keyspace, throttle(cluster)).ifPresent(manifest::addScans);
+        }
       }
     }
   }
@@ -183,7 +204,7 @@ public final class Backup {
     } catch (KvException e) {
       if (e.kind() == KvException.Kind.UNAVAILABLE) {
         progress.accept(
-            "keyspace %s is left out: %s".formatted(keyspace.getName(), e.getMessage()));
+            "keyspace %s could not be read: %s".formatted(keyspace.getName(), e.getMessage()));
         return Optional.empty();
       }
       throw new IOException(e.getMessage(), e);

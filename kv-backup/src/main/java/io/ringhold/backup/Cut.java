@@ -24,7 +24,8 @@ record Cut(
                           .formatted(repository.bucket, asked)));
       Manifest backup =
           backup(repository, moment.backup(), Instant.ofEpochMilli(end.newestAtMs() - 1));
-      return new Cut(backup, uploadedAtMs(tail, end, backup), end, tail.maySplitTransactions(end));
+      return new Cut(
+          backup, uploadedAtMs(tail, end, backup), end, tail.maySplitTransactions(backup, end));
     }
     Manifest backup = backup(repository, moment.backup(), moment.at());
     if (!moment.equals(Replay.Moment.LATEST)) {
@@ -35,7 +36,7 @@ record Cut(
           false);
     }
     long lastMs = new LogEnd(repository).lastMomentMs(backup.getTakenAtMs());
-    SegmentName end = tail.defaultEnd(lastMs).orElse(null);
+    SegmentName end = tail.defaultEnd(backup, lastMs).orElse(null);
     return new Cut(backup, end == null ? lastMs : uploadedAtMs(tail, end, backup), end, false);
   }
 

@@ -1,6 +1,7 @@
 package io.ringhold.backup;
 
 import io.ringhold.api.admin.v1.HistoryPage;
+import io.ringhold.api.backup.v1.Manifest;
 import io.ringhold.api.backup.v1.Segment;
 import java.io.IOException;
 import java.time.Duration;
@@ -26,7 +27,7 @@ record LogTail(Repository repository) {
   /// moment.
   ///
   /// @throws BackupException if either end may lose something, so that a person has to choose
-  Optional<SegmentName> defaultEnd(long lastMomentMs) throws IOException {
+  Optional<SegmentName> defaultEnd(Manifest backup, long lastMomentMs) throws IOException {
     List<SegmentName> log = repository.log();
     if (log.isEmpty() || log.getLast().newestAtMs() <= lastMomentMs) {
       return Optional.empty();
@@ -35,20 +36,23 @@ record LogTail(Repository repository) {
     if (!isAhead(last, read(last))) {
       return Optional.empty();
     }
-    if (maySplitTransactions(last)) {
+    if (maySplitTransactions(backup, last)) {
       throw new BackupException(
-          "the time of a shard was ahead of the clock of kv backup follow, so the newest writes in %s belong to no moment. Nothing was changed. To get all writes, add: --to %s. A transaction that was being committed during that last upload may then be restored in part. To get whole transactions only, without the writes since the clock error, add: --to %s"
+          "the time of a shard was ahead of the clock of kv backup follow, so the newest writes in %s belong to no moment. Nothing was changed. To get all writes, add: --to %s. A transaction or batch that was being committed during that last upload may then be restored in part. To get whole transactions only, without the writes since the clock error, add: --to %s"
               .formatted(repository.bucket, last, Instant.ofEpochMilli(lastMomentMs)));
     }
     return Optional.of(last);
   }
 
-  /// Whether the log up to a segment may have only some writes of a transaction. Shards are read
-  /// one after the other, and only their time shows that none of them has a part left to write.
-  boolean maySplitTransactions(SegmentName end) throws IOException {
+  /// Whether a backup and the log up to a segment may have only some writes of a transaction or
+  /// batch. Shards are read one after the other, and only their time shows that none of them has a
+  /// part left to write. A full page can also end inside a batch, whose writes carry no id.
+  boolean maySplitTransactions(Manifest backup, SegmentName end) throws IOException {
     Segment last = read(end);
-    if (last.getPagesList().stream().map(HistoryPage::getArc).distinct().count() == 1
-        && !HistoryReader.hasMore(last)) {
+    if (HistoryReader.hasMore(last) || maySplitFrom(end.completeAtMs(), backup)) {
+      return true;
+    }
+    if (hasOneShard(last)) {
       return false;
     }
     for (SegmentName name : repository.log().reversed()) {
@@ -59,6 +63,24 @@ record LogTail(Repository repository) {
       }
     }
     return false;
+  }
+
+  /// The segments that a backup has read itself can reach further than the log.
+  private boolean maySplitFrom(long fromMs, Manifest backup) throws IOException {
+    boolean endsAtFullPage = false;
+    for (String name : backup.getSegmentsList()) {
+      Segment segment = Segment.parseFrom(repository.read(name));
+      if (!hasOneShard(segment) && hasTransactionFrom(fromMs, segment)) {
+        return true;
+      }
+      endsAtFullPage =
+          HistoryReader.hasMore(segment) && HistoryReader.newestAtMs(segment) >= fromMs;
+    }
+    return endsAtFullPage;
+  }
+
+  private static boolean hasOneShard(Segment segment) {
+    return segment.getPagesList().stream().map(HistoryPage::getArc).distinct().count() == 1;
   }
 
   private static boolean hasTransactionFrom(long fromMs, Segment segment) {

@@ -16,6 +16,34 @@ class BackupTest extends WithFakeCluster {
   }
 
   @Test
+  void aFailedScanIsRepeatedWithinOneBackup() throws Exception {
+    cluster.create(FakeCluster.available("carts"));
+    cluster.failsScans = true;
+    var impatient = cluster.options().withDeadline(Duration.ofSeconds(2));
+    var backup =
+        Backup.create(
+            impatient,
+            repository,
+            new Pace.Fixed(0),
+            step -> {
+              if (step.contains("could not be read")) {
+                cluster.failsScans = false;
+              }
+            });
+    assertThat(backup.leftOut()).isEmpty();
+    assertThat(backups()).hasSize(1);
+  }
+
+  @Test
+  void anAvailableKeyspaceThatIsCreatedMeanwhileIsSaved() throws Exception {
+    bucket.once("PUT " + Repository.RUNNING, () -> cluster.create(FakeCluster.available("carts")));
+    try (var replay = replay(of(backUp()))) {
+      assertThat(replay.available()).containsExactly("carts");
+    }
+    assertThat(backups()).hasSize(1);
+  }
+
+  @Test
   void aFailedBackupIsNotListedAndItsTablesAreReused() throws Exception {
     bucket.refuse("PUT backups/");
     assertThatThrownBy(this::backUp).hasMessageContaining("not finished");

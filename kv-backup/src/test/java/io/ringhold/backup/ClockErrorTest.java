@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ringhold.api.v1.Change;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -113,6 +114,41 @@ class ClockErrorTest extends WithFakeCluster {
     nowMs.set(cluster.timeMinMs);
     ship();
     assertThat(restored(Replay.Moment.LATEST)).containsOnlyKeys("before", "a");
+  }
+
+  @Test
+  void aLogThatMayEndInsideABatchIsRestoredOnlyOnRequest() throws Exception {
+    put("{tag}a", "1");
+    ship();
+    SegmentName last = repository.log().getLast();
+    var full = new LogTail(repository).read(last).toBuilder();
+    full.getPagesBuilderList().getLast().setMore(true);
+    repository.write(last.toString(), full.build().toByteArray());
+
+    assertThatThrownBy(() -> replay(Replay.Moment.LATEST)).hasMessageContaining("--to " + last);
+  }
+
+  @Test
+  void theSegmentsOfTheBackupCanSplitATransactionOrBatchToo() throws Exception {
+    cluster.shards = 3;
+    ship();
+    SegmentName last = repository.log().getLast();
+    var moment = new Replay.Moment(null, null, last.toString());
+    Cut whole = Cut.of(repository, moment);
+    assertThat(whole.maySplitTransactions()).isFalse();
+
+    var transaction = new LogTail(repository).read(last).toBuilder();
+    var batch = transaction.clone();
+    transaction
+        .getPagesBuilder(0)
+        .addChangesBuilder()
+        .setTransaction("t")
+        .setWrittenAtMs(cluster.timeMinMs);
+    batch.getPagesBuilder(0).setMore(true);
+    for (var own : List.of(transaction, batch)) {
+      repository.write(whole.backup().getSegmentsList().getLast(), own.build().toByteArray());
+      assertThat(Cut.of(repository, moment).maySplitTransactions()).isTrue();
+    }
   }
 
   @Test

@@ -86,6 +86,9 @@ final class FakeCluster implements AutoCloseable {
   /// With more than one, the history is served as after a split. No backup can be made then.
   volatile int shards = 1;
 
+  /// As if too few replicas answered.
+  volatile boolean failsScans;
+
   /// What the log shipper has reported last.
   volatile long archivedAtMs;
 
@@ -349,6 +352,10 @@ final class FakeCluster implements AutoCloseable {
 
     @Override
     public void scan(ScanRequest request, StreamObserver<ScanPage> caller) {
+      if (failsScans) {
+        caller.onError(Status.UNAVAILABLE.asException());
+        return;
+      }
       var page = ScanPage.newBuilder();
       content(request.getKeyspace())
           .forEach((key, value) -> {
