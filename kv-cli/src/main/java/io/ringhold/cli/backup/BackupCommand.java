@@ -59,14 +59,13 @@ public final class BackupCommand {
           "kv: the time of a shard was ahead, so writes from before %s may have a later time, and are left out. To get all writes, leave out --to"
               .formatted(replay.at()));
     }
-    int exitCode = warnOfUnfinishedRestores(console, replay.at(), replay.unfinishedRestores());
+    // The user has accepted this risk by naming a segment, so it is no failure.
     if (replay.maySplitTransactions()) {
       console.say(
-          "kv: a transaction that was being committed at %s may have only some of its writes in this data. Check the keys that your applications wrote last"
+          "kv: a transaction or batch that was being committed at %s may have only some of its writes in this data. Check the keys that your applications wrote last"
               .formatted(replay.at()));
-      return BackupExitCodes.of(console).incomplete();
     }
-    return exitCode;
+    return warnOfUnfinishedRestores(console, replay.at(), replay.unfinishedRestores());
   }
 
   /// Returns the exit code.

@@ -38,7 +38,8 @@ public final class KvBackupReconciler implements Reconciler<KvBackup> {
                       backup, workloads.cluster(backup, spec.cluster), spec.repository);
               status.lastBackup =
                   workloads.completion(
-                      objects.job("create", BackupObjects.withRate(spec.mibPerSecond)));
+                      objects.job("create", BackupObjects.withRate(spec.mibPerSecond)),
+                      "Delete it to try again");
               return "complete";
             })
         .rescheduleAfter(PERIOD);

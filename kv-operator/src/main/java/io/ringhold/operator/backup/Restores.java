@@ -18,6 +18,9 @@ import java.util.stream.Stream;
 /// Runs the job of `spec.restoreFrom`. The job refuses a cluster that has keys, so a second one
 /// cannot overwrite data.
 public record Restores(KubernetesClient client) {
+  private static final String AFTER_FAILURE =
+      "If its log says that the data was restored but something is missing, another run cannot help: remove restoreFrom to accept the data and let clients in. Otherwise delete the job to try again";
+
   /// Adds the state of the restore to the new status of a cluster.
   public void advance(Observed seen, KvClusterStatus status) {
     status.restoreTime = seen.status().restoreTime;
@@ -30,6 +33,9 @@ public record Restores(KubernetesClient client) {
     }
     if (status.restoreTime != null && Services.areClosed(seen.kube())) {
       notReady(seen, status, "the job has finished, and the Services are opened next");
+    } else if (status.restoreTime != null && from.segment != null) {
+      status.message +=
+          "; restored up to a segment, so the last transactions and batches may be incomplete. Check the keys that were written last, and remove restoreFrom";
     }
   }
 
@@ -53,7 +59,7 @@ public record Restores(KubernetesClient client) {
             "restoreFrom has changed since the job %s started. To restore from the new source, delete the job. If its log shows that it has written keys, delete the KvCluster and its volumes, and create it again"
                 .formatted(job.getMetadata().getName()));
       }
-      status.restoreTime = new Workloads(client).completion(wanted);
+      status.restoreTime = new Workloads(client).completion(wanted, AFTER_FAILURE);
     } catch (Workloads.Unfinished | KubernetesClientException e) {
       notReady(seen, status, Workloads.why(e));
     }

@@ -86,7 +86,9 @@ record Workloads(KubernetesClient client) {
   }
 
   /// Creates the job unless it exists, and returns when it was completed.
-  String completion(Job wanted) throws Unfinished {
+  ///
+  /// @param advice what the user should do if the job has failed
+  String completion(Job wanted, String advice) throws Unfinished {
     Job job = existing(wanted) instanceof Job running ? running : client.resource(wanted).create();
     JobStatus status = requireNonNullElse(job.getStatus(), new JobStatus());
     if (status.getCompletionTime() != null) {
@@ -95,7 +97,7 @@ record Workloads(KubernetesClient client) {
     boolean failed =
         status.getConditions().stream().anyMatch(condition -> condition.getType().equals("Failed"));
     throw new Unfinished(
-        (failed ? "the job has failed. Delete it to try again" : "the job is running")
+        (failed ? "the job has failed. " + advice : "the job is running")
             + ". See: kubectl logs job/"
             + job.getMetadata().getName());
   }

@@ -23,6 +23,8 @@ import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.JobSpec;
 import io.fabric8.kubernetes.api.model.batch.v1.JobSpecBuilder;
+import io.fabric8.kubernetes.api.model.batch.v1.PodFailurePolicy;
+import io.fabric8.kubernetes.api.model.batch.v1.PodFailurePolicyBuilder;
 import io.ringhold.operator.api.BackupRepository;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.api.KvClusterSpec;
@@ -111,25 +113,35 @@ public record BackupObjects(
         .add(new EnvVar("RINGHOLD_BACKUP_DETAILED_EXIT_CODES", "true", null));
     return new JobSpecBuilder()
         .withBackoffLimit(RETRIES)
-        .withNewPodFailurePolicy()
-        .addNewRule()
-        .withAction("FailJob")
-        .withNewOnExitCodes()
-        .withContainerName("kv")
-        .withOperator("In")
-        .withValues(FINAL_EXIT_CODES)
-        .endOnExitCodes()
-        .endRule()
-        .addNewRule()
-        .withAction("Ignore")
-        .addNewOnPodCondition()
-        .withType("DisruptionTarget")
-        .withStatus("True")
-        .endOnPodCondition()
-        .endRule()
-        .endPodFailurePolicy()
+        .withPodFailurePolicy(failurePolicy(verb))
         .withTemplate(pod)
         .build();
+  }
+
+  private PodFailurePolicy failurePolicy(String verb) {
+    var policy =
+        new PodFailurePolicyBuilder()
+            .addNewRule()
+            .withAction("FailJob")
+            .withNewOnExitCodes()
+            .withContainerName("kv")
+            .withOperator("In")
+            .withValues(FINAL_EXIT_CODES)
+            .endOnExitCodes()
+            .endRule();
+    // An eviction for a full disk is a disruption too. If it did not count, a job that fills the
+    // disk of its machine would start again for ever.
+    if (scratch != null || verb.equals("create")) {
+      policy
+          .addNewRule()
+          .withAction("Ignore")
+          .addNewOnPodCondition()
+          .withType("DisruptionTarget")
+          .withStatus("True")
+          .endOnPodCondition()
+          .endRule();
+    }
+    return policy.build();
   }
 
   private ObjectMeta metadata(String verb) {

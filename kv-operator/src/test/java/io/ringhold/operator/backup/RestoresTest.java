@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.api.model.ConditionBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.api.model.batch.v1.JobStatusBuilder;
 import io.ringhold.operator.api.KvCluster;
 import io.ringhold.operator.api.KvClusterStatus;
 import io.ringhold.operator.api.RestoreFrom;
@@ -58,6 +59,38 @@ final class RestoresTest {
                 && service.getSpec().getSelector().equals(Names.selector(cluster)))
         .map(service -> service.getMetadata().getName())
         .toList();
+  }
+
+  @Test
+  void aRestoreToASegmentEndsReadyWithAWarning() throws IOException {
+    from.segment = "log/1";
+    advance("True");
+    setJobStatus(new JobStatusBuilder().withCompletionTime(Instant.EPOCH.toString()));
+    advance("True");
+    applyAndListOpenServices();
+
+    assertThat(advance("True").getStatus()).isEqualTo("True");
+    assertThat(cluster.getStatus().message).contains("may be incomplete");
+  }
+
+  @Test
+  void aFailedJobSaysHowToAcceptIncompleteData() throws IOException {
+    advance("True");
+    setJobStatus(new JobStatusBuilder().addNewCondition().withType("Failed").endCondition());
+
+    assertThat(advance("True").getMessage()).contains("remove restoreFrom to accept the data");
+  }
+
+  private void setJobStatus(JobStatusBuilder status) throws IOException {
+    Job job =
+        kubernetes
+            .client()
+            .resources(Job.class)
+            .inNamespace("shop")
+            .withName("orders-restore")
+            .require();
+    job.setStatus(status.build());
+    kubernetes.put("jobs", job);
   }
 
   @Test

@@ -3,8 +3,10 @@ package io.ringhold.operator.objects;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fabric8.kubernetes.api.model.Quantity;
 import io.ringhold.operator.api.BackupRepository;
 import io.ringhold.operator.api.KvCluster;
+import io.ringhold.operator.api.ScratchVolume;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -51,9 +53,13 @@ final class BackupObjectsTest {
   @Test
   void aJobRepeatsNoFinalResultAndCountsNoEviction() {
     var objects = objects(new BackupRepository());
+    var scratch = new ScratchVolume();
+    scratch.size = new Quantity("1Gi");
     for (var job :
         List.of(
-            objects.job("restore", List.of()).getSpec(),
+            new BackupObjects(objects.owner(), objects.cluster(), objects.repository(), scratch)
+                .job("restore", List.of())
+                .getSpec(),
             objects
                 .cronJob("create", List.of(), "* * * * *", false)
                 .getSpec()
@@ -66,6 +72,16 @@ final class BackupObjectsTest {
       assertThat(rules.getFirst().getOnExitCodes().getValues()).containsExactly(5, 6);
       assertThat(rules.getLast().getOnPodConditions().getFirst().getType())
           .isEqualTo("DisruptionTarget");
+    }
+  }
+
+  @Test
+  void evictionsCountForAJobThatCanFillItsMachine() {
+    for (String verb : List.of("verify", "restore")) {
+      var job = objects(new BackupRepository()).job(verb, List.of()).getSpec();
+      assertThat(job.getPodFailurePolicy().getRules())
+          .map(rule -> rule.getAction())
+          .containsExactly("FailJob");
     }
   }
 
