@@ -32,6 +32,22 @@ final class LastReplicaTest {
     assertReplaced(before);
   }
 
+  /// Its volume may have been set back on purpose, and would be erased.
+  @Test
+  void aMemberInMaintenanceKeepsADiskThatAsksForItsPlace() {
+    found(3, false);
+    String old = world.member("orders-0").storeId();
+    world.cluster.getSpec().maintenance = List.of("orders-0");
+    run.looks(20);
+    world.disks.firstEntry().getValue().storeId = null;
+    run.looks(20);
+    assertThat(world.member("orders-0").storeId()).isEqualTo(old);
+
+    world.cluster.getSpec().maintenance = List.of();
+    run.looks(20);
+    assertThat(world.member("orders-0").storeId()).isNotEqualTo(old);
+  }
+
   @Test
   void shardsDoNotMoveBackToADiskThatWasEmptiedAndThrownAway() {
     List<String> before = found(1, false);

@@ -3,6 +3,7 @@ package io.ringhold.server.edge.calls;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
 
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -28,6 +29,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -160,11 +162,17 @@ class AddressedCallsTest {
 
   @Test
   void theNodesOwnClientsSayWhomTheyMean() throws Exception {
-    assertThat(terms("id", "disk-a")).containsExactly(7);
+    // A node asks again when a cold connection misses the second that a question may take.
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .ignoreExceptionsMatching(
+            e -> Status.fromThrowable(e).getCode() == Status.Code.DEADLINE_EXCEEDED)
+        .untilAsserted(() -> assertThat(terms("id", "disk-a")).containsExactly(7));
+    int reachedByTheRightCall = reached.get();
     assertThatExceptionOfType(ExecutionException.class).isThrownBy(() -> terms("id", "disk-b"));
     assertThatExceptionOfType(ExecutionException.class)
         .isThrownBy(() -> terms("id-of-another", "disk-a"));
-    assertThat(reached).hasValue(1);
+    assertThat(reached).hasValue(reachedByTheRightCall);
   }
 
   @ParameterizedTest
