@@ -34,6 +34,4 @@ def test_client_drops_what_it_held(client: str, cluster: Cluster, other: str) ->
             "put {a}1 new -> *",
             "scan -> [{a}1=new]",
         )
-        if client == "java" and driver.ask("held") == "true":
-            pytest.xfail("the Java client notices that the lock is lost only at its next renewal")
         driver.check("held -> false")

@@ -90,7 +90,7 @@ final class Binding {
     return bound == null ? null : bound.get();
   }
 
-  private Session session() {
+  Session session() {
     Session session = boundSession();
     return session == null ? connection.session() : session;
   }

@@ -151,7 +151,7 @@ public final class Lease implements AutoCloseable {
 
   /// Whether this process still holds it, as far as it knows. Once false, it stays false.
   public boolean isHeld() {
-    if (validUntil.remaining().isZero()) {
+    if (validUntil.remaining().isZero() || client.binding().session().channels().isReplaced()) {
       ended.countDown();
     }
     return ended.getCount() > 0;
