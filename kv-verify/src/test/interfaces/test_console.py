@@ -237,7 +237,7 @@ def test_sql(cluster, page):
     expect(row(page, "Result", "libs")).to_be_visible()
     review(page, "sql")
     sql(page, "SELECT 9007199254740992 + 1 AS n FROM default")
-    expect(page.locator("td").first).to_have_text("9,007,199,254,740,993")
+    expect(page.locator("td").first).to_have_text("9007199254740993")
     shows(page, "not finished")
     sql(page, "SELECT * FROM a JOIN b")
     expect(page.get_by_role("alert")).to_contain_text("join", ignore_case=True)
@@ -292,6 +292,10 @@ def test_sql_shows_its_notices(cluster, page):
     page.goto(cluster.url + "/#sql")
     sql(page, "SELECT key FROM default WHERE key LIKE 'pkg/python3-%' AND misspelled > 1")
     expect(page.get_by_role("note")).to_contain_text("misspelled")
+    page.request.put(cluster.url + "/api/v1/kv/zip", data=b'{"zip":99501,"year":2024}')
+    sql(page, "SELECT zip, year FROM default WHERE key = 'zip' AND zip <> '99501'")
+    expect(page.get_by_role("note")).to_contain_text('comparison of "zip"')
+    expect(page.locator("td")).to_have_text(["99501", "2024"])
 
 
 def held(page, pattern, action):
@@ -301,6 +305,14 @@ def held(page, pattern, action):
     action()
     until(lambda: page.evaluate("true") and routes)
     return routes[0]
+
+
+def test_a_page_says_that_it_is_loading(cluster, page):
+    slow = held(page, "**/api/v1/health", lambda: page.goto(cluster.url))
+    shows(page, "Loading…")
+    slow.continue_()
+    expect(tile(page, "Keys")).to_be_visible()
+    expect(page.get_by_text("Loading…")).to_have_count(0)
 
 
 def test_a_result_is_never_taken_for_that_of_another_statement(cluster, page):
@@ -361,7 +373,7 @@ def test_traffic(cluster, page):
         drawn = page.locator("section", has_text=chart).get_by_role("img")
         expect(drawn).to_have_accessible_name(re.compile("highest value is .*[1-9]"))
     page.request.put(cluster.url + "/api/v1/kv/absent", headers={"If-Match": '"1"'})
-    expect(row(page, "Slow and failed", "CONDITION_FAILED")).to_be_visible()
+    expect(row(page, "Slow and failed", "/kv/absent")).to_contain_text("CONDITION_FAILED (not an error)")
     rates = set()
 
     def has_seen_several_rates():

@@ -2,16 +2,20 @@ import {button, html, problemLine, report} from "./dom.js";
 
 const PERIOD_MS = 2000;
 
+const loadingSign = () => html("p", {class: "muted", role: "status"}, "Loading…");
+
 /** A page that calls its `refresh` again and again while it is visible. */
 export class LivePage extends HTMLElement {
   problem = problemLine();
   #isPolling = false;
   #endPause;
+  #loading;
 
   async connectedCallback() {
     this.#endPause?.();
     if (this.#isPolling) return;
     this.#isPolling = true;
+    if (!this.#loading) this.problem.after((this.#loading = loadingSign()));
     let isDenied = false; // each further attempt would add a line to the audit log
     while (this.isConnected && !isDenied) {
       if (!document.hidden) {
@@ -19,6 +23,7 @@ export class LivePage extends HTMLElement {
           isDenied = error.reason === "PERMISSION_DENIED";
           throw error;
         }));
+        this.#loading.remove();
       }
       await new Promise(resolve => setTimeout((this.#endPause = resolve), PERIOD_MS));
     }
@@ -36,8 +41,10 @@ export class AdminPage extends HTMLElement {
     this.append(html("div", {class: "title"}, html("h1", {}, title), button("Refresh", () => this.open())), this.#problem, this.#content);
   }
 
-  open() {
-    this.#content.replaceChildren();
-    report(this.#problem, async () => this.#content.replaceChildren(html("div", {}, await this.load())));
+  async open() {
+    const loading = loadingSign();
+    this.#content.replaceChildren(loading);
+    await report(this.#problem, async () => this.#content.replaceChildren(html("div", {}, await this.load())));
+    loading.remove();
   }
 }

@@ -19,11 +19,14 @@ function cell(json, allDigits) {
   return code(whole.length > CELL_CHARACTERS_MAX ? `${whole.slice(0, CELL_CHARACTERS_MAX)}…` : whole);
 }
 
-/** Groups thousands and cuts a long fraction, visibly. Below 1, the zeros after the point do not count. */
+/**
+ * Cuts a long fraction, visibly. Below 1, the zeros after the point do not count.
+ * Thousands are not grouped, because a number may be a year, a postal code or an id.
+ */
 function readable(json) {
   const [, sign, whole, fraction, exponent] = json.match(/^(-?)(\d+)([.\d]*)(.*)/);
   const kept = fraction.replace(whole === "0" ? /^(\.0*[1-9]\d\d)\d+/ : /^(\.\d{3})\d+/, "$1…");
-  return sign + BigInt(whole).toLocaleString("en") + kept + exponent;
+  return sign + whole + kept + exponent;
 }
 
 /** A spreadsheet would run a text that begins like a formula, unless an apostrophe comes first. */

@@ -1,7 +1,7 @@
 // Throughput, latency and errors. The rates in the tables are the differences between two reports of totals.
 import {get} from "./api.js";
 import {TrafficCharts} from "./chart.js";
-import {badge, card, html, muted, right, table, update} from "./dom.js";
+import {badge, card, code, html, muted, right, table, update} from "./dom.js";
 import {dataBytes} from "./figures.js";
 import {bytes, moment, number, shardName, sum} from "./format.js";
 import {LivePage} from "./live.js";
@@ -60,15 +60,20 @@ function shardTable(nodes) {
     ]));
 }
 
+function reason({outcome}) {
+  if (outcome === "ok") return badge("warn", "slow");
+  return outcome === "CONDITION_FAILED" ? `${outcome} (not an error)` : badge("bad", outcome);
+}
+
 function failures(nodes) {
   const all = nodes.flatMap(({node, traffic}) => (traffic?.slow_or_failed ?? []).map(operation => ({node, ...operation})));
   if (all.length === 0) return muted("No request has failed or taken more than 250 ms.");
   return [
-    muted("For each node, request and reason: the last one that failed or took more than 250 ms."),
-    table("Slow and failed requests", ["Time", "Node", "Request", "Reason", right("Took")],
+    muted("For each node, request and reason: the last one that failed or took more than 250 ms. Only administrators see keys and statements."),
+    table("Slow and failed requests", ["Time", "Node", "Request", "Key or statement", "Reason", right("Took")],
       all.sort((a, b) => b.ended_at_ms - a.ended_at_ms).map(one => [
-        moment(one.ended_at_ms), one.node, one.verb,
-        one.outcome === "ok" ? badge("warn", "slow") : badge("bad", one.outcome), `${number(one.took_ms)} ms`,
+        moment(one.ended_at_ms), one.node, one.verb, one.subject ? code(one.subject) : "–",
+        reason(one), `${number(one.took_ms)} ms`,
       ])),
   ];
 }

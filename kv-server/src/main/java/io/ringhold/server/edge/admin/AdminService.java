@@ -17,6 +17,7 @@ import io.ringhold.api.admin.v1.ReadDigestResponse;
 import io.ringhold.api.admin.v1.ReadHistoryRequest;
 import io.ringhold.api.admin.v1.StatusRequest;
 import io.ringhold.api.admin.v1.StatusResponse;
+import io.ringhold.server.access.Permission;
 import io.ringhold.server.disk.DiskUse;
 import io.ringhold.server.edge.calls.AnswerStream;
 import io.ringhold.server.edge.calls.Calls;
@@ -120,7 +121,7 @@ public class AdminService implements BindableService {
   private StatusResponse status(StatusRequest request) throws InterruptedException {
     var status =
         Statuses.of(nodes, request)
-            .setTraffic(times.traffic())
+            .setTraffic(times.traffic(request.getSubjects() && isCalledByAdministrator()))
             .putAllBackupBeganAtMs(backupBeganAtMs);
     if (request.getTimeline()) {
       status.setTimeline(times.timeline());
@@ -132,6 +133,11 @@ public class AdminService implements BindableService {
       status.addAllCounts(census.of(CensusSources.of(node)));
     }
     return status.build();
+  }
+
+  private boolean isCalledByAdministrator() {
+    return nodes.servingOrNull() instanceof ServingNode node
+        && node.view().state().access().permits(Calls.caller().who(), Permission.ADMIN);
   }
 
   private static MarkDigestResponse markDigest(ServingNode node, MarkDigestRequest request)

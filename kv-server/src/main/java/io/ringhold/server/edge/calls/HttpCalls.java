@@ -69,7 +69,7 @@ public class HttpCalls {
     /// Returns at once; the body runs on a virtual thread.
     ///
     /// @param path for the audit log
-    public void run(String path, Body body, Consumer<Failure> onError) {
+    public void run(String path, Subject subject, Body body, Consumer<Failure> onError) {
       Consumer<Throwable> fail =
           thrown -> {
             // The leader of the meta group answers an administrator through gRPC.
@@ -77,7 +77,7 @@ public class HttpCalls {
                 thrown instanceof StatusRuntimeException e
                     ? ErrorReader.failure(e)
                     : Errors.of(thrown);
-            ended(path, error);
+            ended(path, subject, error);
             onError.accept(error);
           };
       context.run(() ->
@@ -86,18 +86,19 @@ public class HttpCalls {
               fail,
               () -> {
                 body.run();
-                ended(path, null);
+                ended(path, subject, null);
                 return Calls.ENDED;
               }));
     }
 
-    private void ended(String path, @Nullable Failure error) {
+    private void ended(String path, Subject subject, @Nullable Failure error) {
       String name = method.getFullMethodName();
       if (KvGrpc.SERVICE_NAME.equals(method.getServiceName())) {
         // As in gRPC, a key that does not exist is not an error.
         boolean isMissingKey = error != null && error.is("NOT_FOUND");
         times.ended(
             requireNonNull(method.getBareMethodName()).toLowerCase(Locale.ROOT),
+            subject,
             isMissingKey ? null : error,
             beganAtNanos);
       } else if (Need.of(name) == Need.ADMIN && !Login.caller().equals(Identity.EVERYBODY)) {

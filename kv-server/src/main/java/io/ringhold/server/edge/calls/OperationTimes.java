@@ -14,6 +14,7 @@ import io.quarkus.grpc.GlobalInterceptor;
 import io.ringhold.api.admin.v1.Timeline;
 import io.ringhold.api.admin.v1.Traffic;
 import io.ringhold.api.v1.KvGrpc;
+import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
 import io.ringhold.server.wire.ErrorReader;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -35,7 +36,9 @@ import org.jspecify.annotations.Nullable;
 public class OperationTimes implements ServerInterceptor {
   private static final Duration SLOW = Duration.ofMillis(250);
   private static final String OK = "ok";
+  private static final String CANCELLED = Status.Code.CANCELLED.name();
   private static final String PIPELINE = "pipeline";
+  private static final int SUBJECT_CHARS_MAX = 200;
 
   /// These take long on purpose, and would hide how fast the node is.
   private static final Set<String> WAITING = Set.of("watch", "acquirelease");
@@ -45,7 +48,12 @@ public class OperationTimes implements ServerInterceptor {
           .mapToObj(ms -> Duration.ofNanos((long) (ms * 1e6)))
           .toArray(Duration[]::new);
 
-  private record Operation(String verb, String outcome) {}
+  private record Operation(String verb, String outcome) {
+    /// A condition that does not hold is an ordinary answer, on which transactions retry.
+    boolean isError() {
+      return !outcome.equals(OK) && !outcome.equals(Errors.CONDITION_FAILED);
+    }
+  }
 
   private final Map<Operation, Traffic.Operation> slowOrFailed = new ConcurrentHashMap<>();
   private final LastHour lastHour = new LastHour();
@@ -68,8 +76,14 @@ public class OperationTimes implements ServerInterceptor {
     Clocked<Q, A> clocked = new Clocked<>(call, verb);
     return new SimpleForwardingServerCallListener<>(next.startCall(clocked, headers)) {
       @Override
+      public void onMessage(Q request) {
+        clocked.subject = Subject.of(request);
+        super.onMessage(request);
+      }
+
+      @Override
       public void onCancel() {
-        clocked.ended("CANCELLED");
+        clocked.ended(CANCELLED);
         super.onCancel();
       }
     };
@@ -79,10 +93,18 @@ public class OperationTimes implements ServerInterceptor {
     private final String verb;
     private final long beganAtNanos = System.nanoTime();
     private final AtomicBoolean ended = new AtomicBoolean();
+    private volatile Subject subject = Subject.NONE;
+    private volatile boolean hasAnswered;
 
     Clocked(ServerCall<Q, A> call, String verb) {
       super(call);
       this.verb = verb;
+    }
+
+    @Override
+    public void sendMessage(A answer) {
+      hasAnswered = true;
+      super.sendMessage(answer);
     }
 
     @Override
@@ -97,7 +119,9 @@ public class OperationTimes implements ServerInterceptor {
 
     void ended(String outcome) {
       if (ended.compareAndSet(false, true)) {
-        OperationTimes.this.ended(verb, outcome, beganAtNanos);
+        // A client that has read enough of a scan ends it by cancelling the call.
+        boolean hasReadEnough = hasAnswered && verb.equals("scan") && outcome.equals(CANCELLED);
+        OperationTimes.this.ended(verb, subject, hasReadEnough ? OK : outcome, beganAtNanos);
       }
     }
   }
@@ -105,11 +129,11 @@ public class OperationTimes implements ServerInterceptor {
   /// Counts an operation that was not a call of its own.
   ///
   /// @param error null when it succeeded
-  public void ended(String verb, @Nullable Throwable error, long beganAtNanos) {
-    ended(verb, error == null ? OK : outcome(error), beganAtNanos);
+  public void ended(String verb, Subject subject, @Nullable Throwable error, long beganAtNanos) {
+    ended(verb, subject, error == null ? OK : outcome(error), beganAtNanos);
   }
 
-  private void ended(String verb, String outcome, long beganAtNanos) {
+  private void ended(String verb, Subject subject, String outcome, long beganAtNanos) {
     if (WAITING.contains(verb)) {
       return;
     }
@@ -117,28 +141,39 @@ public class OperationTimes implements ServerInterceptor {
     long nanos = System.nanoTime() - beganAtNanos;
     timers.computeIfAbsent(operation, this::timer).record(nanos, TimeUnit.NANOSECONDS);
     long nowMs = System.currentTimeMillis();
-    lastHour.add(nowMs, nanos, !outcome.equals(OK));
+    lastHour.add(nowMs, nanos, operation.isError());
     if (nanos > SLOW.toNanos() || !outcome.equals(OK)) {
       slowOrFailed.put(
           operation,
           Traffic.Operation.newBuilder()
               .setEndedAtMs(nowMs)
               .setVerb(verb)
+              .setSubject(shortened(subject.text()))
               .setOutcome(outcome)
               .setTookMs(TimeUnit.NANOSECONDS.toMillis(nanos))
               .build());
     }
   }
 
+  private static String shortened(String text) {
+    return text.codePointCount(0, text.length()) <= SUBJECT_CHARS_MAX
+        ? text
+        : text.substring(0, text.offsetByCodePoints(0, SUBJECT_CHARS_MAX)) + "...";
+  }
+
   public Timeline timeline() {
     return lastHour.timeline(System.currentTimeMillis());
   }
 
-  public Traffic traffic() {
-    var sum = Traffic.newBuilder().addAllSlowOrFailed(slowOrFailed.values());
+  /// @param withSubjects whether the receiver may see the keys and statements of all users
+  public Traffic traffic(boolean withSubjects) {
+    var sum = Traffic.newBuilder();
+    for (Traffic.Operation one : slowOrFailed.values()) {
+      sum.addSlowOrFailed(withSubjects ? one : one.toBuilder().clearSubject().build());
+    }
     timers.forEach((operation, timer) ->
         sum.setOperations(sum.getOperations() + timer.count())
-            .setErrors(sum.getErrors() + (operation.outcome().equals(OK) ? 0 : timer.count()))
+            .setErrors(sum.getErrors() + (operation.isError() ? timer.count() : 0))
             .setTookMs(sum.getTookMs() + timer.totalTime(TimeUnit.MILLISECONDS)));
     return sum.build();
   }

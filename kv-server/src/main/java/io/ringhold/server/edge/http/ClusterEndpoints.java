@@ -16,6 +16,7 @@ import io.ringhold.api.admin.v1.NodeRequest;
 import io.ringhold.api.admin.v1.StatusRequest;
 import io.ringhold.api.admin.v1.StatusResponse;
 import io.ringhold.bytes.Bytes;
+import io.ringhold.server.access.Permission;
 import io.ringhold.server.edge.admin.AccessCalls;
 import io.ringhold.server.edge.admin.ClusterAnswers;
 import io.ringhold.server.edge.admin.ClusterVerbs;
@@ -35,8 +36,12 @@ import java.util.Map;
 /// The state of the cluster, keyspaces and drains. The answers are the messages of admin.proto.
 record ClusterEndpoints(NodeHolder nodes) {
   Reply stats(Request request) throws InterruptedException {
+    // The other nodes trust this one, so it must check what its caller may see.
+    boolean isAdministrator =
+        nodes.serving().view().state().access().permits(request.caller().who(), Permission.ADMIN);
     var asked =
         StatusRequest.newBuilder()
+            .setSubjects(isAdministrator)
             .setTimeline(request.flag("timeline"))
             .setEvents(request.flag("events"))
             .setTransactions(request.flag("transactions"));

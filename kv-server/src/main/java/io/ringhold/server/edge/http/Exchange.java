@@ -7,6 +7,7 @@ import io.ringhold.bytes.Bytes;
 import io.ringhold.json.JsonText;
 import io.ringhold.server.edge.calls.Calls;
 import io.ringhold.server.edge.calls.HttpCalls;
+import io.ringhold.server.edge.calls.Subject;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
 import io.vertx.core.buffer.Buffer;
@@ -97,8 +98,11 @@ final class Exchange {
     }
     Bytes whole = Bytes.wrap(body.getBytes());
     body = Buffer.buffer();
+    Subject subject =
+        () ->
+            endpoint.handler() instanceof SqlEndpoint ? SqlEndpoint.statementIn(whole) : http.uri();
     requireNonNull(call)
-        .run(requireNonNull(http.path()), () -> answer(endpoint, whole), this::fail);
+        .run(requireNonNull(http.path()), subject, () -> answer(endpoint, whole), this::fail);
   }
 
   private void answer(Endpoint endpoint, Bytes whole) throws Exception {

@@ -1,6 +1,8 @@
 package io.ringhold.server.edge.http;
 
+import io.ringhold.bytes.Bytes;
 import io.ringhold.json.JsonText;
+import io.ringhold.server.failure.Failure;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.sql.Sql;
 import io.ringhold.sql.Value;
@@ -33,6 +35,18 @@ record SqlEndpoint(NodeHolder nodes) implements Endpoint.Handler {
       json.put("snapshot", true);
     }
     return Reply.page(json, result.cursor());
+  }
+
+  /// Returns an empty text for a body that has no statement.
+  static String statementIn(Bytes body) {
+    try {
+      return JsonText.membersOf(body).get("statement") instanceof JsonText statement
+              && statement.kind() == JsonText.Kind.STRING
+          ? Fields.unicode(statement, "statement")
+          : "";
+    } catch (JsonText.InvalidException | Failure _) {
+      return "";
+    }
   }
 
   private static Sql.Call call(Fields body, List<JsonText> parameters) {

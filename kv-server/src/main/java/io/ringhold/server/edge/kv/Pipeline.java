@@ -10,6 +10,7 @@ import io.ringhold.api.v1.PipelineResponse;
 import io.ringhold.api.v1.PipelineResponse.One;
 import io.ringhold.server.edge.calls.Calls;
 import io.ringhold.server.edge.calls.OperationTimes;
+import io.ringhold.server.edge.calls.Subject;
 import io.ringhold.server.edge.load.CallMemory;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
@@ -92,22 +93,43 @@ final class Pipeline {
   }
 
   private void refuse(int number, Failure why) {
-    new Part<>("pipeline", number, (_, _) -> {}).onError(GrpcErrors.of(why));
+    new Part<>("pipeline", Subject.NONE, number, (_, _) -> {}).onError(GrpcErrors.of(why));
   }
 
   private void begin(PipelineRequest.One one, int number) {
     switch (one.getRequestCase()) {
-      case PUT -> service.put(one.getPut(), new Part<>("put", number, One.Builder::setPut));
-      case GET -> service.get(one.getGet(), new Part<>("get", number, One.Builder::setGet));
+      case PUT ->
+          service.put(
+              one.getPut(),
+              new Part<>("put", Subject.of(one.getPut()), number, One.Builder::setPut));
+      case GET ->
+          service.get(
+              one.getGet(),
+              new Part<>("get", Subject.of(one.getGet()), number, One.Builder::setGet));
       case DELETE ->
-          service.delete(one.getDelete(), new Part<>("delete", number, One.Builder::setDelete));
-      case EDIT -> service.edit(one.getEdit(), new Part<>("edit", number, One.Builder::setEdit));
-      case TXN -> service.txn(one.getTxn(), new Part<>("txn", number, One.Builder::setTxn));
+          service.delete(
+              one.getDelete(),
+              new Part<>("delete", Subject.of(one.getDelete()), number, One.Builder::setDelete));
+      case EDIT ->
+          service.edit(
+              one.getEdit(),
+              new Part<>("edit", Subject.of(one.getEdit()), number, One.Builder::setEdit));
+      case TXN ->
+          service.txn(
+              one.getTxn(),
+              new Part<>("txn", Subject.of(one.getTxn()), number, One.Builder::setTxn));
       case GET_SIBLINGS ->
           service.getSiblings(
-              one.getGetSiblings(), new Part<>("getsiblings", number, One.Builder::setSiblings));
+              one.getGetSiblings(),
+              new Part<>(
+                  "getsiblings",
+                  Subject.of(one.getGetSiblings()),
+                  number,
+                  One.Builder::setSiblings));
       case UPDATE ->
-          service.update(one.getUpdate(), new Part<>("update", number, One.Builder::setSiblings));
+          service.update(
+              one.getUpdate(),
+              new Part<>("update", Subject.of(one.getUpdate()), number, One.Builder::setSiblings));
       case REQUEST_NOT_SET -> {
         String why =
             "request %d is empty, or of a kind that this node does not know".formatted(number);
@@ -119,11 +141,13 @@ final class Pipeline {
   private final class Part<T extends MessageLite> implements StreamObserver<T> {
     private final CallMemory memory = CallMemory.current();
     private final String verb;
+    private final Subject subject;
     private final One.Builder answer;
     private final BiConsumer<One.Builder, T> setter;
 
-    Part(String verb, int number, BiConsumer<One.Builder, T> setter) {
+    Part(String verb, Subject subject, int number, BiConsumer<One.Builder, T> setter) {
       this.verb = verb;
+      this.subject = subject;
       this.answer = One.newBuilder().setRequest(number);
       this.setter = setter;
     }
@@ -136,13 +160,13 @@ final class Pipeline {
     @Override
     public void onError(Throwable error) {
       answer.setError(Objects.requireNonNull(StatusProto.fromThrowable(error)).toByteString());
-      times.ended(verb, error, beganAtNanos);
+      times.ended(verb, subject, error, beganAtNanos);
       answered(new Done(answer.build(), memory));
     }
 
     @Override
     public void onCompleted() {
-      times.ended(verb, null, beganAtNanos);
+      times.ended(verb, subject, null, beganAtNanos);
       answered(new Done(answer.build(), memory));
     }
   }

@@ -68,6 +68,19 @@ class OperationTimesTest {
   }
 
   @Test
+  void aConflictAndAScanThatWasLeftEarlyAreNoErrors() {
+    times.ended("txn", Subject.NONE, Errors.invalid(Errors.CONDITION_FAILED, "no"), 0);
+    Arrived scan = arrive("ringhold.v1.Kv/Scan");
+    scan.call().sendMessage(Empty.getDefaultInstance());
+    scan.listener().onCancel();
+    assertThat(times.traffic(false).getErrors()).isZero();
+    assertThat(count("scan", "ok")).isEqualTo(1);
+
+    arrive("ringhold.v1.Kv/Scan").listener().onCancel();
+    assertThat(times.traffic(false).getErrors()).as("a scan without any answer").isEqualTo(1);
+  }
+
+  @Test
   void onlyTheKeyValueServiceIsTimed() {
     arrive("ringhold.peer.v1.Peer/ConfirmTerms").call().close(Status.OK, new Metadata());
 
