@@ -1,5 +1,6 @@
 package io.ringhold.available;
 
+import io.ringhold.bytes.Bytes;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -14,4 +15,9 @@ public interface Peers {
 
   /// Whether it is not worth waiting for when another replica has answered.
   boolean seemsDown(Actor replica);
+
+  /// Whether the replica on this node has room for what anti-entropy has fetched for a key.
+  default boolean hasRoomFor(Bytes key, Siblings fetched) {
+    return true;
+  }
 }

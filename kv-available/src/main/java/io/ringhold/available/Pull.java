@@ -15,6 +15,12 @@ final class Pull {
   /// Limits the bytes under way, because the requests of clients share the connection.
   private static final long BYTES_AT_ONCE = 256 << 10;
 
+  /// A round that had no room for a key is repeated only after this many steps, or when there is
+  /// room, because it fetches the same values again.
+  private static final int STEPS_WITHOUT_ROOM = 60;
+
+  private record Skipped(Bytes key, Siblings siblings) {}
+
   /// @param theirs the hash that the peer has given for the node in this round
   /// @param from in a leaf, the first key that is still to compare
   private record Difference(int node, long theirs, Bytes from) {}
@@ -28,6 +34,10 @@ final class Pull {
   /// The estimated size of the next page with its request: that of the largest recent one.
   private long pageBytes = BYTES_AT_ONCE;
 
+  /// The last key of this round for which there was no room. With one, the round is not complete.
+  private @Nullable Skipped skipped;
+
+  private int stepsToWait;
   private boolean hasFailed;
   private boolean isStopped;
   private Reply.@Nullable Status begun;
@@ -57,7 +67,13 @@ final class Pull {
   void step() {
     hasFailed = false;
     if (awaited == 0 && differences.isEmpty()) {
-      ask(new Request.GetStatus(), this::begin);
+      if (stepsToWait > 0
+          && skipped instanceof Skipped(var key, var siblings)
+          && !group.peers().hasRoomFor(key, siblings)) {
+        stepsToWait--;
+      } else {
+        ask(new Request.GetStatus(), this::begin);
+      }
     } else {
       goOn();
     }
@@ -84,6 +100,7 @@ final class Pull {
   private void begin(Reply reply) {
     if (reply instanceof Reply.Status status) {
       begun = status;
+      skipped = null;
       pageBytes = BYTES_AT_ONCE;
       descend(0, status.root());
       goOn();
@@ -115,7 +132,7 @@ final class Pull {
     if (reply instanceof Reply.Hashes(var theirs)) {
       contents.tree().forEachDiffering(asked.node(), theirs, this::descend);
     } else if (reply instanceof Reply.Page(var keys, var next)) {
-      keys.forEach(contents::merge);
+      keys.forEach(this::mergeIfRoom);
       if (next != null) {
         differences.push(new Difference(asked.node(), asked.theirs(), next));
       }
@@ -126,9 +143,18 @@ final class Pull {
     goOn();
   }
 
+  private void mergeIfRoom(Bytes key, Siblings theirs) {
+    if (group.peers().hasRoomFor(key, theirs)) {
+      contents.merge(key, theirs);
+    } else {
+      skipped = new Skipped(key, theirs);
+      stepsToWait = STEPS_WITHOUT_ROOM;
+    }
+  }
+
   private void goOn() {
     askForDifferences();
-    if (awaited == 0 && differences.isEmpty()) {
+    if (awaited == 0 && differences.isEmpty() && skipped == null) {
       completed = begun;
       hasNewRound = true;
     }

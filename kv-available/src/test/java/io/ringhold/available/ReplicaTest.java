@@ -22,6 +22,30 @@ class ReplicaTest {
   private final Trio trio = new Trio(Policy.SIBLINGS);
 
   @Test
+  void aFullReplicaPullsDeletesPastTheValuesThatItSkipsAndFetchesThoseWhenItHasRoom() {
+    var value = siblings(trio.write(put("v"), 3));
+    var keys = IntStream.range(0, 100).mapToObj(i -> utf8("k" + i)).toList();
+    keys.forEach(key -> trio.issue(A, key, put("new"), 0));
+    trio.issue(A, new Change.Delete(value.vector()));
+    trio.isFull = true;
+    Replica full = trio.replica(C);
+    var _ = full.takeRound();
+    full.heal();
+    trio.deliverAll();
+    assertThat(full.hasValue(KEY)).isFalse();
+    assertThat(keys).noneMatch(full::hasValue);
+    assertThat(full.takeRound()).isFalse();
+
+    full.heal();
+    assertThat(trio.calls).noneMatch(call -> call.to().equals(A));
+
+    trio.isFull = false;
+    trio.heal();
+    assertThat(keys).allMatch(full::hasValue);
+    assertThat(full.takeRound()).isTrue();
+  }
+
+  @Test
   void aTombstoneStaysUntilEveryReplicaHasConfirmedIt() {
     var value = siblings(trio.write(put("v"), 3));
     trio.heal();

@@ -38,6 +38,9 @@ final class Trio implements Peers {
   /// The coordinator's time.
   long nowMs;
 
+  /// Whether anti-entropy finds no room for values.
+  boolean isFull;
+
   Trio(Policy policy) {
     this(policy, 1);
   }
@@ -130,6 +133,11 @@ final class Trio implements Peers {
   @Override
   public List<Actor> nearestFirst(List<Actor> all) {
     return all;
+  }
+
+  @Override
+  public boolean hasRoomFor(Bytes key, Siblings fetched) {
+    return !isFull || fetched.live().findAny().isEmpty();
   }
 
   @Override

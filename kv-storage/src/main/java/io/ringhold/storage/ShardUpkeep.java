@@ -55,7 +55,6 @@ final class ShardUpkeep {
 
   private final AtomicBoolean isPassAsked = new AtomicBoolean();
   private volatile boolean isReclaiming;
-  private volatile boolean hasCheckpoint;
 
   private record Finished(Compaction compaction, VersionEdit edit) {}
 
@@ -78,7 +77,7 @@ final class ShardUpkeep {
             output(bytes -> rate.compacted(bytes, () -> !shard.isOpen())),
             options.threads(),
             slice -> background.compact(slice, Duration.ZERO));
-    reclaimer = new Reclaimer(compactor.merged());
+    reclaimer = new Reclaimer(compactor.merged(), options.tableBytesMax());
     flushing = new SerialWork(background::flush, this::flush);
     compacting = new SerialWork(background::compact, this::compact);
   }
@@ -103,9 +102,8 @@ final class ShardUpkeep {
   }
 
   /// See [Shard#reclaim].
-  void reclaim(boolean withCheckpoint) {
-    hasCheckpoint = withCheckpoint;
-    isReclaiming = true;
+  void reclaim(boolean hasCheckpoint) {
+    isReclaiming = !hasCheckpoint;
     isPassAsked.set(true);
     compactSoon();
   }
@@ -316,7 +314,7 @@ final class ShardUpkeep {
     }
     // While somebody holds the old tables, a rewrite takes room and gives none back.
     long spareBytes =
-        reclaimer.isHeldUp() || hasCheckpoint
+        reclaimer.isHeldUp()
             ? 2 * engine.options().memtableBudgetBytes()
             : engine.options().tableBytesMax() / 4;
     long ofAll = engine.mergingBytes().addAndGet(liveBytes);

@@ -97,6 +97,54 @@ class ReclaimTest {
     }
   }
 
+  @Test
+  void underACheckpointNothingIsRewritten() {
+    expireOneOfManySmallValues();
+    assertThat(rewritesOfAPass(true)).isZero();
+    assertThat(rewritesOfAPass(false)).isPositive();
+  }
+
+  @Test
+  void afterAPassThatFreedLittleOnlyALargeDeleteIsFreedAtOnce() {
+    expireOneOfManySmallValues();
+    assertThat(rewritesOfAPass(false)).isPositive();
+    flushAt(2);
+    work();
+    assertThat(rewritesOfAPass(false)).isZero();
+    assertThat(IntStream.range(0, 60).mapToLong(_ -> rewritesOfAPass(false)).sum()).isOne();
+
+    files.setFreeBytes(Model.TINY.memtableBudgetBytes() - 1);
+    long before = bytes();
+    for (int i = 0; i < KEYS; i += 2) {
+      shard.write(new WriteBatch().delete(key(i)));
+    }
+    flushAt(2);
+    work();
+    assertThat(rewritesOfAPass(false)).isPositive();
+    assertThat(bytes()).isLessThan(before * 3 / 4);
+  }
+
+  /// That starts no merge. A second value expires at 2 ms.
+  private void expireOneOfManySmallValues() {
+    files.setFreeBytes(1 << 30);
+    var batch = new WriteBatch();
+    for (int i = 0; i < 80; i++) {
+      batch.put(key(KEYS + i), key(i), i == 31 || i == 32 ? i - 30 : Versioned.NEVER);
+    }
+    shard.write(batch);
+    flushAt(0);
+    work();
+    flushAt(1);
+    work();
+  }
+
+  private long rewritesOfAPass(boolean hasCheckpoint) {
+    long before = shard.stats().compactions();
+    shard.reclaim(hasCheckpoint);
+    work();
+    return shard.stats().compactions() - before;
+  }
+
   /// A merge that does not fit is tried for ever, so the work never runs out.
   private void work() {
     for (int round = 0; round < 2 * KEYS; round++) {

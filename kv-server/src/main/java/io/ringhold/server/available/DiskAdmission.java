@@ -1,7 +1,6 @@
 package io.ringhold.server.available;
 
 import io.ringhold.available.Replica;
-import io.ringhold.available.Reply;
 import io.ringhold.available.Request;
 import io.ringhold.available.Siblings;
 import io.ringhold.bytes.Bytes;
@@ -31,10 +30,8 @@ record DiskAdmission(Predicate<DiskUse> hasRoom) {
   }
 
   /// Anti-entropy goes on as far as it brings no values, because only it collects tombstones.
-  boolean admits(Replica replica, Reply.Page page) {
-    return hasRoom.test(DiskUse.GROWS)
-        || page.keys().entrySet().stream()
-            .allMatch(row -> admitsMerge(replica, row.getKey(), row.getValue()));
+  boolean admits(Replica replica, Bytes key, Siblings fetched) {
+    return hasRoom.test(DiskUse.GROWS) || admitsMerge(replica, key, fetched);
   }
 
   private boolean admitsMerge(Replica replica, Bytes key, Siblings siblings) {

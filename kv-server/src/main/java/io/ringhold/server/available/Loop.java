@@ -6,6 +6,8 @@ import io.ringhold.available.Gossip;
 import io.ringhold.available.Peers;
 import io.ringhold.available.Reply;
 import io.ringhold.available.Request;
+import io.ringhold.available.Siblings;
+import io.ringhold.bytes.Bytes;
 import io.ringhold.server.cluster.Available;
 import io.ringhold.server.cluster.AvailablePlans;
 import io.ringhold.server.cluster.ClusterState;
@@ -265,12 +267,8 @@ final class Loop implements Executor, AutoCloseable {
     Consumer<Reply> counted =
         reply -> {
           var _ = charge(reply.bytes());
-          Reply taken =
-              reply instanceof Reply.Page page && !replicas.takes(ask.shard(), page)
-                  ? new Reply.Unknown()
-                  : reply;
-          keysPulled += taken instanceof Reply.Page page ? page.keys().size() : 0;
-          then.accept(taken);
+          keysPulled += reply instanceof Reply.Page page ? page.keys().size() : 0;
+          then.accept(reply);
         };
     CompletableFuture.delayedExecutor(charge(PAGE_COST_BYTES), TimeUnit.NANOSECONDS, this)
         .execute(() -> link.ask(ask, 0, counted));
@@ -314,6 +312,11 @@ final class Loop implements Executor, AutoCloseable {
       } else {
         afterSync(() -> then.accept(reply), () -> then.accept(new Reply.Unknown()));
       }
+    }
+
+    @Override
+    public boolean hasRoomFor(Bytes key, Siblings fetched) {
+      return replicas.takes(shard, key, fetched);
     }
 
     @Override

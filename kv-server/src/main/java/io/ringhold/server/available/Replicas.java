@@ -5,6 +5,7 @@ import io.ringhold.available.Peers;
 import io.ringhold.available.Replica;
 import io.ringhold.available.ReplicaSet;
 import io.ringhold.available.Reply;
+import io.ringhold.available.Siblings;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
 import io.ringhold.server.cluster.Available;
@@ -150,11 +151,11 @@ final class Replicas {
         : new Reply.Unknown();
   }
 
-  /// A replica that leaves takes every page, also on a full disk: it cannot leave without them.
-  boolean takes(ShardId shard, Reply.Page page) {
+  /// A replica that leaves takes every key, also on a full disk: it cannot leave without them.
+  boolean takes(ShardId shard, Bytes key, Siblings fetched) {
     return open.get(shard) instanceof Open here
         && (here.set.to().stream().noneMatch(actor -> actor.store().equals(self))
-            || admission.admits(here.replica, page));
+            || admission.admits(here.replica, key, fetched));
   }
 
   void heal() {

@@ -18,7 +18,6 @@ import io.ringhold.server.disk.DiskUse;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,7 +54,7 @@ class DiskAdmissionTest {
           .map(siblings -> full.admits(replica, new Request.Merge(KEY, siblings)))
           .containsExactly(true, false, true);
       assertThat(List.of(known, newer, deleted))
-          .map(siblings -> full.admits(replica, new Reply.Page(Map.of(KEY, siblings), null)))
+          .map(siblings -> full.admits(replica, KEY, siblings))
           .containsExactly(true, false, true);
       assertThat(List.of(KEY, ABSENT))
           .map(key -> fuller.admits(replica, new Request.Merge(key, deleted)))

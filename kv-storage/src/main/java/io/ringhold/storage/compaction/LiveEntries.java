@@ -19,6 +19,7 @@ final class LiveEntries extends EntryCursor {
   private final Predicate<Entry> kept;
   private final long nowMs;
   private final EntryCursor newest;
+  private long skippedBytes;
 
   /// @param tables one table of a deeper level, or all of level 0
   LiveEntries(Version version, int level, List<Table> tables, Predicate<Entry> kept, long nowMs)
@@ -41,8 +42,14 @@ final class LiveEntries extends EntryCursor {
         at(newest);
         return true;
       }
+      skippedBytes += newest.bytes();
     }
     return false;
+  }
+
+  /// The size of the dead entries so far, without those that another of the tables replaces.
+  long skippedBytes() {
+    return skippedBytes;
   }
 
   private boolean isNeeded() throws IOException {

@@ -21,8 +21,16 @@ import org.jspecify.annotations.Nullable;
 /// table. It begins at the deepest level: once a deleted value is gone, its delete can go, too.
 /// Level 0 is rewritten as a whole, because the order of its tables depends on what they hold.
 ///
+/// After a pass that wrote much to free little, it backs off: the next passes leave tables alone
+/// that are nearly all live, until they find enough dead bytes in all tables together.
+///
 /// Only one thread at a time may use it.
 public final class Reclaimer {
+  private static final int BACKOFF_PASSES = 60;
+
+  /// A rewrite is costly if it writes more than this many bytes for each that it frees.
+  private static final int COSTLY_RATIO = 8;
+
   /// Tables that have dead entries.
   ///
   /// @param liveBytes roughly what the new tables will take
@@ -42,7 +50,14 @@ public final class Reclaimer {
 
   private final List<Table> replaced = new ArrayList<>();
 
-  public Reclaimer(TableOutput output) {
+  private final long enoughDeadBytes;
+  private long deadBytesInPass;
+  private boolean wasPassCostly;
+  private int backoffPasses;
+
+  /// @param enoughDeadBytes a pass that finds as many ends the backoff
+  public Reclaimer(TableOutput output, long enoughDeadBytes) {
+    this.enoughDeadBytes = enoughDeadBytes;
     this.output = output;
   }
 
@@ -51,6 +66,13 @@ public final class Reclaimer {
   }
 
   public void beginPass(Version version) {
+    if (deadBytesInPass >= enoughDeadBytes) {
+      backoffPasses = 0;
+    } else {
+      backoffPasses = wasPassCostly ? BACKOFF_PASSES : Math.max(0, backoffPasses - 1);
+    }
+    deadBytesInPass = 0;
+    wasPassCostly = false;
     for (int level = Version.LEVELS - 1; level > 0; level--) {
       for (var table : version.level(level)) {
         pass.add(new Step(level, table));
@@ -63,7 +85,7 @@ public final class Reclaimer {
     pass.clear();
   }
 
-  /// Reads the next table of the pass that may have dead entries. Returns null if it has none.
+  /// Reads the next table of the pass that may have dead entries. Returns null if it is to stay.
   public @Nullable Rewrite next(Version version, Predicate<Entry> kept, long nowMs)
       throws IOException {
     while (pass.poll() instanceof Step(var level, var wanted)) {
@@ -103,7 +125,9 @@ public final class Reclaimer {
 
   private @Nullable Rewrite measure(Compaction compaction, LiveEntries live, long sequence)
       throws IOException {
-    long dead = compaction.inputs().mapToLong(table -> table.info().properties().entries()).sum();
+    long entries =
+        compaction.inputs().mapToLong(table -> table.info().properties().entries()).sum();
+    long dead = entries;
     long liveBytes = 0;
     long firstExpiryMs = Entry.NEVER;
     while (live.next()) {
@@ -112,6 +136,13 @@ public final class Reclaimer {
       firstExpiryMs = Math.min(firstExpiryMs, live.expiresAtMs());
     }
     if (dead > 0) {
+      long deadBytes = Math.max(live.skippedBytes(), compaction.inputBytes() * dead / entries);
+      deadBytesInPass += deadBytes;
+      boolean isCostly = compaction.inputBytes() - deadBytes > COSTLY_RATIO * deadBytes;
+      if (isCostly && backoffPasses > 0 && deadBytesInPass < enoughDeadBytes) {
+        return null;
+      }
+      wasPassCostly |= isCostly;
       return new Rewrite(compaction, Math.min(liveBytes, compaction.inputBytes()));
     }
     for (var table : compaction.upper()) {
