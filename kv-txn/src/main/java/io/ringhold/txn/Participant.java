@@ -335,17 +335,16 @@ public final class Participant {
         .collect(Collectors.toSet());
   }
 
-  /// Comes before each weaker read. It waits for these attempts, which may give more time to a
-  /// value that looks expired: whoever has found a value expired must never see it again.
-  public Set<Attempt> beforeWeakRead(KeyRange range) {
+  /// The intents that may give more time to a value that looks expired. No read may miss such a
+  /// value, because whoever has found a value expired must never see it again.
+  public List<Row.Intent> prolonging(KeyRange range) {
     return locks
         .intents(range)
         .filter(intent ->
             Locks.hasExpired(intent, nowMs)
                 && intent.write() instanceof Write.Edited edited
                 && (edited.ttlMs() != 0 || edited.expiresAtMs() > nowMs))
-        .map(Row::attempt)
-        .collect(Collectors.toSet());
+        .toList();
   }
 
   public Stream<Row.Intent> intents(KeyRange range) {

@@ -13,8 +13,11 @@ import io.ringhold.storage.WriteBatch;
 import io.ringhold.storage.entry.Entry;
 import io.ringhold.txn.Attempt;
 import io.ringhold.txn.Participant;
+import io.ringhold.txn.Row;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -410,15 +413,6 @@ public final class ShardMachine {
   ///
   /// @param awaited from the [Answer.Locked] of this read's last try
   public Answer answerUnlessLocked(Query query, @Nullable Set<Attempt> awaited) {
-    return answerUnless(query, shared -> shared.beforeRead(query.range(), awaited));
-  }
-
-  /// The same for a weaker read. See [Participant#beforeWeakRead].
-  public Answer answerUnlessProlonged(Query query) {
-    return answerUnless(query, shared -> shared.beforeWeakRead(query.range()));
-  }
-
-  private Answer answerUnless(Query query, Function<Participant, Set<Attempt>> inTheWay) {
     long freeSince = transactions.freeSince();
     if (freeSince != Transactions.LOCKED) {
       Answer answer = answer(query);
@@ -428,12 +422,42 @@ public final class ShardMachine {
     }
     ShardView view;
     synchronized (this) {
-      Set<Attempt> writers = ask(inTheWay, Set.of());
+      Set<Attempt> writers = ask(shared -> shared.beforeRead(query.range(), awaited), Set.of());
       if (!writers.isEmpty()) {
         return new Answer.Locked(writers);
       }
       view = view(query);
     }
+    return answer(query, view);
+  }
+
+  /// The same for a weaker read. It sees a value that a transaction may prolong as not yet expired,
+  /// and is [Answer.Locked] only if a merge of tables has dropped that value.
+  public Answer answerWeakly(Query query) {
+    long freeSince = transactions.freeSince();
+    boolean wasFree = freeSince != Transactions.LOCKED;
+    if (wasFree || query instanceof Query.Get) {
+      Answer answer = answer(query);
+      if ((answer instanceof Answer.Value found && found.value() != null)
+          || (wasFree && transactions.freeSince() == freeSince)) {
+        return answer;
+      }
+    }
+    ShardView view;
+    Map<Bytes, Versioned> prolonged = new HashMap<>();
+    synchronized (this) {
+      List<Row.Intent> intents = ask(shared -> shared.prolonging(query.range()), List.of());
+      for (Row.Intent intent : intents) {
+        if (!(store.get(intent.key()) instanceof Versioned value)) {
+          return new Answer.Locked(Set.of(intent.attempt()));
+        }
+        if (StorageKeys.isIn(query instanceof Query.Scan scan ? scan.arc() : arc, intent.key())) {
+          prolonged.put(intent.key(), value);
+        }
+      }
+      view = view(query);
+    }
+    prolonged.forEach(view::showExpired);
     return answer(query, view);
   }
 

@@ -61,7 +61,22 @@ public final class ShardView implements AutoCloseable {
             new Answer.Row(write.key(), value, written.version(), written.expiresAtMs(), false)));
   }
 
+  /// Shows a value although its time is over.
+  void showExpired(Bytes key, Versioned value) {
+    amended.put(
+        key,
+        Optional.of(
+            new Answer.Row(key, value.value(), value.version(), value.expiresAtMs(), false)));
+  }
+
   Answer.Value get(Bytes key) {
+    if (amended.get(key) instanceof Optional<Answer.Row> shown) {
+      return new Answer.Value(
+          receipt(),
+          shown
+              .map(row -> new Versioned(row.value(), row.version(), row.expiresAtMs()))
+              .orElse(null));
+    }
     return new Answer.Value(receipt(), Versioned.living(snapshot.get(key), nowMs()));
   }
 

@@ -28,6 +28,9 @@ final class Call {
   /// others. A retry keeps its place in the queues.
   private static final Duration TRYING_MAX = Duration.ofSeconds(5);
 
+  /// After a refusal, the other prepares get only this long, because some may have locked keys.
+  private static final Duration WITHDRAWAL_WITHIN = Duration.ofMillis(100);
+
   private final Coordinator coordinator;
   private final Resolvers resolvers;
   private final Steps steps;
@@ -133,8 +136,11 @@ final class Call {
   /// Waits for the other prepares first, so that no shard that refuses one has to log a clean-up.
   private void withdrawAfter(Command refused) throws InterruptedException {
     List<Steps.Heard> others = new ArrayList<>();
-    while (steps.awaitsReplies() && steps.next(Long.MAX_VALUE) instanceof Steps.Heard heard) {
-      others.add(heard);
+    Deadline end = time.after(WITHDRAWAL_WITHIN);
+    while (steps.awaitsReplies() && time.until(end) > 0) {
+      if (steps.next(time.until(end)) instanceof Steps.Heard heard) {
+        others.add(heard);
+      }
     }
     for (Steps.Heard heard : others) {
       if (heard.reply() instanceof Reply.Decided) {

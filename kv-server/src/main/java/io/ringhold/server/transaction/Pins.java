@@ -18,12 +18,14 @@ import io.ringhold.storage.Snapshot;
 import io.ringhold.storage.StorageException;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.Comparator;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The shards that snapshots have pinned on this node. Each keeps memtables on the heap and tables
@@ -48,7 +50,9 @@ public final class Pins implements PinCalls.Here, AutoCloseable {
   private final IntFunction<@Nullable Replica> replicas;
   private final Time time;
   private final long bytesMax;
-  private final Map<Name, Kept> kept = new HashMap<>();
+
+  /// The part that has gone unread the longest comes first.
+  private final SequencedMap<Name, Kept> kept = new LinkedHashMap<>();
 
   /// Those that have done a [PinStep.Ready]. One that was opened since a snapshot's first step may
   /// still replay its log, and a snapshot of one shard has no confirmation that would notice.
@@ -133,7 +137,7 @@ public final class Pins implements PinCalls.Here, AutoCloseable {
       throw Errors.snapshotEnded(node);
     }
     if (!isEnding) {
-      kept.put(name, new Kept(pinned, time.after(UNREAD_MAX), false));
+      kept.putLast(name, new Kept(pinned, time.after(UNREAD_MAX), false));
     }
     return pinned;
   }
@@ -157,16 +161,16 @@ public final class Pins implements PinCalls.Here, AutoCloseable {
 
   /// Ends those that are too old or too many.
   public synchronized void sweep() {
-    var soonestFirst =
-        Map.Entry.<Name, Kept>comparingByValue(
-            Comparator.comparingLong(one -> one.end().atNanos()));
-    while (kept.entrySet().stream().min(soonestFirst).orElse(null)
-            instanceof Map.Entry<Name, Kept> first
-        && (time.until(first.getValue().end()) == 0
-            || kept.size() > COUNT_MAX
-            || bytes() > bytesMax)) {
-      drop(first.getKey());
+    names(one -> time.until(one.end()) == 0).toList().forEach(this::drop);
+    while (!kept.isEmpty() && (kept.size() > COUNT_MAX || bytes() > bytesMax)) {
+      drop(names(Kept::isEnding).findFirst().orElse(kept.sequencedKeySet().getFirst()));
     }
+  }
+
+  private Stream<Name> names(Predicate<Kept> wanted) {
+    return kept.entrySet().stream()
+        .filter(one -> wanted.test(one.getValue()))
+        .map(Map.Entry::getKey);
   }
 
   private long bytes() {

@@ -333,6 +333,15 @@ class LocksAndPinsTest {
       pins.sweep();
       assertThat(pins.count()).as("its drop has overtaken it").isZero();
 
+      for (int i = 0; i <= 1_000; i++) {
+        pins.step("p" + i, 0, new PinStep.Take(Arc.ALL, false), soon());
+        assertThat(pins.page("p" + i, 0, ALL).rows()).hasSize(1);
+        assertThat(pins.page("p0", 0, ALL).rows()).hasSize(1);
+      }
+      assertThatExceptionOfType(Failure.class)
+          .as("at the limit, the part that has gone unread the longest ends")
+          .isThrownBy(() -> pins.page("p1", 0, ALL));
+
       var small = new Pins("node", _ -> leader, time, 1);
       small.step("large", 0, new PinStep.Ready(), soon());
       small.step("large", 0, new PinStep.Take(Arc.ALL, false), soon());

@@ -13,6 +13,7 @@ import io.ringhold.storage.EngineOptions;
 import io.ringhold.storage.Shard;
 import io.ringhold.storage.Snapshot;
 import io.ringhold.storage.Versioned;
+import io.ringhold.storage.WriteBatch;
 import io.ringhold.storage.entry.Entry;
 import io.ringhold.storage.io.DiskFileSystem;
 import io.ringhold.txn.Answer.Failed;
@@ -38,11 +39,13 @@ import io.ringhold.txn.Write.SetValue;
 import io.ringhold.txn.Written;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -227,16 +230,28 @@ class TransactionsTest {
     long commitMs = nowMs;
     Attempt persists = prepared(writing(new SetTtl(A, 0)));
     Attempt keeps = prepared(writing(new SetValue(B, A)));
-    assertThat(machine.answerUnlessProlonged(new Query.Get(A))).isInstanceOf(Answer.Value.class);
+    var before = (Answer.Value) machine.answer(new Query.Get(A));
+    ShardMachine applying = machine;
+    synchronized (applying) {
+      assertThat(CompletableFuture.supplyAsync(() -> machine.answerWeakly(new Query.Get(A))))
+          .as("a get that finds a value does not wait for an entry to be applied")
+          .succeedsWithin(Duration.ofMinutes(1))
+          .isEqualTo(before);
+    }
     nowMs += 100;
     apply(Command.Write.NOTHING);
     var all = new Query.Scan(StorageKeys.DATA, Direction.FORWARD, 10, 1_000, Arc.ALL);
-    assertThat(List.of(new Query.Get(A), all))
-        .map(machine::answerUnlessProlonged)
-        .containsOnly(new Answer.Locked(Set.of(persists)));
+    assertThat(((Answer.Value) machine.answerWeakly(new Query.Get(A))).value())
+        .isNotNull()
+        .isEqualTo(before.value());
+    assertThat(((Answer.Page) machine.answerWeakly(all)).rows())
+        .map(Answer.Row::key)
+        .containsExactly(A);
     assertThat(((Answer.Page) machine.answer(all)).rows())
         .as("a read that passes intents")
         .isEmpty();
+    store.write(new WriteBatch().delete(A)); // A merge of tables does this to an expired value.
+    assertThat(machine.answerWeakly(all)).isEqualTo(new Answer.Locked(Set.of(persists)));
     commit(persists, commitMs, A);
     commit(keeps, commitMs, B);
     assertThat(get(A)).isEqualTo("plain");

@@ -22,7 +22,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -33,7 +36,13 @@ class RefusedPreparesTest {
 
   private final List<Command> cleanUp = new CopyOnWriteArrayList<>();
 
-  private record Frozen(long nanos) implements Time {
+  /// Each look at this clock moves it on by one tick.
+  private record Ticking(AtomicLong now, Duration tick) implements Time {
+    @Override
+    public long nanos() {
+      return now.addAndGet(tick.toNanos());
+    }
+
     @Override
     public void pass(Duration pause) {}
   }
@@ -64,11 +73,40 @@ class RefusedPreparesTest {
         .containsExactly(B);
   }
 
-  private Call.Ended call(Failure atA, Failure atB) throws InterruptedException {
-    Steps.Way way =
+  @Test
+  @Timeout(60)
+  void aSilentShardDoesNotHoldUpTheCleanUp() throws InterruptedException {
+    var silence = new CountDownLatch(1);
+    Steps.Way prepares =
         (command, _) -> {
+          if (command.target().contains(B)) {
+            silence.await();
+          }
+          throw Errors.refused(Refusal.of(Refusal.Reason.OVERLOADED, "no room"));
+        };
+    try {
+      assertThat(call(prepares, Duration.ofMillis(20)).outcome())
+          .isInstanceOf(Outcome.NotApplied.class);
+      await().until(() -> !cleanUp.isEmpty());
+      assertThat(cleanUp).flatMap(Command::target).containsExactly(B);
+    } finally {
+      silence.countDown();
+    }
+  }
+
+  private Call.Ended call(Failure atA, Failure atB) throws InterruptedException {
+    return call(
+        (command, _) -> {
+          throw command.target().contains(A) ? atA : atB;
+        },
+        Duration.ZERO);
+  }
+
+  private Call.Ended call(Steps.Way prepares, Duration tick) throws InterruptedException {
+    Steps.Way way =
+        (command, deadline) -> {
           if (command instanceof Command.Prepare) {
-            throw command.target().contains(A) ? atA : atB;
+            return prepares.send(command, deadline);
           }
           cleanUp.add(command);
           return new Replied(
@@ -78,7 +116,7 @@ class RefusedPreparesTest {
     var txn = new Txn(List.of(), List.of(A, B), List.of());
     var coordinator =
         new Coordinator(key -> key.at(0), Transactions.LIMITS, new TxnId(1, A, 1), 1, txn);
-    Time time = new Frozen(0);
+    Time time = new Ticking(new AtomicLong(), tick);
     var trip = new Trip(time.after(Duration.ofMinutes(1)), false);
     return new Call(coordinator, new Resolvers(way, time), way, time, trip).run(_ -> true);
   }

@@ -273,7 +273,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
 
   private Answer answer(Query query) {
     try {
-      return machine.answerUnlessProlonged(query);
+      return machine.answerWeakly(query);
     } catch (StorageException e) {
       return new Answer.Refused(unreadable(e));
     }
