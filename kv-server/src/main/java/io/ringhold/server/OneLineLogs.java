@@ -20,8 +20,13 @@ public final class OneLineLogs implements Filter {
   private static final String NOT_READY =
       "org.apache.ratis.protocol.exceptions.ServerNotReadyException";
 
-  /// Ratis warns of these at each change of leader, although nothing is wrong.
-  private static final Pattern ROUTINE = Pattern.compile("Failed to recognize .* < currentTerm");
+  /// Ratis warns of these when a leader changes or a node stops, although nothing is wrong. The
+  /// node logs a failed handover itself.
+  private static final Pattern ROUTINE =
+      Pattern.compile(
+          "Failed to recognize .* < currentTerm"
+              + "|appendEntries\\S* failed: .*: Close "
+              + "|Failed to startLeaderElection");
 
   private static final PatternFormatter MESSAGE = new PatternFormatter("%s");
 

@@ -57,6 +57,15 @@ class OneLineLogsTest {
   }
 
   @Test
+  void anEntryThatMeetsAStoppingNodeIsNoNewsButAFailedWriteIs() {
+    String ratis = "org.apache.ratis.server.X";
+    String failed = "appendEntries* failed: entry=(t:3, i:12): ";
+
+    assertThat(filter.isLoggable(line(ratis, failed + "Close node-1@737a"))).isFalse();
+    assertThat(filter.isLoggable(line(ratis, failed + "No space left on device"))).isTrue();
+  }
+
+  @Test
   void theMetaGroupHasAName() {
     ExtLogRecord line = line("io.ringhold.server.X", "move=3 shard={0} phase=DONE", -1);
 

@@ -126,8 +126,9 @@ public record Leaderships(RaftServer server, Peers peers, Timing timing) {
       return division.getRaftLog().getLastEntryTermIndex() instanceof TermIndex last
           && Transport.orderElection(division, successor, replica.seat().peerId(), last);
     } catch (IOException | RuntimeException e) {
+      // This is normal when all nodes stop together.
       LOG.log(
-          Level.WARNING,
+          Level.INFO,
           "shard={0} its leadership was not handed over: {1}",
           replica.shard(),
           RatisFailures.message(e));
