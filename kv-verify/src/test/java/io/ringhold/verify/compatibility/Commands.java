@@ -26,7 +26,8 @@ import picocli.CommandLine.Model.CommandSpec;
 final class Commands {
   private static final String CLI = "io.ringhold.cli.Cli";
   private static final String VERIFY = "io.ringhold.verify.run.VerifyCommand";
-  private static final Pattern JSON_FIELD = Pattern.compile("\\.with\\(\\s*\"(\\w+)\",");
+  private static final Pattern JSON_FIELD =
+      Pattern.compile("\\.with\\(\\s*\"(?!RINGHOLD_)(\\w+)\",");
   private static final Pattern VARIABLE = Pattern.compile("\"(RINGHOLD_[A-Z_]+)\"");
   private static final Pattern SETTING = Pattern.compile("(?m)^  \\S+ (\\w+)\\(\\);$");
 
