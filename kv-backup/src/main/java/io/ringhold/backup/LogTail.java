@@ -38,7 +38,7 @@ record LogTail(Repository repository) {
     }
     if (maySplitTransactions(backup, last)) {
       throw new BackupException(
-          "the time of a shard was ahead of the clock of kv backup follow, so the newest writes in %s belong to no moment. Nothing was changed. To get all writes, add: --to %s. A transaction or batch that was being committed during that last upload may then be restored in part. To get whole transactions only, without the writes since the clock error, add: --to %s"
+          "the time of a shard was ahead of the clock of kv backup follow, so the newest writes in %s are dated in the future, and a restore by time would leave them out. Nothing was changed. To get all writes, add: --to %s. A transaction or batch that was being committed during that last upload may then be restored in part. To get whole transactions only, without the writes since the clock error, add: --to %s"
               .formatted(repository.bucket, last, Instant.ofEpochMilli(lastMomentMs)));
     }
     return Optional.of(last);

@@ -70,7 +70,7 @@ final class Binding {
     try {
       return runIn(session, deadline, call);
     } catch (KvException e) {
-      // An operation that is bound leaves the change to the next single call. So a program that
+      // Only a single call switches the client to the new cluster. So a program that
       // has read a version is refused when it uses it, even if a lease has noticed the change
       // first.
       if (!isWrongCluster(e)

@@ -29,8 +29,7 @@ final class Replacement {
     String name = seen.member(ordinal);
     Optional<KvView.Member> old = kv.member(name);
     if (old.isPresent() && kv.waiting(name).filter(KvView.Member::answers).isPresent()) {
-      // A volume that was set back is erased when it gets the place, so that waits for the work on
-      // it.
+      // Replacing a volume that was set back erases it, so wait until the maintenance has ended.
       return seen.spec().maintenance.contains(name)
           ? Optional.empty()
           : Optional.of(give(kv, old.get()));

@@ -64,7 +64,8 @@ public final class DiskWatch implements AutoCloseable {
       act(now);
       level = now;
     } catch (IOException | RuntimeException e) {
-      LOG.log(Logger.Level.WARNING, "the disk was not looked after: {0}", Causes.message(e));
+      LOG.log(
+          Logger.Level.WARNING, "checking or freeing disk space failed: {0}", Causes.message(e));
     }
   }
 

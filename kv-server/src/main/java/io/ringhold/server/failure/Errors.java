@@ -219,7 +219,7 @@ public final class Errors {
     return sessionExpired(
         new Outcome.SessionExpired(
             new Receipt(shard, 0, 0),
-            "this transaction was not applied now, and whether an earlier attempt was is no longer known: it is dated more than %d minutes before the time of its shards. Read the keys to find out. If it is new, check the client's clock, or send it with a new identity that is dated by shard_time_ms"
+            "this attempt was not applied, but an earlier one may have been: the transaction is dated more than %d minutes before the time of its shards. Read the keys to find out. If it is new, check the client's clock, or send it with a new identity that is dated by shard_time_ms"
                 .formatted(keepMs / 60_000),
             shardTimeMs));
   }

@@ -86,7 +86,7 @@ public final class MarkExchange implements AutoCloseable {
       if (!isFailing) {
         LOG.log(
             Level.WARNING,
-            "the disk takes no new mark ({0}). No data is lost, but until it does, a copy of it cannot be told from the original. Check its free space",
+            "cannot write the file marks ({0}). No data is lost, but a volume snapshot taken meanwhile may not be noticed when it is restored. Check the free disk space",
             e.getMessage());
       }
       isFailing = true;

@@ -28,7 +28,8 @@ public final class RatisFailures {
       case LeaderSteppingDownException _ -> "the leader is handing the shard over";
       case ReconfigurationInProgressException _ -> "another change of the voters is under way";
       case ReconfigurationTimeoutException _ -> "the new replica does not answer its leader";
-      case SetConfigurationException _ -> "the order does not fit the shard's present voters";
+      case SetConfigurationException _ ->
+          "the requested change does not match the shard's current voters";
       case TransferLeadershipException _ ->
           "the other replica has not taken over so far; it may be behind or out of reach, or the voters are being changed";
       case ServerNotReadyException _, GroupMismatchException _, AlreadyClosedException _ ->
