@@ -44,11 +44,16 @@ final class FaultOrder {
   }
 
   /// A reopening holds the only node that can be spared, often for a minute. So it does not come
-  /// again before each kind of the run has had its turn.
-  static boolean standsBack(Fault fault, List<Fault> ofAllLanes, Predicate<Fault> took) {
-    return fault.kind() == Kind.REOPEN
-        && took.test(fault)
-        && ofAllLanes.stream().anyMatch(other -> isOfNewKind(other, ofAllLanes, took));
+  /// again before each kind of the run has had its turn. In overtime no kind comes again.
+  static boolean standsBack(
+      Fault fault, List<Fault> ofAllLanes, Predicate<Fault> took, boolean isOvertime) {
+    return isOvertime
+        ? !isOfNewKind(fault, ofAllLanes, took)
+        : fault.kind() == Kind.REOPEN && took.test(fault) && lacksAKind(ofAllLanes, took);
+  }
+
+  static boolean lacksAKind(List<Fault> faults, Predicate<Fault> took) {
+    return faults.stream().anyMatch(fault -> isOfNewKind(fault, faults, took));
   }
 
   private static boolean isOfNewKind(Fault fault, List<Fault> faults, Predicate<Fault> took) {

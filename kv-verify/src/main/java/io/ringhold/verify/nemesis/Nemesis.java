@@ -85,6 +85,8 @@ public final class Nemesis implements AutoCloseable {
   private final List<String> failures = new CopyOnWriteArrayList<>();
   private final List<Violation> violations = new CopyOnWriteArrayList<>();
 
+  private volatile boolean isOvertime;
+
   /// @param network null when the nodes share one
   /// @param disks null when the nodes keep what they wrote, whatever happens
   /// @param clocks null when they all have that of this machine
@@ -214,7 +216,8 @@ public final class Nemesis implements AutoCloseable {
         }
         newFaults.lockInterruptibly();
         newFaults.unlock();
-        if (stopping.getCount() > 0 && !FaultOrder.standsBack(fault, ofAllLanes, log::has)) {
+        if (stopping.getCount() > 0
+            && !FaultOrder.standsBack(fault, ofAllLanes, log::has, isOvertime)) {
           play(fault, random);
         }
       }
@@ -263,6 +266,16 @@ public final class Nemesis implements AutoCloseable {
   /// and disks that voted after they were set back.
   public List<Violation> violations() {
     return List.copyOf(violations);
+  }
+
+  /// Whether a kind of fault has yet to begin.
+  public boolean lacksAKind() {
+    return FaultOrder.lacksAKind(ofAllLanes, log::has);
+  }
+
+  /// From now on, only kinds that have not taken place begin.
+  public void beginOvertime() {
+    isOvertime = true;
   }
 
   /// From any thread: [#stop] waits only a few seconds more for faults that do not end.

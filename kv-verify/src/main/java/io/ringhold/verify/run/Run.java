@@ -245,6 +245,7 @@ final class Run {
         watcher.phase("letting things go wrong");
         nemesis.start();
         halt.sleep(plan.length.minus(CALM).minus(healed));
+        awaitEachKind(nemesis);
       }
       watcher.phase("healing everything");
       nemesis.stop();
@@ -256,6 +257,19 @@ final class Run {
       stuck = Stream.concat(nemesis.violations().stream(), stalls.violations().stream()).toList();
       intended = nemesis.intended();
       sights = nemesis.sights();
+    }
+  }
+
+  /// The changes of the cluster come one after the other, and amid other faults one of them can
+  /// take minutes. So a run may take up to twice its length, rather than end without some of them.
+  private void awaitEachKind(Nemesis nemesis) throws InterruptedException {
+    if (nemesis.lacksAKind() && !halt.isAsked()) {
+      watcher.phase("overtime for the kinds of faults that have not taken place");
+      nemesis.beginOvertime();
+      long secondsLeft = plan.length.toSeconds();
+      while (secondsLeft > 0 && nemesis.lacksAKind() && halt.sleep(Duration.ofSeconds(1))) {
+        secondsLeft--;
+      }
     }
   }
 

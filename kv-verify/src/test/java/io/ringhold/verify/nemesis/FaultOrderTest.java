@@ -90,11 +90,23 @@ class FaultOrderTest {
   void aReopeningComesAgainOnlyAfterEveryKind() {
     Fault reopen = fault(Kind.REOPEN, "follower", 1);
     List<Fault> all = List.of(reopen, LEADER, ALL, PAUSE);
-    assertThat(FaultOrder.standsBack(reopen, all, took::contains)).isFalse();
+    assertThat(FaultOrder.standsBack(reopen, all, took::contains, false)).isFalse();
     took.addAll(List.of(reopen, LEADER));
-    assertThat(FaultOrder.standsBack(reopen, all, took::contains)).isTrue();
-    assertThat(FaultOrder.standsBack(LEADER, all, took::contains)).isFalse();
+    assertThat(FaultOrder.standsBack(reopen, all, took::contains, false)).isTrue();
+    assertThat(FaultOrder.standsBack(LEADER, all, took::contains, false)).isFalse();
     took.add(PAUSE);
-    assertThat(FaultOrder.standsBack(reopen, all, took::contains)).isFalse();
+    assertThat(FaultOrder.standsBack(reopen, all, took::contains, false)).isFalse();
+  }
+
+  @Test
+  void inOvertimeOnlyMissingKindsBegin() {
+    List<Fault> all = List.of(LEADER, ALL, PAUSE);
+    took.add(LEADER);
+    assertThat(all)
+        .filteredOn(fault -> !FaultOrder.standsBack(fault, all, took::contains, true))
+        .containsExactly(PAUSE);
+    assertThat(FaultOrder.lacksAKind(all, took::contains)).isTrue();
+    took.add(PAUSE);
+    assertThat(FaultOrder.lacksAKind(all, took::contains)).isFalse();
   }
 }
