@@ -8,14 +8,17 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.quarkus.grpc.GlobalInterceptor;
 import io.ringhold.api.admin.v1.Timeline;
 import io.ringhold.api.admin.v1.Traffic;
 import io.ringhold.api.v1.KvGrpc;
+import io.ringhold.api.v1.PipelineRequest;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
+import io.ringhold.server.routing.PeerClients;
 import io.ringhold.server.wire.ErrorReader;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Duration;
@@ -59,6 +62,7 @@ public class OperationTimes implements ServerInterceptor {
   private final LastHour lastHour = new LastHour();
   private final MeterRegistry registry;
   private final Map<Operation, Timer> timers = new ConcurrentHashMap<>();
+  private final Map<String, DistributionSummary> callSizes = new ConcurrentHashMap<>();
 
   public OperationTimes(MeterRegistry registry) {
     this.registry = registry;
@@ -73,11 +77,15 @@ public class OperationTimes implements ServerInterceptor {
     String verb =
         Objects.requireNonNull(call.getMethodDescriptor().getBareMethodName())
             .toLowerCase(Locale.ROOT);
+    // Only nodes address their calls to a disk.
+    String from = headers.containsKey(PeerClients.STORE_ID) ? "node" : "client";
+    DistributionSummary callSize = callSizes.computeIfAbsent(from, this::callSize);
     Clocked<Q, A> clocked = new Clocked<>(call, verb);
     return new SimpleForwardingServerCallListener<>(next.startCall(clocked, headers)) {
       @Override
       public void onMessage(Q request) {
         clocked.subject = Subject.of(request);
+        callSize.record(request instanceof PipelineRequest shared ? shared.getRequestsCount() : 1);
         super.onMessage(request);
       }
 
@@ -187,6 +195,13 @@ public class OperationTimes implements ServerInterceptor {
     return ErrorReader.info(error)
         .map(ErrorInfo::getReason)
         .orElseGet(() -> Status.fromThrowable(error).getCode().name());
+  }
+
+  private DistributionSummary callSize(String from) {
+    return DistributionSummary.builder("ringhold.call.requests")
+        .description("Requests that shared one gRPC call.")
+        .tag("from", from)
+        .register(registry);
   }
 
   private Timer timer(Operation operation) {

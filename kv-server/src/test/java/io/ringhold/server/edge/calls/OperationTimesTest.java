@@ -3,6 +3,7 @@ package io.ringhold.server.edge.calls;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Empty;
+import com.google.protobuf.Message;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -11,7 +12,9 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.ProtoUtils;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.ringhold.api.v1.PipelineRequest;
 import io.ringhold.server.failure.Errors;
+import io.ringhold.server.routing.PeerClients;
 import io.ringhold.server.wire.GrpcErrors;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
@@ -22,15 +25,20 @@ class OperationTimesTest {
   private final OperationTimes times = new OperationTimes(registry);
 
   /// A call as the server's own code sees it, and what it hears of the client.
-  private record Arrived(ServerCall<Empty, Empty> call, ServerCall.Listener<Empty> listener) {}
+  private record Arrived(
+      ServerCall<Message, Message> call, ServerCall.Listener<Message> listener) {}
 
   private Arrived arrive(String method) {
-    AtomicReference<ServerCall<Empty, Empty>> seen = new AtomicReference<>();
-    ServerCall.Listener<Empty> listener =
+    return arrive(method, new Metadata());
+  }
+
+  private Arrived arrive(String method, Metadata headers) {
+    AtomicReference<ServerCall<Message, Message>> seen = new AtomicReference<>();
+    ServerCall.Listener<Message> listener =
         times.interceptCall(
             new SilentCall(method),
-            new Metadata(),
-            (call, headers) -> {
+            headers,
+            (call, _) -> {
               seen.set(call);
               return new ServerCall.Listener<>() {};
             });
@@ -81,18 +89,37 @@ class OperationTimesTest {
   }
 
   @Test
+  void theRequestsOfACallAreCountedByItsSender() {
+    var one = PipelineRequest.One.getDefaultInstance();
+    var two = PipelineRequest.newBuilder().addRequests(one).addRequests(one).build();
+    var ofNode = new Metadata();
+    ofNode.put(PeerClients.STORE_ID, "disk");
+
+    arrive("ringhold.v1.Kv/Put").listener().onMessage(Empty.getDefaultInstance());
+    arrive("ringhold.v1.Kv/Pipeline").listener().onMessage(two);
+    arrive("ringhold.v1.Kv/Pipeline", ofNode).listener().onMessage(two);
+
+    var direct = registry.summary("ringhold.call.requests", "from", "client");
+    assertThat(direct.count()).isEqualTo(2);
+    assertThat(direct.totalAmount()).isEqualTo(3);
+    var forwarded = registry.summary("ringhold.call.requests", "from", "node");
+    assertThat(forwarded.count()).isEqualTo(1);
+    assertThat(forwarded.totalAmount()).isEqualTo(2);
+  }
+
+  @Test
   void onlyTheKeyValueServiceIsTimed() {
     arrive("ringhold.peer.v1.Peer/ConfirmTerms").call().close(Status.OK, new Metadata());
 
     assertThat(registry.getMeters()).isEmpty();
   }
 
-  private static final class SilentCall extends ServerCall<Empty, Empty> {
-    private final MethodDescriptor<Empty, Empty> method;
+  private static final class SilentCall extends ServerCall<Message, Message> {
+    private final MethodDescriptor<Message, Message> method;
 
     SilentCall(String method) {
       this.method =
-          MethodDescriptor.<Empty, Empty>newBuilder()
+          MethodDescriptor.<Message, Message>newBuilder()
               .setType(MethodDescriptor.MethodType.UNARY)
               .setFullMethodName(method)
               .setRequestMarshaller(ProtoUtils.marshaller(Empty.getDefaultInstance()))
@@ -107,7 +134,7 @@ class OperationTimesTest {
     public void sendHeaders(Metadata headers) {}
 
     @Override
-    public void sendMessage(Empty message) {}
+    public void sendMessage(Message message) {}
 
     @Override
     public void close(Status status, Metadata trailers) {}
@@ -118,7 +145,7 @@ class OperationTimesTest {
     }
 
     @Override
-    public MethodDescriptor<Empty, Empty> getMethodDescriptor() {
+    public MethodDescriptor<Message, Message> getMethodDescriptor() {
       return method;
     }
   }
