@@ -53,6 +53,14 @@ public record ClusterMap(
     return Optional.ofNullable(shards.get(shard).leader()).flatMap(this::node);
   }
 
+  /// The preferred leader, as long as no replica has said who leads the shard.
+  Optional<Node> guessedLeaderOf(int shard) {
+    Shard known = shards.get(shard);
+    return known.term() == 0
+        ? known.replicas().stream().findFirst().flatMap(this::node)
+        : Optional.empty();
+  }
+
   ClusterMap withLeader(int shard, @Nullable String leader) {
     var changed = new ArrayList<>(shards);
     var old = shards.get(shard);
@@ -66,14 +74,12 @@ public record ClusterMap(
     if (!news.cluster.equals(cluster)) {
       return news;
     }
-    if (news.shards.size() != shards.size()) {
-      return newer; // a shard was split
-    }
-    var merged = new ArrayList<Shard>();
-    for (int shard = 0; shard < shards.size(); shard++) {
+    // A split adds a shard at the end. The others keep their numbers and their leaders.
+    var merged = new ArrayList<>(newer.shards);
+    for (int shard = 0; shard < Math.min(shards.size(), news.shards.size()); shard++) {
       var leading = shards.get(shard).moreRecent(news.shards.get(shard));
       var replicas = newer.shards.get(shard).replicas();
-      merged.add(new Shard(shard, replicas, leading.leader, leading.term));
+      merged.set(shard, new Shard(shard, replicas, leading.leader, leading.term));
     }
     return new ClusterMap(cluster, newer.epoch, newer.nodes, merged, newer.sharding);
   }

@@ -138,16 +138,25 @@ final class MapCache {
 
   /// Learns the map anew in the background, unless that was begun a moment ago.
   void refresh() {
+    refresh(null);
+  }
+
+  /// @param first the address to ask before the others
+  private void refresh(@Nullable String first) {
     long now = System.nanoTime();
     long due = nextRefresh.get();
     if (now - due >= 0 && nextRefresh.compareAndSet(due, now + BETWEEN_REFRESHES.toNanos())) {
-      Daemons.start("ringhold-map", this::refreshOnce);
+      Daemons.start("ringhold-map", () -> refreshOnce(first));
     }
   }
 
   // A node that has not answered the last question yet gets no further one.
-  private void refreshOnce() {
-    for (String address : addresses()) {
+  private void refreshOnce(@Nullable String first) {
+    var addresses = new ArrayList<>(addresses());
+    if (first != null && addresses.remove(first)) {
+      addresses.add(0, first);
+    }
+    for (String address : addresses) {
       if (asked.add(address)) {
         try {
           if (refreshFrom(address, MAP_TIMEOUT)) {
@@ -200,6 +209,10 @@ final class MapCache {
     var leader = map.leaderOf(shard).map(ClusterMap.Node::address);
     if (leader.isPresent() && useOrProbe(leader.get())) {
       return new Target(leader.get(), true);
+    }
+    var guess = map.guessedLeaderOf(shard).map(ClusterMap.Node::address);
+    if (guess.isPresent() && !guess.get().equals(avoid) && useOrProbe(guess.get())) {
+      return new Target(guess.get(), false);
     }
     // Replicas first: they know their leader best.
     var replicas = map.shards().get(shard).replicas().stream();
@@ -315,7 +328,7 @@ final class MapCache {
       try {
         ClusterMap map = known;
         if ((map == null || map.epoch() < wanted) && !refreshFrom(target.address(), MAP_TIMEOUT)) {
-          refreshOnce();
+          refreshOnce(null);
         }
       } finally {
         fetching.unlock();
@@ -346,7 +359,8 @@ final class MapCache {
   void answered(Target target) {
     answered(target.address());
     if (!target.direct()) {
-      refresh();
+      // That node has just found the leader, of which most nodes of a large cluster know nothing.
+      refresh(target.address());
     }
   }
 

@@ -88,6 +88,9 @@ final class FakeNode extends KvGrpc.KvImplBase {
   /// False for a node of an older build.
   volatile boolean knowsPipelines = true;
 
+  /// False for a node whose map only guesses who leads.
+  volatile boolean knowsLeaders = true;
+
   private final FakeCluster cluster;
   private final String address = UUID.randomUUID() + ":1";
   private final Queue<Fault> faults = new ConcurrentLinkedQueue<>();
@@ -456,7 +459,11 @@ final class FakeNode extends KvGrpc.KvImplBase {
 
   @Override
   public void clusterMap(ClusterMapRequest request, StreamObserver<ClusterMapResponse> observer) {
-    observer.onNext(cluster.map());
+    var map = cluster.map().toBuilder();
+    if (!knowsLeaders) {
+      map.getShardsBuilderList().forEach(shard -> shard.setLeader(shard.getReplicas(0)).setTerm(0));
+    }
+    observer.onNext(map.build());
     observer.onCompleted();
   }
 

@@ -95,6 +95,24 @@ class ValuesTest {
     assertThat(split.updatedBy(known)).isEqualTo(split);
   }
 
+  @Test
+  void aSplitKeepsTheLeadersThatWereLearned() {
+    var known = map(2, "b", 5);
+    var split =
+        new ClusterMap(
+            "fake",
+            3,
+            known.nodes(),
+            List.of(
+                new ClusterMap.Shard(0, List.of("r"), null, 0),
+                new ClusterMap.Shard(1, List.of("r"), "c", 1)),
+            known.sharding().split(0, Long.MIN_VALUE));
+    for (var merged : List.of(known.updatedBy(split), split.updatedBy(known))) {
+      assertThat(merged.shards()).extracting(ClusterMap.Shard::leader).containsExactly("b", "c");
+      assertThat(merged.sharding()).isEqualTo(split.sharding());
+    }
+  }
+
   private static ClusterMap map(long epoch, @Nullable String leader, long term) {
     return new ClusterMap(
         "fake",

@@ -11,6 +11,7 @@ import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.failure.Attempt;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
+import io.ringhold.server.routing.Route;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.Operation;
@@ -22,6 +23,7 @@ import io.ringhold.server.time.Time;
 import io.ringhold.server.transaction.Cut;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongSupplier;
@@ -347,6 +349,13 @@ public record Requests(
 
   public Result<Watcher> watch(Caller caller, Watcher.Options options) {
     return Result.of(() -> new Watcher(this, caller.anywhere(), options).begin());
+  }
+
+  /// The node to which this one would forward a write to the shard, if any.
+  public Optional<String> forwardsTo(int shard) {
+    return strong.shards().routes().forWrite(shard, false) instanceof Route.Remote(var node)
+        ? Optional.of(node)
+        : Optional.empty();
   }
 
   /// For a request that makes many others: it is refused before the first one.

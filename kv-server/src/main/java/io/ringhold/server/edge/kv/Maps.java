@@ -4,6 +4,7 @@ import io.ringhold.api.v1.ClusterMapResponse;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.raft.replica.Replica;
+import java.util.List;
 
 /// The shard map as this node knows it.
 final class Maps {
@@ -28,8 +29,16 @@ final class Maps {
       String leader = here == null ? null : here.leader();
       if (here != null && leader != null) {
         entry.setLeader(leader).setTerm(Math.max(0, here.term()));
+      } else {
+        entry.setLeader(guess(node, shard, entry.getReplicasList()));
       }
     }
     return map.build();
+  }
+
+  /// Returns the node that this one would forward to, or else the preferred leader. A guess has the
+  /// term 0, so clients rank it below the word of any replica.
+  private static String guess(ServingNode node, int shard, List<String> replicas) {
+    return node.requests().forwardsTo(shard).or(() -> replicas.stream().findFirst()).orElse("");
   }
 }

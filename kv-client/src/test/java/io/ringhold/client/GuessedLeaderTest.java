@@ -1,0 +1,51 @@
+package io.ringhold.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.ringhold.api.v1.PutRequest;
+import java.io.IOException;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// Node `b` leads, but all nodes guess that `a` does, which is the preferred leader.
+class GuessedLeaderTest {
+  private final FakeCluster cluster = new FakeCluster();
+  private final KvClient client = cluster.client();
+
+  GuessedLeaderTest() throws IOException {
+    cluster.lead("b");
+    cluster.nodes.forEach(node -> node.knowsLeaders = false);
+  }
+
+  @AfterEach
+  void close() {
+    client.close();
+    cluster.close();
+  }
+
+  private FakeCluster.Seen put() {
+    var _ = client.put("default", new byte[] {1}, new byte[0], Condition.NONE);
+    return cluster.seen(PutRequest.class).getLast();
+  }
+
+  @Test
+  void thePreferredLeaderIsAskedAndMayForward() {
+    for (int i = 0; i < 10; i++) {
+      assertThat(put()).matches(seen -> seen.node().equals("a") && !seen.direct());
+    }
+    assertThat(client.clusterMap().leaderOf(0)).isEmpty();
+  }
+
+  @Test
+  void theNodeThatForwardedNamesTheLeaderAndNoGuessTakesThatBack() {
+    var _ = client.clusterMap();
+    cluster.node("a").knowsLeaders = true;
+    await().atMost(Duration.ofSeconds(60)).until(() -> put().direct());
+
+    cluster.node("a").knowsLeaders = false;
+    assertThat(client.clusterMap().shards().getFirst().leader()).isEqualTo("b");
+    assertThat(put().node()).isEqualTo("b");
+  }
+}

@@ -1,0 +1,23 @@
+package io.ringhold.server.edge.kv;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringhold.server.edge.NodeWithoutShards;
+import io.ringhold.server.node.ServingNode;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class MapsTest {
+  @Test
+  void aNodeGuessesTheLeaderOfAShardThatItDoesNotHold(@TempDir Path root) throws Exception {
+    try (var fixture = new NodeWithoutShards(root)) {
+      ServingNode node = fixture.serving();
+      assertThat(Maps.of(node).getShards(0).getLeader()).isEqualTo("b");
+
+      node.requests().strong().shards().routes().leaderIs(0, "d");
+      assertThat(Maps.of(node).getShards(0).getLeader()).isEqualTo("d");
+      assertThat(Maps.of(node).getShards(0).getTerm()).isZero();
+    }
+  }
+}
