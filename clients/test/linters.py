@@ -23,3 +23,5 @@ LINTERS = {
 }
 # go vet would compile all of etcd, so kv-bench/etcd/build runs it.
 LINTERS["gofmt kv-bench/etcd"] = (ROOT / "kv-bench/etcd", ["gofmt", "-d", "."])
+LINTERS["gofmt kv-bench/go"] = (ROOT / "kv-bench/go", ["gofmt", "-d", "."])
+LINTERS["go vet kv-bench/go"] = (ROOT / "clients/go", ["go", "vet", "../../kv-bench/go/main.go"])

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -42,6 +43,34 @@ final class CpuTime {
         .filter(stat -> COMPILER.matcher(stat).find())
         .mapToLong(CpuTime::parse)
         .sum();
+  }
+
+  /// The clock of one JVM without its compilers. It knows their threads, so that a reading is
+  /// quick. The JVM must not start or end such threads later.
+  record WithoutCompilers(Path process, List<Path> compilers) {
+    static final String JVM_FLAG = "-XX:-UseDynamicNumberOfCompilerThreads";
+
+    static WithoutCompilers of(long pid) {
+      return new WithoutCompilers(
+          Path.of("/proc", Long.toString(pid)),
+          ThreadFiles.read(pid, "stat").entrySet().stream()
+              .filter(thread -> COMPILER.matcher(thread.getValue()).find())
+              .map(Map.Entry::getKey)
+              .toList());
+    }
+
+    long micros() throws IOException {
+      try {
+        long micros = parse(Files.readString(process.resolve("stat")));
+        for (Path compiler : compilers) {
+          micros -= parse(Files.readString(compiler.resolve("stat")));
+        }
+        return micros;
+      } catch (IOException e) {
+        throw new IOException(
+            "cannot read " + process + ": a node has ended, or this is not Linux", e);
+      }
+    }
   }
 
   static long parse(String stat) {

@@ -1,7 +1,7 @@
 package io.ringhold.bench;
 
 /// What a store did under one kind of stress.
-sealed interface Finding permits Failover, Roll, Overload, PairedRatio, Locks, WarmUp {
+sealed interface Finding permits Failover, Roll, Overload, PairedRatio, Locks, WarmUp, ScalingRow {
   /// For people.
   String line();
 

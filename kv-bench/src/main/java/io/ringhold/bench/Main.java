@@ -7,11 +7,13 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// `kv-bench/bench`.
@@ -29,7 +31,9 @@ import picocli.CommandLine.Option;
     footer = {
       "",
       "Transactions across shards, beside etcd:",
-      "  bench --only throughput --workloads transfer --outstanding 64 --shards 3"
+      "  bench --only throughput --workloads transfer --outstanding 64 --shards 3",
+      "Capacity of 3, 6 and 9 nodes, with a short warm-up:",
+      "  bench --only scaling --server-flags=-XX:TieredStopAtLevel=1"
     })
 final class Main implements Callable<Integer> {
   private static final int KEYS_MIN = 200;
@@ -43,7 +47,8 @@ final class Main implements Callable<Integer> {
     LOCKS,
     FAILOVER,
     ROLL,
-    OVERLOAD
+    OVERLOAD,
+    SCALING
   }
 
   @Option(
@@ -51,7 +56,7 @@ final class Main implements Callable<Integer> {
       split = ",",
       paramLabel = "PART",
       description =
-          "The parts to run: ${COMPLETION-CANDIDATES}. Default: all but OVERLOAD. With --against: THROUGHPUT, WARMUP and LOCKS. In other comparisons: THROUGHPUT.")
+          "The parts to run: ${COMPLETION-CANDIDATES}. Default: all but OVERLOAD and SCALING, which runs only alone. With --against: THROUGHPUT, WARMUP and LOCKS. In other comparisons: THROUGHPUT.")
   private @Nullable List<Part> only;
 
   @Option(
@@ -93,16 +98,21 @@ final class Main implements Callable<Integer> {
   @Option(
       names = "--workloads",
       split = ",",
-      defaultValue = "PUT,GET,SCAN,MIX",
       description =
-          "Default: ${DEFAULT-VALUE}. INCREMENT needs --no-etcd. TRANSFER moves 1 between two of 10,000 accounts: two gets and a transaction, again after a conflict. It counts those that commit, and needs servers that have transactions.")
+          "Default: PUT,GET,SCAN,MIX, or PUT,GET for SCALING. INCREMENT needs --no-etcd. TRANSFER moves 1 between two of 10,000 accounts: two gets and a transaction, again after a conflict. It counts those that commit, and needs servers that have transactions.")
   private List<Workload> workloads = List.of();
 
   @Option(
       names = "--shards",
-      defaultValue = "1",
-      description = "Of each Ringhold cluster that is started. Default: ${DEFAULT-VALUE}.")
-  private int shards;
+      description =
+          "Of each Ringhold cluster that is started, except the control of SCALING. Default: 1, and for SCALING what the cluster chooses.")
+  private @Nullable Integer shards;
+
+  @Option(
+      names = "--server-flags",
+      paramLabel = "FLAGS",
+      description = "More flags for the JVMs of Ringhold's servers, separated by spaces.")
+  private String serverFlags = "";
 
   @Option(
       names = "--outstanding",
@@ -126,13 +136,14 @@ final class Main implements Callable<Integer> {
   @Option(
       names = "--prime",
       description =
-          "Warm-up before the first measurement: at most so many seconds of load on each store. It ends earlier when the JVMs have compiled nearly everything. Default: 180, or 24 without THROUGHPUT and WARMUP.")
+          "Warm-up before the first measurement: at most so many seconds of load on each store. It ends earlier when the JVMs have compiled nearly everything. Default: 180, or 24 without THROUGHPUT, WARMUP and SCALING.")
   private @Nullable Double prime;
 
   @Option(
       names = "--rounds",
       defaultValue = "3",
-      description = "Runs of each cell, of which the median counts. Default: ${DEFAULT-VALUE}.")
+      description =
+          "Runs of each cell, of which the median counts. SCALING adds them up. Default: ${DEFAULT-VALUE}.")
   private int rounds;
 
   @Option(
@@ -152,6 +163,8 @@ final class Main implements Callable<Integer> {
       description = "Print one JSON object for each figure line instead of the table.")
   private boolean json;
 
+  @Mixin private final ScalingOptions scaling = new ScalingOptions();
+
   private final Path home = Path.of(System.getProperty("ringhold.home", "."));
   private final List<Cluster> clusters = new ArrayList<>();
 
@@ -170,23 +183,60 @@ final class Main implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException, ExecutionException {
     List<Part> parts = parts();
     requireFittingShards(parts);
+    if (!serverFlags.isEmpty() && (endpoints != null || withTls)) {
+      throw new IllegalArgumentException("--server-flags does not go with --endpoints or --tls");
+    }
+    if (workloads.isEmpty()) {
+      workloads =
+          parts.contains(Part.SCALING)
+              ? Scaling.WORKLOADS
+              : List.copyOf(EnumSet.range(Workload.PUT, Workload.MIX));
+    }
     List<Subject> subjects = new ArrayList<>();
     try (var servers = new Servers(data == null ? home.resolve("kv-bench/target") : data)) {
-      start(subjects, servers, parts);
       var records = new Records(Math.max(keys, KEYS_MIN));
-      var cells = new Rounds(subjects, records, rounds, nanos(warmUp), nanos(seconds));
-      run(cells, parts);
+      if (parts.contains(Part.SCALING)) {
+        measureScaling(servers, records);
+      } else {
+        start(subjects, servers, parts);
+        run(new Rounds(subjects, records, rounds, nanos(warmUp), nanos(seconds)), parts);
+      }
     } finally {
       subjects.forEach(Subject::close);
     }
     return CommandLine.ExitCode.OK;
   }
 
+  private void measureScaling(Servers servers, Records records)
+      throws IOException, InterruptedException, ExecutionException {
+    scaling.check();
+    var settings =
+        new Scaling.Settings(
+            workloads,
+            records,
+            shards == null ? OptionalInt.empty() : OptionalInt.of(shards),
+            serverFlags,
+            nanos(prime == null ? PRIME_SECONDS : prime),
+            rounds,
+            nanos(warmUp),
+            nanos(seconds));
+    if (!json) {
+      System.out.printf(
+          Locale.ROOT,
+          "capacity: operations per processor second of the busiest node; %d callers a node; %d rounds of %.1f s%n%n%s%n",
+          scaling.callers,
+          rounds,
+          seconds,
+          ScalingRow.HEAD);
+    }
+    new Scaling(home, servers, scaling, settings, this::print).run();
+  }
+
   private void run(Rounds cells, List<Part> parts)
       throws IOException, InterruptedException, ExecutionException {
     List<WarmUp.Early> earlyRates = new ArrayList<>();
     for (Subject subject : cells.subjects()) {
-      Duration filling = cells.fill(subject);
+      Duration filling = Rounds.fill(subject, cells.records());
       if (parts.contains(Part.WARMUP)) {
         earlyRates.add(WarmUp.begin(subject, cells.records(), filling));
       }
@@ -226,16 +276,24 @@ final class Main implements Callable<Integer> {
       throw new IllegalArgumentException(
           "--endpoints, --available, --tls, --http and --rheakv measure only the throughput");
     }
+    if (only.contains(Part.SCALING) && (only.size() > 1 || other != null)) {
+      throw new IllegalArgumentException("scaling runs without other parts, and without --against");
+    }
     return only;
   }
 
   private void requireFittingShards(List<Part> parts) {
+    if (shards == null) {
+      return;
+    }
     if (shards < 1) {
       throw new IllegalArgumentException("--shards is 1 or more, not " + shards);
     }
-    if (shards > 1 && (endpoints != null || withTls || !parts.equals(List.of(Part.THROUGHPUT)))) {
+    if (shards > 1
+        && !parts.contains(Part.SCALING)
+        && (endpoints != null || withTls || !parts.equals(List.of(Part.THROUGHPUT)))) {
       throw new IllegalArgumentException(
-          "--shards needs --only throughput, and does not go with --endpoints or --tls");
+          "--shards needs --only throughput or scaling, and does not go with --endpoints or --tls");
     }
   }
 
@@ -250,9 +308,15 @@ final class Main implements Callable<Integer> {
       subjects.add(new Subject("ringhold", new RingholdStore(endpoints), List.of()));
       return;
     }
-    subjects.add(keep(new RingholdCluster("ringhold", home, shards, servers)));
+    var setup =
+        new RingholdCluster.Setup(
+            RingholdCluster.NODES,
+            RingholdCluster.NODES,
+            OptionalInt.of(shards == null ? 1 : shards),
+            serverFlags);
+    subjects.add(keep(new RingholdCluster("ringhold", home, setup, servers)));
     if (other != null) {
-      subjects.add(keep(new RingholdCluster("other", other.toAbsolutePath(), shards, servers)));
+      subjects.add(keep(new RingholdCluster("other", other.toAbsolutePath(), setup, servers)));
       startEtcd(subjects, servers, parts);
       return;
     }

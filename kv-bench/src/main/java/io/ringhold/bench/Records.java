@@ -7,11 +7,12 @@ import java.util.random.RandomGenerator;
 
 /// The records of a run: keys of 24 bytes in a row, values of 256 random bytes.
 record Records(int count) {
+  static final String KEY_FORMAT = "bench/%018d";
   static final int KEY_BYTES = 24;
   static final int VALUE_BYTES = 256;
 
   byte[] key(int number) {
-    return String.format(Locale.ROOT, "bench/%018d", number).getBytes(US_ASCII);
+    return String.format(Locale.ROOT, KEY_FORMAT, number).getBytes(US_ASCII);
   }
 
   byte[] value(RandomGenerator random) {

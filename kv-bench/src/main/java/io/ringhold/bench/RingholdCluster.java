@@ -24,27 +24,87 @@ final class RingholdCluster implements Cluster {
 
   private final String name;
   private final Path home;
-  private final int shards;
+  private final Setup setup;
   private final Servers servers;
   private final int port;
   private final RingholdStore store;
-  private final Subject subject;
+  private Subject subject;
+  private int size;
   private List<ProcessHandle> nodes = List.of();
+
+  /// @param founders the nodes that the cluster starts with
+  /// @param nodes that it has after [#grow]
+  /// @param shards empty to let the cluster choose
+  /// @param jvmFlags of the servers, separated by spaces
+  record Setup(int founders, int nodes, OptionalInt shards, String jvmFlags) {}
 
   /// Starts it.
   ///
   /// @param name of the subject, and of its directory
   /// @param home of the checkout
-  RingholdCluster(String name, Path home, int shards, Servers servers)
+  RingholdCluster(String name, Path home, Setup setup, Servers servers)
       throws IOException, InterruptedException {
     this.name = name;
     this.home = home;
-    this.shards = shards;
+    this.setup = setup;
     this.servers = servers;
-    port = Ports.base(NODES);
-    local("up", "--detach", "--nodes=" + NODES, "--base-port=" + port);
+    port = Ports.base(setup.nodes());
+    size = setup.founders();
+    if (!setup.jvmFlags().isEmpty()) {
+      build(home);
+    }
+    local("up", "--detach", "--nodes=" + size, "--base-port=" + port);
     store = new RingholdStore(options());
     subject = new Subject(name, store, nodes.stream().map(ProcessHandle::pid).toList());
+  }
+
+  /// If `kv local` had to build the server, the JVM flags would reach its training, and stay in its
+  /// cache.
+  private static void build(Path home) throws IOException, InterruptedException {
+    var build = new ProcessBuilder(home.resolve("tools/build").toString(), "kv-server", "kv-cli");
+    if (build.inheritIO().start().waitFor() != 0) {
+      throw new IOException("the server could not be built, see above");
+    }
+  }
+
+  /// Adds the missing nodes, and rebalances once, after the last of them.
+  void grow() throws IOException, InterruptedException {
+    while (size < setup.nodes()) {
+      size++;
+      if (size < setup.nodes()) {
+        local("add", "--no-rebalance");
+      } else {
+        local("add");
+      }
+    }
+    subject = new Subject(name, store, nodes.stream().map(ProcessHandle::pid).toList());
+  }
+
+  void awaitBalance() throws InterruptedException {
+    long giveUp = System.nanoTime() + PATIENCE.toNanos();
+    while (!store.isBalanced()) {
+      if (System.nanoTime() - giveUp > 0) {
+        System.err.printf(
+            "bench: %s is not balanced after %d s, and is measured as it is%n",
+            name, PATIENCE.toSeconds());
+        return;
+      }
+      Thread.sleep(LOOK_AGAIN);
+    }
+  }
+
+  int size() {
+    return size;
+  }
+
+  int shards() {
+    return store.shards();
+  }
+
+  /// Ends the client and kills the nodes, which is quicker than their handovers.
+  void discard() {
+    store.close();
+    nodes.forEach(ProcessHandle::destroyForcibly);
   }
 
   /// Runs a command of `kv local` after which all nodes run.
@@ -55,7 +115,15 @@ final class RingholdCluster implements Cluster {
     var builder = new ProcessBuilder(command).redirectError(Redirect.INHERIT);
     // The user's own commands shall go on meaning the user's own cluster.
     builder.environment().put("XDG_STATE_HOME", servers.directory().toString());
-    builder.environment().put("RINGHOLD_SHARDS", Integer.toString(shards));
+    builder.environment().remove("RINGHOLD_SHARDS");
+    setup
+        .shards()
+        .ifPresent(
+            shards -> builder.environment().put("RINGHOLD_SHARDS", Integer.toString(shards)));
+    if (!setup.jvmFlags().isEmpty()) {
+      // Unlike JAVA_TOOL_OPTIONS, this variable overrides the flags in server.jvm.
+      builder.environment().put("_JAVA_OPTIONS", setup.jvmFlags());
+    }
     var kv = builder.start();
     servers.add(kv.toHandle());
     // Its servers outlive it, and it does not name them when it fails or is interrupted.
@@ -69,14 +137,17 @@ final class RingholdCluster implements Cluster {
             .flatMap(pid -> ProcessHandle.of(Long.parseLong(pid.group(1))).stream())
             .toList();
     nodes.forEach(servers::add);
-    if (kv.exitValue() != 0 || nodes.size() != NODES) {
+    if (kv.exitValue() != 0 || nodes.size() != size) {
       throw new IOException("kv local " + arguments[0] + " failed, see above");
     }
   }
 
   KvClientOptions options() {
-    return KvClientOptions.to(
-        IntStream.range(0, NODES).mapToObj(i -> "127.0.0.1:" + (port + i)).toArray(String[]::new));
+    return KvClientOptions.to(endpoints().toArray(String[]::new));
+  }
+
+  List<String> endpoints() {
+    return IntStream.range(0, size).mapToObj(i -> "127.0.0.1:" + (port + i)).toList();
   }
 
   @Override
@@ -92,7 +163,7 @@ final class RingholdCluster implements Cluster {
   @Override
   public OptionalInt leaderIfWhole() {
     String leader = store.leaderIfWhole();
-    return IntStream.range(0, NODES).filter(node -> leader.equals("node-" + node)).findFirst();
+    return IntStream.range(0, size).filter(node -> leader.equals("node-" + node)).findFirst();
   }
 
   @Override
@@ -113,7 +184,7 @@ final class RingholdCluster implements Cluster {
   /// Of each node.
   List<Page> metrics() throws IOException {
     List<Page> pages = new ArrayList<>();
-    for (int node = 0; node < NODES; node++) {
+    for (int node = 0; node < size; node++) {
       pages.add(metrics(node));
     }
     return pages;
@@ -127,7 +198,7 @@ final class RingholdCluster implements Cluster {
   List<Long> heapMibAfterGc() throws IOException, InterruptedException {
     String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
     List<Long> heaps = new ArrayList<>();
-    for (int node = 0; node < NODES; node++) {
+    for (int node = 0; node < size; node++) {
       var gc = new ProcessBuilder(jcmd, Long.toString(nodes.get(node).pid()), "GC.run");
       gc.redirectOutput(Redirect.DISCARD).redirectError(Redirect.INHERIT);
       if (gc.start().waitFor() != 0) {

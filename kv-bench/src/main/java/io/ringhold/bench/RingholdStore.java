@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.ringhold.client.Answer;
 import io.ringhold.client.ClusterHealth;
 import io.ringhold.client.ClusterMap;
+import io.ringhold.client.ClusterState;
 import io.ringhold.client.Condition;
 import io.ringhold.client.ConditionFailedException;
 import io.ringhold.client.KvClient;
@@ -95,6 +96,26 @@ final class RingholdStore implements Store {
             && health.level() == ClusterHealth.Level.WHOLE
         ? health.shards().getLast().leader()
         : "";
+  }
+
+  /// Whether nothing moves, and each shard is whole and led by its preferred leader.
+  boolean isBalanced() {
+    return client.admin().isSettled() instanceof Answer.Known<Boolean>(var isSettled)
+        && isSettled
+        && client.admin().cluster() instanceof Answer.Known<ClusterState>(var state)
+        && client.admin().health() instanceof Answer.Known<ClusterHealth>(var health)
+        && health.level() == ClusterHealth.Level.WHOLE
+        && state.shards().stream().allMatch(placed -> isLedAsPlaced(placed, health));
+  }
+
+  private static boolean isLedAsPlaced(ClusterState.Placed placed, ClusterHealth health) {
+    return health.shards().stream()
+        .anyMatch(shard ->
+            shard.shard() == placed.shard() && shard.leader().equals(placed.nodes().getFirst()));
+  }
+
+  int shards() {
+    return client.admin().cluster().known().shards().size();
   }
 
   /// An AVAILABLE keyspace of the same cluster.

@@ -28,10 +28,11 @@ record Rounds(
   private static final Duration PRIMING_TURN = Duration.ofSeconds(3);
 
   /// Less than this part of a processor goes into compiling: then everything is warm.
-  private static final double COMPILING_MAX = 0.1;
+  static final double COMPILING_MAX = 0.1;
 
   /// Writes every record once, and returns how long that took.
-  Duration fill(Subject subject) throws InterruptedException, ExecutionException {
+  static Duration fill(Subject subject, Records records)
+      throws InterruptedException, ExecutionException {
     long began = System.nanoTime();
     forEach(
         records.count(),

@@ -1,0 +1,29 @@
+package io.ringhold.bench;
+
+import java.util.List;
+import java.util.function.ToDoubleFunction;
+
+/// How full log entries and calls were, by the meters of the nodes. A figure is 0 if there was
+/// nothing to count.
+///
+/// @param requestsPerCall in the calls of clients
+/// @param forwardedShare of the clients' requests
+record Batching(double writesPerEntry, double requestsPerCall, double forwardedShare) {
+  private static final String REQUESTS = "ringhold_call_requests_sum{from=\"client\"";
+
+  static Batching between(List<Page> before, List<Page> after) {
+    ToDoubleFunction<String> rise = series -> sum(after, series) - sum(before, series);
+    return new Batching(
+        ratio(rise, "ringhold_raft_entry_commands_sum", "ringhold_raft_entry_commands_count"),
+        ratio(rise, REQUESTS, "ringhold_call_requests_count{from=\"client\""),
+        ratio(rise, "ringhold_call_requests_sum{from=\"node\"", REQUESTS));
+  }
+
+  private static double ratio(ToDoubleFunction<String> rise, String dividend, String divisor) {
+    return rise.applyAsDouble(dividend) / Math.max(1, rise.applyAsDouble(divisor));
+  }
+
+  private static double sum(List<Page> pages, String series) {
+    return pages.stream().mapToDouble(page -> (double) page.sum(series)).sum();
+  }
+}

@@ -1,0 +1,35 @@
+package io.ringhold.bench;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.ExecutionException;
+
+/// Closed loops on one or more clusters at the same time. Their connections stay open from round to
+/// round.
+sealed interface Callers extends AutoCloseable permits JavaCallers, GoCallers {
+  enum Client {
+    /// One Java client for each cluster.
+    JAVA,
+    /// Two Go clients for each node.
+    GO,
+    /// A unary gRPC call to a random node for each request.
+    GRPC;
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  void start(Workload workload) throws IOException;
+
+  /// Counts the answers from now on.
+  void measure() throws IOException;
+
+  /// Returns a tally for each cluster.
+  List<Tally> stop() throws IOException, InterruptedException, ExecutionException;
+
+  @Override
+  void close();
+}

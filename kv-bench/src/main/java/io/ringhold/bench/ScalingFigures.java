@@ -1,0 +1,39 @@
+package io.ringhold.bench;
+
+import java.util.List;
+
+/// What one cluster did in all rounds of a cell, or all clusters of the control together.
+///
+/// @param capacity operations for each processor second of the busiest node
+/// @param cpuMicros each node's processor time, divided by the operations of all nodes
+record ScalingFigures(
+    int shards,
+    double capacity,
+    double operationsPerSecond,
+    double p99Micros,
+    long errors,
+    List<Double> cpuMicros,
+    Batching batching) {
+  /// The capacities of independent clusters add up, even if the machine gave one of them more time
+  /// than another.
+  static ScalingFigures of(int shards, List<Usage> clusters, Batching batching) {
+    var all = new Tally();
+    clusters.forEach(cluster -> all.add(cluster.tally()));
+    double operations = (double) Math.max(1, all.nanos.getTotalCount());
+    return new ScalingFigures(
+        shards,
+        clusters.stream().mapToDouble(Usage::capacity).sum(),
+        clusters.stream().mapToDouble(Usage::operationsPerSecond).sum(),
+        all.nanos.getValueAtPercentile(99) / 1e3,
+        all.allErrors,
+        clusters.stream()
+            .flatMap(cluster -> cluster.cpuMicros().stream())
+            .map(micros -> micros / operations)
+            .toList(),
+        batching);
+  }
+
+  int nodes() {
+    return cpuMicros.size();
+  }
+}

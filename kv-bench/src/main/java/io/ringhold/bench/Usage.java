@@ -1,0 +1,32 @@
+package io.ringhold.bench;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/// What one cluster did in some measured time, and what that cost.
+///
+/// @param cpuMicros of each node, without its compilers
+record Usage(Tally tally, Duration time, List<Long> cpuMicros) {
+  Usage plus(Usage other) {
+    var both = new Tally();
+    both.add(tally);
+    both.add(other.tally);
+    return new Usage(
+        both,
+        time.plus(other.time),
+        IntStream.range(0, cpuMicros.size())
+            .mapToObj(node -> cpuMicros.get(node) + other.cpuMicros.get(node))
+            .toList());
+  }
+
+  double operationsPerSecond() {
+    return tally.nanos.getTotalCount() * 1e9 / time.toNanos();
+  }
+
+  /// Operations for each processor second of the busiest node.
+  double capacity() {
+    return tally.nanos.getTotalCount() * 1e6 / Math.max(1, Collections.max(cpuMicros));
+  }
+}
