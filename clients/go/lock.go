@@ -17,6 +17,7 @@ type Lock struct {
 	keys  Keyspace
 	key   string
 	token uint64
+	fence Fence
 	ttl   time.Duration
 	life  context.Context
 	end   context.CancelFunc
@@ -96,6 +97,7 @@ func acquire(ctx context.Context, keys Keyspace, key string, ttl, wait time.Dura
 		return nil, err
 	}
 	endRequest()
+	l.fence = Fence{Key: string(request.Key), Token: l.token}.InCluster(operationOf(ctx).cluster())
 	l.life, l.end = context.WithCancel(client.releases.open)
 	untrack := client.cluster.track(l)
 	go func() {
@@ -139,9 +141,7 @@ func (l *Lock) withdraw(request *api.AcquireLeaseRequest) {
 func (l *Lock) Token() uint64 { return l.token }
 
 // Fence is the option for writes that must fail once the lock has ended.
-func (l *Lock) Fence() Fence {
-	return Fence{Key: string(l.keys.absolute(l.key)), Token: l.token, ClusterID: operationOf(l.calls).cluster()}
-}
+func (l *Lock) Fence() Fence { return l.fence }
 
 // Held reports whether this process still has the lock, as far as it knows. Once false, it stays so.
 func (l *Lock) Held() bool {

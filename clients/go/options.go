@@ -64,23 +64,6 @@ func IfVersion(version uint64) Option {
 	})
 }
 
-// A Fence is an [Option] that refuses a write with [Fenced] unless a lock is still held. It can
-// be passed to another process. With Attach, the written key needs the {tag} of the lock's key.
-type Fence struct {
-	Key    string // of the lock, with its prefix
-	Token  uint64
-	Attach bool // a key that is put is deleted when the lock ends
-	// ClusterID names the cluster of the lock. In any other, the write is refused with [WrongCluster].
-	// If it is empty, the fence is for the cluster that the client knows when the write begins.
-	ClusterID string
-}
-
-func (f Fence) apply(t *terms) (optionKind, error) {
-	t.condition.Fence = &api.Fence{Lease: []byte(f.Key), Token: f.Token, Attach: f.Attach}
-	t.fenceCluster = f.ClusterID
-	return fenceOption, nil
-}
-
 // termsOf allows a fence for every write.
 func termsOf(options []Option, allowed ...optionKind) (terms, error) {
 	t := terms{condition: &api.Condition{}}

@@ -28,7 +28,8 @@ def test_the_baselines_are_there() -> None:
 @pytest.mark.parametrize("release", RELEASES)
 @pytest.mark.parametrize("language", ["go", "python"])
 def test_nothing_released_is_broken(language: str, release: str) -> None:
-    released = (ROOT / f"compatibility/{release}/api/{language}.txt").read_text(encoding="utf-8").splitlines()
+    files = ROOT.glob(f"compatibility/{release}/api/{language}*.txt")
+    released = [line for file in files for line in file.read_text(encoding="utf-8").splitlines()]
     today = go_lines(ROOT / "clients/go") if language == "go" else python_api.of_client()
     assert breaks(released, today) == [], "put it back, and add what is new beside it"
     assert breaks(released, [line for line in today if "Store" not in line]), "the control must be caught"
@@ -38,6 +39,8 @@ GO = """package p
 const Fenced = "FENCED"
 type Option interface { Apply() }
 type Range struct { From string }
+type Pair struct { Left, Right int }
+type Error struct { Text string; cause error }
 type Store[V any] struct {}
 func (s Store[V]) Get(key string, more ...int) (V, error)
 """
@@ -52,11 +55,14 @@ func (s Store[V]) Get(key string, more ...int) (V, error)
         ("s Store", "s *Store", True),
         ("V any", "V comparable", True),
         ("From", "Start", True),
-        ("From string", "From string; more []int", True),
+        ("cause error", "cause error; more []int", True),
         ("FENCED", "ENDED", True),
         ("Apply()", "Apply(); More()", True),
         ("key string", "name string", False),
-        ("From string", "From, To string", False),
+        ("From string", "From, To string", True),
+        ("From string", "From, to string", True),
+        ("Left, Right", "Right, Left", True),
+        ("Text string", "Text, More string", False),
     ],
 )
 def test_the_go_guard_sees_what_breaks(old: str, new: str, broken: bool, tmp_path: Path) -> None:

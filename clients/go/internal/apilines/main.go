@@ -89,10 +89,16 @@ func describeType(named *types.Named) []string {
 	lines := []string{name}
 	switch underlying := named.Underlying().(type) {
 	case *types.Struct:
+		var exported []string
 		for field := range underlying.Fields() {
 			if field.Exported() {
+				exported = append(exported, field.Name())
 				lines = append(lines, fmt.Sprintf("%s field %s %s", name, field.Name(), field.Type()))
 			}
+		}
+		// If all fields are exported, a literal can list them without names, so none may come or move.
+		if len(exported) > 0 && len(exported) == underlying.NumFields() {
+			lines = append(lines, fmt.Sprintf("%s literal {%s}", name, strings.Join(exported, ", ")))
 		}
 	case *types.Interface:
 		// Programs can implement an interface whose methods are all exported, so it must not grow.
