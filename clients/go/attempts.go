@@ -38,6 +38,7 @@ type policy struct {
 	patience time.Duration // zero: usualPatience, and more after a timeout
 	grace    time.Duration // added to the client's timeout
 	first    *node         // nil: the current node
+	key      []byte        // If it is set, the leader of this key is asked first.
 }
 
 // An attempt sends a request to one node.
@@ -57,12 +58,12 @@ func (c *Client) retry(ctx context.Context, p policy, attempt attempt) error {
 	var pauses pauses
 	missing := map[string]bool{}
 	patience := usualPatience
-	for to := p.first; ctx.Err() == nil && c.life.Err() == nil; to = nil {
+	for ; ctx.Err() == nil && c.life.Err() == nil; p.first = nil {
 		limited, cancel := context.WithTimeout(ctx, cmp.Or(p.patience, patience))
-		if to == nil {
-			to = c.nodes.choose(limited)
+		to, failed := c.choose(limited, p)
+		if failed == nil {
+			failed = c.try(limited, to, p.effect, attempt)
 		}
-		failed := c.try(limited, to, p.effect, attempt)
 		cancel()
 		if failed == nil {
 			return nil
@@ -78,9 +79,16 @@ func (c *Client) retry(ctx context.Context, p policy, attempt attempt) error {
 		}
 		// A quota, a locked key, or a caller who gives up, says nothing against the node.
 		if last.reason != "QUOTA_EXCEEDED" && last.reason != "LOCKED" && !errors.Is(ctx.Err(), context.Canceled) {
-			c.nodes.leave(to)
+			// The nodes find a new leader sooner than the client, but forwarding cannot help a busy one.
+			if to.direct && last.reason != "OVERLOADED" {
+				p.key = nil
+				if c.cluster.router.failed(to, last); last.isMisrouted() {
+					continue
+				}
+			}
+			c.leave(to.node, last)
 		}
-		missing[to.address] = last.verdict == absent
+		missing[to.node.address] = last.verdict == absent
 		if last.verdict == unable || c.nodes.areWrong(missing) || doubt != nil && p.effect == writesEachTime {
 			break
 		}
@@ -104,9 +112,41 @@ func (c *Client) retry(ctx context.Context, p policy, attempt attempt) error {
 	return last.as(ErrUnavailable, ctx.Err())
 }
 
+// choose returns where the next attempt goes. It fails only if the client's first question for the map does.
+func (c *Client) choose(ctx context.Context, p policy) (target, *failure) {
+	if p.first != nil {
+		return target{node: p.first}, nil
+	}
+	if !c.nodes.reached.Load() {
+		c.nodes.at(c.nodes.start).connection.Connect()
+		endpoint := c.nodes.choose(ctx)
+		if _, failed := c.cluster.greet(ctx, endpoint); failed != nil {
+			return target{node: endpoint}, failed
+		}
+	}
+	// Only the endpoints can tell whether an operation of another cluster may go on.
+	if p.key != nil && operationOf(ctx).refusalIn(c.cluster.id()) == nil {
+		if leader, found := c.cluster.router.leaderOf(p.key); found {
+			return leader, nil
+		}
+	}
+	return target{node: c.nodes.choose(ctx)}, nil
+}
+
+// leave turns to another node. One that may be down gets no direct requests until it answers a probe.
+func (c *Client) leave(failed *node, why failure) {
+	if why.isOutage() {
+		failed.suspect.Store(true)
+		if c.nodes.reached.Load() {
+			c.cluster.probe(failed)
+		}
+	}
+	c.nodes.leave(failed)
+}
+
 // try makes one attempt, if the node belongs to the cluster of the operation. It returns nil after an answer.
-func (c *Client) try(ctx context.Context, to *node, effect effect, attempt attempt) *failure {
-	operation := operationOf(ctx)
+func (c *Client) try(ctx context.Context, target target, effect effect, attempt attempt) *failure {
+	to, operation := target.node, operationOf(ctx)
 	if operation.refusalIn(c.cluster.id()) != nil {
 		to.serves.Store(nil) // a fence from another process can be newer than what this client knows
 	}
@@ -116,6 +156,9 @@ func (c *Client) try(ctx context.Context, to *node, effect effect, attempt attem
 	}
 	if id = cmp.Or(id, operation.cluster()); id != "" {
 		ctx = metadata.AppendToOutgoingContext(ctx, clusterHeader, id)
+	}
+	if target.direct {
+		ctx = metadata.AppendToOutgoingContext(ctx, noForwardHeader, "1")
 	}
 	sent, err := attempt(ctx, to)
 	if err != nil {
@@ -140,10 +183,25 @@ func withDeadline(ctx context.Context, timeout time.Duration) (context.Context, 
 type method[Q, R any] = func(api.KvClient, context.Context, Q, ...grpc.CallOption) (R, error)
 
 func call[Q proto.Message, R any](ctx context.Context, c *Client, p policy, m method[Q, R], request Q) (response R, err error) {
-	if size := proto.Size(request); size > requestBytesMax {
+	size := proto.Size(request)
+	if size > requestBytesMax {
 		return response, refusal("LIMIT_EXCEEDED", "the request has %d bytes, and a node takes %d; send less", size, requestBytesMax)
 	}
+	p.key = routingKey(request)
 	err = c.retry(ctx, p, func(ctx context.Context, to *node) (sent bool, err error) {
+		if one := pipelined(request); one != nil && size <= sharedRequestBytesMax {
+			defer c.underWay.Add(-1)
+			if isAlone := c.underWay.Add(1) == 1; !isAlone {
+				shared := c.share(ctx, to, p.effect, one)
+				if answer, ok := shared.response.(R); ok {
+					response = answer
+					return true, nil
+				}
+				if shared.err != errUnshared {
+					return shared.sent, cmp.Or(shared.err, errNoAnswer)
+				}
+			}
+		}
 		var receiver peer.Peer // gRPC fills it in only if the call got a stream on a connection
 		response, err = m(to.kv, ctx, request, grpc.Peer(&receiver))
 		return receiver.Addr != nil, err

@@ -13,6 +13,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"sync/atomic"
 	"time"
 )
 
@@ -25,6 +26,7 @@ type Client struct {
 	cluster  cluster
 	releases releases
 	timeout  time.Duration
+	underWay atomic.Int32 // It counts the attempts that could share a call.
 	// A request for a lock stays open for seconds, and must not make shards keep the answers to writes.
 	writes, locks requestIDs
 	life          context.Context
@@ -55,6 +57,7 @@ func (c Config) connect(network network) (*Client, error) {
 	}
 	client := &Client{nodes: nodes, timeout: cmp.Or(c.Timeout, 10*time.Second), life: life, end: end}
 	client.cluster = cluster{nodes: nodes, witnesses: map[string]bool{}, locks: map[*Lock]bool{}}
+	client.cluster.router = router{cluster: &client.cluster, refusals: map[int]shardRefusal{}}
 	client.releases.open, client.releases.beginClose = context.WithCancel(life)
 	return client, nil
 }

@@ -8,10 +8,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"google.golang.org/grpc"
-	"google.golang.org/grpc/metadata"
-	"google.golang.org/grpc/peer"
-
 	"ringhold.io/ringhold/internal/api"
 )
 
@@ -20,8 +16,9 @@ const clusterHeader = "ringhold-cluster-id"
 // A cluster knows which cluster the endpoints lead to, and which nodes belong to it. docs/clients.md
 // has the rules.
 type cluster struct {
-	nodes *nodes
-	known atomic.Value // the id, which changes only under the mutex
+	nodes  *nodes
+	router router
+	known  atomic.Value // the id, which changes only under the mutex
 
 	mutex     sync.Mutex
 	witnesses map[string]bool // the endpoints that have answered with this id
@@ -100,35 +97,21 @@ func (c *cluster) greet(ctx context.Context, to *node) (string, *failure) {
 
 // ask gets the map of a node, and notes what it shows.
 func (c *cluster) ask(ctx context.Context, from *node) (*api.ClusterMapResponse, *failure) {
-	answer, failed := mapOf(ctx, from)
-	// Another cluster may refuse our login. It still tells its id to a request that names ours.
-	if id := c.id(); failed != nil && failed.verdict == refused && id != "" {
-		answer, failed = mapOf(metadata.AppendToOutgoingContext(ctx, clusterHeader, id), from)
-		if failed != nil && failed.reason == WrongCluster && failed.metadata["cluster_id"] != "" {
-			answer, failed = &api.ClusterMapResponse{ClusterId: failed.metadata["cluster_id"]}, nil
-		}
-	}
+	answer, failed := c.mapAt(ctx, from)
 	if failed != nil {
 		return nil, failed
 	}
-	c.nodes.reached.Store(true)
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	c.note(from, answer)
+	c.nodes.heardFrom(from)
 	return answer, nil
 }
 
-func mapOf(ctx context.Context, from *node) (*api.ClusterMapResponse, *failure) {
-	var receiver peer.Peer
-	answer, err := from.kv.ClusterMap(ctx, &api.ClusterMapRequest{}, grpc.Peer(&receiver))
-	if err != nil {
-		failed := diagnose(err, receiver.Addr != nil, from.address)
-		if failed.verdict == inDoubt {
-			failed.verdict = notNow // the caller's own request has not been sent
-		}
-		return nil, &failed
-	}
-	return answer, nil
+func (c *cluster) isDirect(n *node) bool {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	return c.direct[n.address]
 }
 
 // note needs the mutex.
@@ -162,6 +145,7 @@ func (c *cluster) note(from *node, answer *api.ClusterMapResponse) {
 	if c.nodes.keep(members) == nil {
 		from.askAt.Store(time.Now().Add(time.Minute).UnixMilli())
 	}
+	c.router.learn(newShardMap(id, answer))
 }
 
 // pollEndpoints runs apart from the call, whose short deadline could make a healthy endpoint look silent.

@@ -34,12 +34,14 @@ func (c Config) credentials() ([]grpc.DialOption, error) {
 		return nil, err
 	}
 	options := []grpc.DialOption{grpc.WithTransportCredentials(renewedTLS{first, c})}
-	if c.User == "" && c.TokenFile == "" {
+	if !c.hasLogin() {
 		return options, nil
 	}
 	header, err := c.readLogin()
 	return append(options, grpc.WithPerRPCCredentials(&login{config: c, header: header, readAt: time.Now()})), err
 }
+
+func (c Config) hasLogin() bool { return c.User != "" || c.TokenFile != "" }
 
 // renewedTLS reads the files for each connection, because a program can outlive its certificates.
 type renewedTLS struct {
@@ -91,7 +93,17 @@ type login struct {
 
 func (*login) RequireTransportSecurity() bool { return true }
 
-func (l *login) GetRequestMetadata(context.Context, ...string) (map[string]string, error) {
+type withoutLoginKey struct{}
+
+// withoutLogin returns a context whose calls carry neither password nor token.
+func withoutLogin(ctx context.Context) context.Context {
+	return context.WithValue(ctx, withoutLoginKey{}, true)
+}
+
+func (l *login) GetRequestMetadata(ctx context.Context, _ ...string) (map[string]string, error) {
+	if ctx.Value(withoutLoginKey{}) != nil {
+		return nil, nil
+	}
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
 	if l.config.User == "" && time.Since(l.readAt) >= time.Second {

@@ -42,6 +42,16 @@ func (f failure) isJudged() bool {
 	return slices.Contains([]Reason{ConditionFailed, Fenced, "TOO_MANY_LEASES", "NOT_A_NUMBER", "OVERFLOW", "NO_SUCH_KEY", "LEASED"}, f.reason)
 }
 
+// isMisrouted reports whether the node is well, but does not lead the shard of the key.
+func (f failure) isMisrouted() bool {
+	return f.verdict == notNow && slices.Contains([]Reason{"NOT_LEADER", "SHARD_MOVED", "SHARD_SPLIT"}, f.reason)
+}
+
+// isOutage reports whether the node may be unable to answer any request.
+func (f failure) isOutage() bool {
+	return slices.Contains([]Reason{"TIMEOUT", "CONNECTION_LOST", "UNREACHABLE", "NOT_RINGHOLD", "NOT_READY"}, f.reason)
+}
+
 // diagnose finds an attempt inDoubt unless it is certain that nothing was applied.
 func diagnose(err error, sent bool, address string) failure {
 	answer := status.Convert(err)

@@ -55,11 +55,14 @@ func (f *fake) requestsAt(address string) (count int) {
 	return count
 }
 
-// asNode makes a server tell its cluster id, and refuse requests for another.
-func (f *fake) asNode(address string) []grpc.ServerOption {
+// newNode returns a server that tells its cluster id, and refuses requests for another.
+func (f *fake) newNode(address string) *grpc.Server {
 	admit := func(ctx context.Context, request any) error {
 		f.mutex.Lock()
 		defer f.mutex.Unlock()
+		if metadata.ValueFromIncomingContext(ctx, "authorization") != nil {
+			f.logins.Store(address, true)
+		}
 		for _, meant := range metadata.ValueFromIncomingContext(ctx, "ringhold-cluster-id") {
 			if own := f.clusters[address]; own != "" && own != meant && !f.ignoresClusterIDs {
 				return noWith(WrongCluster, map[string]string{"cluster_id": own})
@@ -71,7 +74,7 @@ func (f *fake) asNode(address string) []grpc.ServerOption {
 		if _, greets := request.(*api.ClusterMapRequest); !greets {
 			f.served[address]++
 		}
-		return nil
+		return f.route(ctx, address, request)
 	}
 	unary := func(ctx context.Context, request any, info *grpc.UnaryServerInfo, handle grpc.UnaryHandler) (any, error) {
 		if err := admit(ctx, request); err != nil {
@@ -89,5 +92,7 @@ func (f *fake) asNode(address string) []grpc.ServerOption {
 		}
 		return handle(server, stream)
 	}
-	return []grpc.ServerOption{grpc.UnaryInterceptor(unary), grpc.StreamInterceptor(streams)}
+	server := grpc.NewServer(grpc.UnaryInterceptor(unary), grpc.StreamInterceptor(streams))
+	api.RegisterKvServer(server, fakeNode{f, unary})
+	return server
 }

@@ -34,6 +34,9 @@ type fake struct {
 	client    *Client
 	store     Store[string]
 
+	forwarded, misrouted, sharedCalls, sharedRequests atomic.Int32
+	logins                                            sync.Map // It has the addresses of the nodes that were sent a login.
+
 	watchesSlowly bool // a watch sends one change a second
 
 	// For negative controls.
@@ -48,6 +51,8 @@ type fake struct {
 	history   []*api.Change
 	answers   map[string]any
 	snapshots map[string]map[string]*api.Entry
+	leaders   []string
+	term      uint64
 	leaseEnd  time.Time
 	last      any // request
 }
@@ -96,8 +101,7 @@ func onFake(t *testing.T, name string, test func(*testing.T, context.Context, *f
 			f.clusters, f.served, f.delays = map[string]string{"a:1": "ours", "b:1": "ours"}, map[string]int{}, map[string]time.Duration{}
 			f.listeners = map[string]*bufconn.Listener{"a:1": bufconn.Listen(1 << 16), "b:1": bufconn.Listen(1 << 16)}
 			for address, listener := range f.listeners {
-				server := grpc.NewServer(f.asNode(address)...)
-				api.RegisterKvServer(server, f)
+				server := f.newNode(address)
 				f.servers[address] = server
 				go server.Serve(listener)
 				defer server.Stop()
@@ -168,7 +172,9 @@ func (f *fake) intercept(ctx context.Context, request any, info *grpc.UnaryServe
 		f.mutex.Lock()
 		defer f.mutex.Unlock()
 		maps.DeleteFunc(f.entries, func(_ string, entry *api.Entry) bool { return entry.Leased && time.Now().After(f.leaseEnd) })
-		f.last = request
+		if _, greets := request.(*api.ClusterMapRequest); !greets {
+			f.last = request
+		}
 		var identity string
 		if r, ok := request.(interface{ GetIdentity() *api.RequestIdentity }); ok && r.GetIdentity() != nil && !f.ignoresIdentities {
 			identity = fmt.Sprint(r.GetIdentity().ClientId, r.GetIdentity().RequestId)
@@ -201,10 +207,6 @@ func (f *fake) set(key, value []byte, condition *api.Condition) (uint64, error) 
 		delete(f.entries, string(key))
 	}
 	return version, nil
-}
-
-func (*fake) ClusterMap(context.Context, *api.ClusterMapRequest) (*api.ClusterMapResponse, error) {
-	return &api.ClusterMapResponse{Nodes: []*api.ClusterMapResponse_Node{{Address: "a:1"}, {Address: "b:1"}}}, nil
 }
 
 func (f *fake) Get(_ context.Context, r *api.GetRequest) (*api.GetResponse, error) {

@@ -3,6 +3,8 @@ package ringhold
 import (
 	"cmp"
 	"context"
+	"math/rand/v2"
+	"net"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -19,8 +21,10 @@ import (
 const (
 	// connectTimeMax limits the lookup, the connection and the handshake together.
 	connectTimeMax = 20 * time.Second
-	// connectingPatience is how long a call waits for a connection while another node has one.
+	// connectingPatience is how long a call waits for a connection while only suspect nodes have one.
 	connectingPatience = time.Second
+	// A call that waits for a connection looks this often whether another node can take it.
+	connectingPoll = 10 * time.Millisecond
 )
 
 type node struct {
@@ -34,17 +38,26 @@ type node struct {
 	serves   atomic.Pointer[string] // the id of the cluster whose requests it may get
 	foreign  atomic.Bool            // whether it has last answered for another cluster
 	askAt    atomic.Int64           // when to ask it for the other nodes, in Unix milliseconds
+	suspect  atomic.Bool            // It has failed to answer, and has not told its map since.
+	probing  atomic.Bool
+
+	pipelines sync.Map // It maps a pipelineKey to its *pipeline.
 }
 
 func (n *node) isUsable() bool {
 	return !n.foreign.Load() && n.connection.GetState() == connectivity.Ready
 }
 
-// nodes chooses whom to call. Any node answers any request, so it stays with one until that fails.
+func (n *node) isResponsive() bool { return !n.suspect.Load() && n.isUsable() }
+
+// nodes has the connections, and chooses whom to call if the [router] has no leader. Any node
+// answers any request, so it stays with one until that fails.
 type nodes struct {
 	life      context.Context // the client's
 	endpoints []string
 	connectTo map[string]string
+	start     string // The client turns to this random endpoint once it knows which cluster is meant.
+	hasLogin  bool
 	dialer    dialer
 	options   []grpc.DialOption
 	current   atomic.Pointer[node]
@@ -74,6 +87,7 @@ func newNodes(life context.Context, config Config, network network) (*nodes, err
 			MinConnectTimeout: connectTimeMax,
 		}),
 	)}
+	n.start, n.hasLogin = endpoints[rand.N(len(endpoints))], config.hasLogin()
 	if err := n.keep(nil); err != nil {
 		n.close()
 		return nil, err
@@ -90,6 +104,27 @@ func (n *nodes) where(matches func(*node) bool) []*node {
 	n.mutex.Lock()
 	defer n.mutex.Unlock()
 	return slices.DeleteFunc(slices.Clone(n.all), func(each *node) bool { return !matches(each) })
+}
+
+// at returns nil for an address that the client may not call.
+func (n *nodes) at(address string) *node {
+	n.mutex.Lock()
+	defer n.mutex.Unlock()
+	if i := slices.IndexFunc(n.all, func(each *node) bool { return each.address == address }); i >= 0 {
+		return n.all[i]
+	}
+	return nil
+}
+
+// heardFrom notes that a node has told its map. The first map is asked of the endpoints in their
+// order, so that chance does not choose the cluster if one of them is mistaken.
+func (n *nodes) heardFrom(from *node) {
+	from.suspect.Store(false)
+	if !n.reached.Swap(true) {
+		if start := n.at(n.start); !start.suspect.Load() {
+			n.current.Store(start)
+		}
+	}
 }
 
 // keep makes the endpoints and these members the nodes that the client knows.
@@ -139,28 +174,48 @@ func (n *nodes) closeLater(old *node) {
 func (n *nodes) open(address string, trial time.Duration) (*node, error) {
 	target := cmp.Or(n.connectTo[address], address)
 	options := append(slices.Clone(n.options), grpc.WithAuthority(address))
+	opened := &node{address: address, opened: time.Now(), trial: trial, greeting: make(chan struct{}, 1)}
 	// Only gRPC's own dialer follows HTTPS_PROXY. The proxy then looks the name up.
 	if !n.dialer.hasProxy(target) {
-		options = append(options, grpc.WithContextDialer(n.dialer.connect))
+		options = append(options, grpc.WithContextDialer(func(ctx context.Context, target string) (net.Conn, error) {
+			if !n.isEndpoint(opened) {
+				opened.serves.Store(nil) // Another cluster may have taken over the address.
+			}
+			return n.dialer.connect(ctx, target)
+		}))
 	}
 	connection, err := grpc.NewClient("passthrough:///"+target, options...)
-	return &node{address: address, connection: connection, kv: api.NewKvClient(connection), opened: time.Now(), trial: trial, greeting: make(chan struct{}, 1)}, err
+	opened.connection, opened.kv = connection, api.NewKvClient(connection)
+	return opened, err
 }
 
-// choose returns the current node, unless that takes long to connect while another is connected.
+// choose returns the current node, or another one while that has no connection.
 // A firewall can drop all packets to the members, and let only those to an endpoint through.
 func (n *nodes) choose(ctx context.Context) *node {
-	for {
+	for began := time.Now(); ; {
 		chosen := n.current.Load()
 		state := chosen.connection.GetState()
-		if state != connectivity.Idle && state != connectivity.Connecting || ctx.Err() != nil {
+		if state == connectivity.Ready || ctx.Err() != nil {
 			return chosen
 		}
 		chosen.connection.Connect()
-		limited, cancel := context.WithTimeout(ctx, connectingPatience)
-		changed := chosen.connection.WaitForStateChange(limited, state)
+		isConnecting := state == connectivity.Idle || state == connectivity.Connecting
+		if others := n.where((*node).isResponsive); len(others) > 0 && n.reached.Load() {
+			other := others[rand.N(len(others))]
+			if !isConnecting {
+				n.current.CompareAndSwap(chosen, other)
+			}
+			return other
+		}
+		if !isConnecting {
+			return chosen
+		}
+		limited, cancel := context.WithTimeout(ctx, connectingPoll)
+		chosen.connection.WaitForStateChange(limited, state)
 		cancel()
-		if usable := n.where((*node).isUsable); !changed && ctx.Err() == nil && len(usable) > 0 {
+		// Before the first answer, a slow first endpoint keeps its turn to name the cluster.
+		mayLeave := time.Since(began) >= connectingPatience && (n.reached.Load() || chosen.address != n.endpoints[0])
+		if usable := n.where((*node).isUsable); mayLeave && len(usable) > 0 {
 			n.current.CompareAndSwap(chosen, usable[0])
 		}
 	}

@@ -4,9 +4,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvFileSource;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class KeyHashTest {
+  @ParameterizedTest
+  @CsvFileSource(resources = "/key-hashes.csv", numLinesToSkip = 1)
+  void agreesWithTheGoClient(String key, String hash) {
+    assertThat(KeyHash.of(key.getBytes(UTF_8))).isEqualTo(Long.parseUnsignedLong(hash, 16));
+  }
+
   @ParameterizedTest
   @CsvSource({
     "{user7}.name, user7",
