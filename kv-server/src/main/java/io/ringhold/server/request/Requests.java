@@ -47,11 +47,23 @@ public record Requests(
   /// @param level null when the caller names none
   public Result<Entry.Found> get(Caller caller, String name, Bytes key, @Nullable ReadLevel level) {
     return Result.of(() -> {
-      Keyspace keyspace =
-          keyspaces.named(caller, name, level == null ? Verb.VERSION_AND_RECEIPT : Verb.READ_LEVEL);
+      Keyspace keyspace = keyspaces.named(caller, name, verbOfGet(level));
       Attempt<Entry.Found> get = () -> strong.get(caller, keyspace, key, level);
       return read(caller, keyspace, key, get, Entry.Found::bytes);
     });
+  }
+
+  static Verb verbOfGet(@Nullable ReadLevel level) {
+    return level == null ? Verb.VERSION_AND_RECEIPT : Verb.READ_LEVEL;
+  }
+
+  /// Like [#get], but does not block, as [#write] does not. A read of this node's own replica takes
+  /// a thread, because it may wait for the disk.
+  public CompletableFuture<Result<Entry.Found>> beginGet(
+      Caller caller, String name, Bytes key, @Nullable ReadLevel level) {
+    return new ForwardedGet(this, caller, key, level)
+        .begin(name)
+        .orElseGet(() -> caller.aside(() -> get(caller, name, key, level).orThrow()));
   }
 
   /// @param r 0 for that of the keyspace
@@ -67,6 +79,12 @@ public record Requests(
   private <T> T read(
       Caller caller, Keyspace keyspace, Bytes key, Attempt<T> read, ToLongFunction<T> bytes) {
     Use use = Use.read(Limits.storageKey(keyspace, key));
+    return gate.pass(
+        caller.who(), use, key.length(), withinMemory(caller, key, read, bytes), bytes);
+  }
+
+  static <T> Attempt<T> withinMemory(
+      Caller caller, Bytes key, Attempt<T> read, ToLongFunction<T> bytes) {
     Memory memory = caller.line().memory();
     Attempt<T> counted =
         () -> {
@@ -74,7 +92,7 @@ public record Requests(
           memory.grows(key.length() + bytes.applyAsLong(found));
           return found;
         };
-    return gate.pass(caller.who(), use, key.length(), () -> memory.answer(0, counted), bytes);
+    return () -> memory.answer(0, counted);
   }
 
   /// Does not block. Its result may come on any thread, also before this returns, and what depends
@@ -92,7 +110,7 @@ public record Requests(
       }
       requirePossible(keyspace, command);
       gate.admit(caller.who());
-      return begin(caller, keyspace, command);
+      return Result.ofChain(begin(caller, keyspace, command));
     } catch (Failure why) {
       return completedFuture(new Result.Failed<>(why));
     }
@@ -130,14 +148,14 @@ public record Requests(
     return Result.of(() -> new TransactionCall(this, caller).run(transaction));
   }
 
-  /// Takes a thread only to wait for an election or for another node.
+  /// Takes a thread only to wait for an election or for a lock.
   private CompletableFuture<Result<Write.Done>> begin(
       Caller caller, Keyspace keyspace, Command.Write command) {
     charge(caller, command);
     Attempt<Outcome.Written> patiently = () -> strong.write(caller, keyspace, command);
     return strong
         .shards()
-        .offer(command, caller.trip())
+        .offer(keyspace, command, caller.trip())
         .thenCompose(outcome ->
             outcome.isPresent()
                 ? completedFuture(settle(caller, command, () -> Errors.written(outcome.get())))

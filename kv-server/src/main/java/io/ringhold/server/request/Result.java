@@ -3,6 +3,7 @@ package io.ringhold.server.request;
 import io.ringhold.server.failure.Attempt;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
+import java.util.concurrent.CompletableFuture;
 
 /// How a request has ended.
 public sealed interface Result<T> {
@@ -16,6 +17,14 @@ public sealed interface Result<T> {
     } catch (Failure | InterruptedException e) {
       return new Failed<>(Errors.of(e));
     }
+  }
+
+  /// Like [#of], for a chain of futures of which a step may throw a [Failure].
+  static <T> CompletableFuture<Result<T>> ofChain(CompletableFuture<Result<T>> chain) {
+    return chain.exceptionallyCompose(thrown ->
+        thrown.getCause() instanceof Failure why
+            ? CompletableFuture.completedFuture(new Failed<>(why))
+            : chain);
   }
 
   /// For whoever has nothing to add to a failure.

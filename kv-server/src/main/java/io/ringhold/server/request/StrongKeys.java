@@ -44,7 +44,7 @@ public record StrongKeys(
     return Errors.written(shards.write(keyspace, write, caller.trip()));
   }
 
-  private static ReadLevel orLinearizable(@Nullable ReadLevel level) {
+  static ReadLevel orLinearizable(@Nullable ReadLevel level) {
     return level == null ? new ReadLevel.Linearizable() : level;
   }
 }

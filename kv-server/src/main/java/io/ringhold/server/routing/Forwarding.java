@@ -11,12 +11,21 @@ import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.time.Deadline;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /// Passes requests on to another node, where they end. What it says beyond an outcome or an answer
 /// is thrown as a [io.ringhold.server.failure.Failure].
 public interface Forwarding {
   Outcome write(String node, Keyspace keyspace, Command.Write write, Deadline deadline)
       throws NoAnswer;
+
+  /// Like [#write], but does not block. What depends on the result must not block either.
+  CompletableFuture<Outcome> offerWrite(
+      String node, Keyspace keyspace, Command.Write write, Deadline deadline);
+
+  /// Like [#offerWrite], for [#get].
+  CompletableFuture<Answer> offerGet(
+      String node, Keyspace keyspace, Bytes userKey, ReadLevel level, Deadline deadline);
 
   Answer get(String node, Keyspace keyspace, Bytes userKey, ReadLevel level, Deadline deadline)
       throws NoAnswer;
@@ -44,6 +53,18 @@ public interface Forwarding {
 
   Answer.Page pinnedPage(String node, String pin, int shard, Query.Scan page, Deadline deadline)
       throws NoAnswer;
+
+  /// Returns or throws what an offer has ended with, as the blocking method would.
+  static <T> T resultOf(CompletableFuture<T> ended) throws NoAnswer {
+    if (!ended.isCompletedExceptionally()) {
+      return ended.resultNow();
+    }
+    switch (ended.exceptionNow()) {
+      case NoAnswer silence -> throw silence;
+      case RuntimeException failure -> throw failure;
+      case Throwable other -> throw new IllegalStateException(other);
+    }
+  }
 
   /// The other node itself said nothing.
   final class NoAnswer extends Exception {

@@ -1,10 +1,12 @@
 package io.ringhold.server.routing;
 
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.ringhold.api.peer.v1.PinShardRequest;
 import io.ringhold.api.peer.v1.ShardTimeRequest;
 import io.ringhold.api.peer.v1.TransactRequest;
 import io.ringhold.api.v1.KvGrpc;
+import io.ringhold.api.v1.PipelineRequest;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.disk.DiskUse;
@@ -24,40 +26,76 @@ import io.ringhold.server.wire.Responses;
 import io.ringhold.server.wire.ShardPages;
 import io.ringhold.txn.Formats;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// Passes requests on through the other nodes' gRPC services, and reads their responses and errors
 /// back into outcomes and answers.
-public record GrpcForwarding(PeerClients peers) implements Forwarding {
-  /// A batch of one operation goes as that operation.
+public final class GrpcForwarding implements Forwarding {
+  private final PeerClients peers;
+  private final Map<String, PeerPipeline> pipelines = new ConcurrentHashMap<>();
+
+  public GrpcForwarding(PeerClients peers) {
+    this.peers = peers;
+  }
+
+  private PeerPipeline pipeline(String node) {
+    return pipelines.computeIfAbsent(node, _ -> new PeerPipeline(peers, node));
+  }
+
   @Override
   public Outcome write(String node, Keyspace keyspace, Command.Write write, Deadline deadline)
       throws NoAnswer {
-    return ask(() -> write(peers.kv(node, deadline), keyspace, write), ErrorReader::outcome);
+    return await(offerWrite(node, keyspace, write, deadline));
   }
 
-  private static Outcome write(KvGrpc.KvBlockingStub kv, Keyspace keyspace, Command.Write write) {
+  @Override
+  public CompletableFuture<Outcome> offerWrite(
+      String node, Keyspace keyspace, Command.Write write, Deadline deadline) {
+    return interpreted(send(pipeline(node), keyspace, write, deadline), ErrorReader::outcome);
+  }
+
+  /// A batch of one operation goes as that operation.
+  private static CompletableFuture<Outcome> send(
+      PeerPipeline to, Keyspace keyspace, Command.Write write, Deadline deadline) {
     if (write.operations().size() > 1) {
-      return Responses.outcome(kv.batch(ForwardedRequests.batch(keyspace, write)));
+      return to.call(KvGrpc.getBatchMethod(), ForwardedRequests.batch(keyspace, write), deadline)
+          .thenApply(Responses::outcome);
     }
+    var one = PipelineRequest.One.newBuilder();
     return switch (write.operations().getFirst()) {
       case Operation.Put put ->
-          Responses.outcome(kv.put(ForwardedRequests.put(keyspace, write, put)));
-      case Operation.Edit edit ->
-          Responses.outcome(kv.edit(ForwardedRequests.edit(keyspace, write, edit)));
+          to.submit(one.setPut(ForwardedRequests.put(keyspace, write, put)), deadline)
+              .thenApply(response -> Responses.outcome(response.getPut()));
       case Operation.Delete delete ->
-          Responses.outcome(kv.delete(ForwardedRequests.delete(keyspace, write, delete)));
+          to.submit(one.setDelete(ForwardedRequests.delete(keyspace, write, delete)), deadline)
+              .thenApply(response -> Responses.outcome(response.getDelete()));
+      case Operation.Edit edit ->
+          to.call(KvGrpc.getEditMethod(), ForwardedRequests.edit(keyspace, write, edit), deadline)
+              .thenApply(Responses::outcome);
     };
+  }
+
+  @Override
+  public CompletableFuture<Answer> offerGet(
+      String node, Keyspace keyspace, Bytes userKey, ReadLevel level, Deadline deadline) {
+    var get =
+        PipelineRequest.One.newBuilder().setGet(ForwardedRequests.get(keyspace, userKey, level));
+    CompletableFuture<Answer> answer =
+        pipeline(node).submit(get, deadline).thenApply(one -> Responses.answer(one.getGet()));
+    return interpreted(answer, e -> ErrorReader.refusal(e).map(Answer.Refused::new));
   }
 
   @Override
   public Answer get(
       String node, Keyspace keyspace, Bytes userKey, ReadLevel level, Deadline deadline)
       throws NoAnswer {
-    var request = ForwardedRequests.get(keyspace, userKey, level);
-    return read(() -> Responses.answer(peers.kv(node, deadline).get(request)));
+    return await(offerGet(node, keyspace, userKey, level, deadline));
   }
 
   @Override
@@ -148,10 +186,41 @@ public record GrpcForwarding(PeerClients peers) implements Forwarding {
     try {
       return call.get();
     } catch (StatusRuntimeException e) {
-      if (ErrorReader.info(e).isEmpty()) {
-        throw new NoAnswer(e.getStatus().getCode().name(), ErrorReader.isNeverSent(e));
-      }
-      return meaning.apply(e).orElseThrow(() -> ErrorReader.failure(e));
+      return interpret(e, meaning);
     }
+  }
+
+  private static <T> T interpret(
+      StatusRuntimeException e, Function<StatusRuntimeException, Optional<T>> meaning)
+      throws NoAnswer {
+    if (ErrorReader.info(e).isEmpty()) {
+      throw new NoAnswer(e.getStatus().getCode().name(), ErrorReader.isNeverSent(e));
+    }
+    return meaning.apply(e).orElseThrow(() -> ErrorReader.failure(e));
+  }
+
+  private static <T> CompletableFuture<T> interpreted(
+      CompletableFuture<T> call, Function<StatusRuntimeException, Optional<T>> meaning) {
+    return call.exceptionallyCompose(thrown -> {
+      try {
+        return thrown.getCause() instanceof StatusRuntimeException e
+            ? CompletableFuture.completedFuture(interpret(e, meaning))
+            : call;
+      } catch (NoAnswer e) {
+        return CompletableFuture.failedFuture(e);
+      }
+    });
+  }
+
+  private static <T> T await(CompletableFuture<T> call) throws NoAnswer {
+    try {
+      var _ = call.get();
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw new NoAnswer(Status.Code.CANCELLED.name(), false);
+    } catch (ExecutionException _) {
+      // The cause is thrown below.
+    }
+    return Forwarding.resultOf(call);
   }
 }

@@ -7,9 +7,11 @@ import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.common.util.concurrent.MoreExecutors;
 import io.grpc.Channel;
+import io.grpc.ClientCall;
 import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
@@ -274,6 +276,12 @@ public final class PeerClients implements Peers, AutoCloseable {
     return endingAt(node(node), KvGrpc::newBlockingStub, deadline);
   }
 
+  /// A call of that service that has not begun. Its answers come on an event loop.
+  <Q, A> ClientCall<Q, A> kv(String node, MethodDescriptor<Q, A> method, Deadline deadline) {
+    var stub = endingAt(node(node), KvGrpc::newStub, deadline);
+    return stub.getChannel().newCall(method, stub.getCallOptions());
+  }
+
   /// @throws StatusRuntimeException when nobody knows where the node is
   public PeerGrpc.PeerBlockingStub peer(String node, Deadline deadline) {
     return peerAt(node(node), deadline);
@@ -331,7 +339,7 @@ public final class PeerClients implements Peers, AutoCloseable {
     return addressed(service.apply(channel), to);
   }
 
-  private static <A> CompletableFuture<A> completable(ListenableFuture<A> call) {
+  static <A> CompletableFuture<A> completable(ListenableFuture<A> call) {
     CompletableFuture<A> future = new CompletableFuture<>();
     Futures.addCallback(
         call,

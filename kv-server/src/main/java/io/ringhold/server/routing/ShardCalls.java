@@ -61,20 +61,35 @@ public record ShardCalls(String self, Routes routes, Forwarding others, DiskGuar
                 noRoom(DiskUse.of(write)) instanceof Refusal full
                     ? new Outcome.Refused(full)
                     : replica.write(write, trip.deadline());
-            case Route.Remote(var node) -> writeThere(node, shard, keyspace, write, trip);
+            case Route.Remote(var node) ->
+                writeThere(
+                    node,
+                    shard,
+                    trip,
+                    (_, _) -> others.write(node, keyspace, write, trip.deadline()));
             case Route.Refused(var refusal) -> new Outcome.Refused(refusal);
           };
         },
         outcome -> isPassing(outcome) && isOfOneShard(write));
   }
 
-  /// One attempt that does not block, for a shard that this node leads. Empty means that nothing
-  /// was written, and that [#write] has to wait or to pass the request on.
-  public CompletableFuture<Optional<Outcome>> offer(Command.Write write, Trip trip) {
+  /// One attempt that does not block. Empty means that nothing was written, and that [#write] has
+  /// to wait for something. What [#write] would throw ends the future.
+  public CompletableFuture<Optional<Outcome>> offer(
+      Keyspace keyspace, Command.Write write, Trip trip) {
     int shard = shardOf(Keyspace.userKey(write.operations().getFirst().key()));
+    Route route = routes.forWrite(shard, trip.endsHere());
+    if (route instanceof Route.Remote(var node) && !trip.endsHere()) {
+      var sent = others.offerWrite(node, keyspace, write, trip.deadline());
+      return sent.handle((_, _) -> {
+        Outcome outcome = writeThere(node, shard, trip, (_, _) -> Forwarding.resultOf(sent));
+        // An attempt in the last moment could turn a sure refusal into an unknown outcome.
+        boolean hasTime = time.until(trip.deadline()) > PAUSE.toNanos();
+        return isPassing(outcome) && hasTime ? Optional.empty() : Optional.of(outcome);
+      });
+    }
     Optional<CompletableFuture<Outcome>> begun =
-        routes.forWrite(shard, trip.endsHere()) instanceof Route.Local(var replica)
-                && disk.hadRoom()
+        route instanceof Route.Local(var replica) && disk.hadRoom()
             ? replica.offer(write, trip.deadline())
             : Optional.empty();
     return begun.isEmpty()
@@ -89,6 +104,28 @@ public record ShardCalls(String self, Routes routes, Forwarding others, DiskGuar
   public boolean isOfOneShard(Command.Write write) {
     var userKeys = write.operations().stream().map(operation -> Keyspace.userKey(operation.key()));
     return userKeys.mapToInt(this::shardOf).distinct().count() == 1;
+  }
+
+  /// Whether a read of this key would be forwarded.
+  public boolean isElsewhere(Bytes userKey) {
+    return routes.forRead(shardOf(userKey), false) instanceof Route.Remote;
+  }
+
+  /// Like [#offer], for a read that is forwarded. Empty means that [#get] has to answer.
+  public CompletableFuture<Optional<Answer>> offerGet(
+      Keyspace keyspace, Bytes userKey, ReadLevel level, Trip trip) {
+    int shard = shardOf(userKey);
+    if (!(routes.forRead(shard, trip.endsHere()) instanceof Route.Remote(var node))) {
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
+    var sent = others.offerGet(node, keyspace, userKey, levelFor(shard, level), trip.deadline());
+    return sent.handle((_, _) -> {
+      Answer answer = readThere(node, shard, level, trip, (_, _) -> Forwarding.resultOf(sent));
+      boolean mayChange =
+          mayLeaderKnow(answer)
+              || (answer instanceof Answer.Refused(var refusal) && isPassing(refusal));
+      return mayChange && time.until(trip.deadline()) > 0 ? Optional.empty() : Optional.of(answer);
+    });
   }
 
   public Answer get(Keyspace keyspace, Bytes userKey, ReadLevel level, Trip trip)
@@ -124,11 +161,7 @@ public record ShardCalls(String self, Routes routes, Forwarding others, DiskGuar
 
   private Answer read(int shard, Query query, ReadLevel level, Trip trip, RemoteRead remote)
       throws InterruptedException {
-    // A receipt says something about its own shard only: any other one must be fresh.
-    ReadLevel asked =
-        level instanceof ReadLevel.Session(var receipt) && receipt.shard() != shard
-            ? new ReadLevel.Linearizable()
-            : level;
+    ReadLevel asked = levelFor(shard, level);
     Route route = routes.forRead(shard, trip.endsHere());
     Answer answer = read(route, shard, query, asked, trip, remote);
     if (trip.endsHere() || !mayLeaderKnow(answer)) {
@@ -136,6 +169,13 @@ public record ShardCalls(String self, Routes routes, Forwarding others, DiskGuar
     }
     Route toLeader = routes.forWrite(shard, false);
     return toLeader.equals(route) ? answer : read(toLeader, shard, query, asked, trip, remote);
+  }
+
+  /// A receipt says something about its own shard only: any other one must be fresh.
+  private static ReadLevel levelFor(int shard, ReadLevel level) {
+    return level instanceof ReadLevel.Session(var receipt) && receipt.shard() != shard
+        ? new ReadLevel.Linearizable()
+        : level;
   }
 
   /// A follower cannot answer when it is behind, when the time matters, or when it is damaged.
@@ -210,14 +250,9 @@ public record ShardCalls(String self, Routes routes, Forwarding others, DiskGuar
     }
   }
 
-  private Outcome writeThere(
-      String node, int shard, Keyspace keyspace, Command.Write write, Trip trip) {
+  private Outcome writeThere(String node, int shard, Trip trip, There<Outcome> write) {
     try {
-      return ask(
-          node,
-          shard,
-          trip.endsHere(),
-          (_, _) -> others.write(node, keyspace, write, trip.deadline()));
+      return ask(node, shard, trip.endsHere(), write);
     } catch (Forwarding.NoAnswer e) {
       return e.neverSent()
           ? new Outcome.Refused(unreachable(shard, node))

@@ -1,5 +1,6 @@
 package io.ringhold.server.routing;
 
+import io.ringhold.bytes.Bytes;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.disk.DiskUse;
 import io.ringhold.server.raft.replica.ShardReplica;
@@ -8,6 +9,7 @@ import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.History;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
+import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.time.Deadline;
 import java.util.List;
 import java.util.Optional;
@@ -44,6 +46,26 @@ public interface KeysOnly {
   }
 
   interface Nodes extends Forwarding {
+    @Override
+    default CompletableFuture<Outcome> offerWrite(
+        String node, Keyspace keyspace, Command.Write write, Deadline deadline) {
+      try {
+        return CompletableFuture.completedFuture(write(node, keyspace, write, deadline));
+      } catch (NoAnswer | RuntimeException e) {
+        return CompletableFuture.failedFuture(e);
+      }
+    }
+
+    @Override
+    default CompletableFuture<Answer> offerGet(
+        String node, Keyspace keyspace, Bytes userKey, ReadLevel level, Deadline deadline) {
+      try {
+        return CompletableFuture.completedFuture(get(node, keyspace, userKey, level, deadline));
+      } catch (NoAnswer | RuntimeException e) {
+        return CompletableFuture.failedFuture(e);
+      }
+    }
+
     @Override
     default long timeMs(String node, int shard, Deadline deadline) {
       throw new UnsupportedOperationException();

@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -178,17 +179,36 @@ class ShardCallsTest {
     var put = new Operation.Put(KEYSPACE.storageKey(KEY), KEY, new Condition.None());
     var write = new Command.Write(null, List.of(put));
     var trip = new Trip(Deadline.in(LONG), false, () -> false, new Cohort());
-    routes.next = new Route.Remote("b");
-    assertThat(calls.offer(write, trip).resultNow()).isEmpty();
     routes.next = new Route.Local(here);
-    assertThat(calls(Long.MAX_VALUE).offer(write, trip).resultNow()).isEmpty();
+    assertThat(calls(Long.MAX_VALUE).offer(KEYSPACE, write, trip).resultNow()).isEmpty();
     assertThat(here.asked).isZero();
 
-    assertThat(calls.offer(write, trip).resultNow()).contains(WRITTEN);
+    assertThat(calls.offer(KEYSPACE, write, trip).resultNow()).contains(WRITTEN);
     here.outcome = () -> new Outcome.Refused(refusal(Refusal.Reason.NOT_LEADER));
-    assertThat(calls.offer(write, trip).resultNow()).isEmpty();
+    assertThat(calls.offer(KEYSPACE, write, trip).resultNow()).isEmpty();
     here.outcome = () -> new Outcome.Indeterminate("deposed");
-    assertThat(calls.offer(write, trip).resultNow()).contains(here.outcome.get());
+    assertThat(calls.offer(KEYSPACE, write, trip).resultNow()).contains(here.outcome.get());
+  }
+
+  @Test
+  void aForwardedOfferIsTriedAgainOnlyIfNothingWasWrittenAndThereIsTime() {
+    others.says(WRITTEN);
+    assertThat(forwardedOffer(LONG)).contains(WRITTEN);
+    others.isSilent(false);
+    assertThat(forwardedOffer(LONG)).containsInstanceOf(Outcome.Indeterminate.class);
+    others.says(new Outcome.Refused(refusal(Refusal.Reason.LOCKED)));
+    assertThat(forwardedOffer(LONG)).containsInstanceOf(Outcome.Refused.class);
+    others.isSilent(true).isSilent(true);
+    assertThat(forwardedOffer(LONG)).isEmpty();
+    assertThat(forwardedOffer(Duration.ofMillis(1))).containsInstanceOf(Outcome.Refused.class);
+  }
+
+  private Optional<Outcome> forwardedOffer(Duration timeout) {
+    routes.next = new Route.Remote("b");
+    var put = new Operation.Put(KEYSPACE.storageKey(KEY), KEY, new Condition.None());
+    return calls
+        .offer(KEYSPACE, new Command.Write(null, List.of(put)), client(timeout))
+        .resultNow();
   }
 
   @Test

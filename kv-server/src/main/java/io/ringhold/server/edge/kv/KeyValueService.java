@@ -42,7 +42,6 @@ import io.ringhold.server.edge.calls.OperationTimes;
 import io.ringhold.server.edge.load.CallMemory;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.node.ServingNode;
-import io.ringhold.server.request.Entry;
 import io.ringhold.server.request.Requests;
 import io.ringhold.server.request.Result;
 import io.ringhold.server.request.Scan;
@@ -52,6 +51,7 @@ import io.ringhold.server.request.Write;
 import io.ringhold.server.time.Timing;
 import io.ringhold.server.wire.RequestReader;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -141,14 +141,14 @@ public class KeyValueService implements BindableService, KvGrpc.AsyncService {
 
   @Override
   public void get(GetRequest get, StreamObserver<GetResponse> answer) {
-    Calls.unary(answer, () -> read(nodes.requests(), get));
+    Calls.later(answer, () -> read(nodes.requests(), get));
   }
 
-  private static GetResponse read(Requests requests, GetRequest get) {
+  private static CompletableFuture<GetResponse> read(Requests requests, GetRequest get) {
     var level = RequestReader.askedLevel(get.getLevel());
-    Result<Entry.Found> found =
-        requests.get(Calls.caller(), get.getKeyspace(), bytes(get.getKey()), level);
-    return Answers.get(found.orThrow(), requests::ttlMsUntil);
+    return requests
+        .beginGet(Calls.caller(), get.getKeyspace(), bytes(get.getKey()), level)
+        .thenApply(found -> Answers.get(found.orThrow(), requests::ttlMsUntil));
   }
 
   @Override

@@ -74,7 +74,8 @@ final class Pipeline {
         !request.getRequestsList().stream()
             .allMatch(one -> one.hasPut() || one.hasDelete() || one.hasEdit());
     memory.begins();
-    Calls.together(() -> begin(request));
+    // In a burst, the requests that are forwarded to one node stay together.
+    Burst.of(() -> Calls.together(() -> begin(request)));
   }
 
   private void begin(PipelineRequest request) {

@@ -1,0 +1,69 @@
+package io.ringhold.server.request;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.ringhold.bytes.Bytes;
+import io.ringhold.server.cluster.Keyspace;
+import io.ringhold.server.failure.Attempt;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.failure.Failure;
+import io.ringhold.server.routing.ShardCalls;
+import io.ringhold.server.shard.Answer;
+import io.ringhold.server.shard.ReadLevel;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/// A get for a shard that this node does not hold. No thread waits for the other node's answer.
+record ForwardedGet(Requests requests, Caller caller, Bytes key, @Nullable ReadLevel level) {
+
+  /// Does nothing and returns empty if the get is not forwarded, or if it may have to wait for the
+  /// meta group or the audit log.
+  Optional<CompletableFuture<Result<Entry.Found>>> begin(String name) {
+    ShardCalls shards = requests.strong().shards();
+    Gate gate = requests.gate();
+    if (caller.endsHere() || !shards.isElsewhere(key) || gate.audits(caller.who())) {
+      return Optional.empty();
+    }
+    Keyspace keyspace = requests.keyspaces().find(name).orElse(null);
+    if (keyspace == null) {
+      return Optional.empty();
+    }
+    try {
+      Use use =
+          Use.read(Limits.storageKey(Keyspaces.offering(keyspace, Requests.verbOfGet(level)), key));
+      if (gate.denial(caller.who(), List.of(use)) != null) {
+        return Optional.empty();
+      }
+      gate.admit(caller.who());
+      gate.charge(caller.who(), 1, key::length);
+      var offered = shards.offerGet(keyspace, key, StrongKeys.orLinearizable(level), caller.trip());
+      return Optional.of(
+          Result.ofChain(offered.thenCompose(answer -> finish(keyspace, use, answer))));
+    } catch (Failure why) {
+      return Optional.of(completedFuture(new Result.Failed<>(why)));
+    }
+  }
+
+  /// Without an answer, or without memory for it, the key is read again by a thread that can wait.
+  private CompletableFuture<Result<Entry.Found>> finish(
+      Keyspace keyspace, Use use, Optional<Answer> answer) {
+    if (answer.isPresent()) {
+      var found = Entry.Found.of(key, Errors.answered(answer.get(), Answer.Value.class));
+      long bytes = key.length() + found.bytes();
+      Memory memory = caller.line().memory();
+      if (memory.finds(bytes)) {
+        memory.sends(bytes);
+        return completedFuture(new Result.Done<>(charged(use, () -> found)));
+      }
+    }
+    Attempt<Entry.Found> again = () -> requests.strong().get(caller, keyspace, key, level);
+    return caller.aside(
+        () -> charged(use, Requests.withinMemory(caller, key, again, Entry.Found::bytes)));
+  }
+
+  private Entry.Found charged(Use use, Attempt<Entry.Found> read) {
+    return requests.gate().finish(caller.who(), use, read, Entry.Found::bytes);
+  }
+}
