@@ -25,13 +25,17 @@ class Fault(Exception):
     applied: bool = False
     metadata: dict[str, str] | None = None
 
-    def send(self, context: grpc.ServicerContext) -> NoReturn:
+    def status(self) -> bytes:
+        status = status_pb2.Status(code=self.code.value[0])
         if self.reason:
-            status = status_pb2.Status()
             status.details.add().Pack(
                 error_details_pb2.ErrorInfo(domain="ringhold.io", reason=self.reason, metadata=self.metadata)
             )
-            trailer: Any = status.SerializeToString()
+        return bytes(status.SerializeToString())
+
+    def send(self, context: grpc.ServicerContext) -> NoReturn:
+        if self.reason:
+            trailer: Any = self.status()
             context.set_trailing_metadata((("grpc-status-details-bin", trailer),))
         context.abort(self.code, "as the test asked")
 
@@ -43,7 +47,9 @@ NO_LEADER = Fault("NO_LEADER", grpc.StatusCode.UNAVAILABLE)
 class FakeCluster:
     def __init__(self, cluster_id: str = "ours") -> None:
         self.id = cluster_id  # An older node has none.
+        self.unknown_in_pipeline = ""
         self.advertised: list[str] = []
+        self.leader = ""  # This is one of the advertised addresses.
         # This cluster answers at our addresses from now on, as behind a proxy that keeps its connections.
         self.replaced_by: FakeCluster | None = None
         self.entries: dict[bytes, wire.Entry] = {}
@@ -86,6 +92,12 @@ class FakeCluster:
         meant = dict(context.invocation_metadata()).get("ringhold-cluster-id", self.id)
         if self.id and meant != self.id and "ringhold-cluster-id" not in self.ignored:
             Fault("WRONG_CLUSTER").send(context)
+        try:
+            return self._answer(method, request, context)
+        except Fault as fault:
+            fault.send(context)
+
+    def _answer(self, method: str, request: Any, context: grpc.ServicerContext) -> Any:
         for field, _ in request.ListFields():
             if field.name in self.ignored:
                 request.ClearField(field.name)
@@ -96,16 +108,31 @@ class FakeCluster:
         if callable(step):
             step()
         if isinstance(step, Fault) and not step.applied:
-            step.send(context)
+            raise step
         if method == "Watch":
             return self._watch(int(request.position or len(self.history)), context)
         if method == "Scan":
             return self._scan(request, context)
-        try:
-            answer = self._once(method, request)
-        except Fault as fault:
-            fault.send(context)
-        return step.send(context) if isinstance(step, Fault) else answer
+        answer = self._pipeline(request, context) if method == "Pipeline" else self._once(method, request)
+        if isinstance(step, Fault):
+            raise step
+        return answer
+
+    def _pipeline(
+        self, request: wire.PipelineRequest, context: grpc.ServicerContext
+    ) -> Iterator[wire.PipelineResponse]:
+        def part(number: int, one: wire.PipelineRequest.One) -> wire.PipelineResponse:
+            kind, response = str(one.WhichOneof("request")), wire.PipelineResponse.One(request=number)
+            try:
+                if kind == self.unknown_in_pipeline:
+                    raise Fault("UNKNOWN_REQUEST", grpc.StatusCode.INVALID_ARGUMENT)
+                answer = self._answer(kind.title().replace("_", ""), getattr(one, kind), context)
+                getattr(response, kind, response.siblings).MergeFromString(answer.SerializeToString())
+            except Fault as fault:
+                response.error = fault.status()
+            return wire.PipelineResponse(responses=[response])
+
+        return iter([part(*numbered) for numbered in enumerate(request.requests)])
 
     def _watch(self, position: int, context: grpc.ServicerContext) -> Iterator[wire.WatchResponse]:
         """Breaks after each page of two changes, and is silent until there are two."""
@@ -152,8 +179,9 @@ class FakeCluster:
                 self._require(request.key, condition.if_version, "CONDITION_FAILED")
         match method:
             case "ClusterMap":
-                nodes = [wire.ClusterMapResponse.Node(address=address) for address in self.advertised]
-                return wire.ClusterMapResponse(cluster_id=self.id, nodes=nodes)
+                nodes = [wire.ClusterMapResponse.Node(name=address, address=address) for address in self.advertised]
+                shard = wire.ClusterMapResponse.Shard(replicas=self.advertised, leader=self.leader)
+                return wire.ClusterMapResponse(cluster_id=self.id, nodes=nodes, shards=[shard] if self.leader else [])
             case "GetMany":
                 return wire.GetManyResponse(answers=[wire.GetResponse(entry=self.entries.get(k)) for k in request.keys])
             case "DeleteMany":

@@ -1,6 +1,7 @@
 """However a program, a task or a block ends, the client does not hang, and releases what it holds."""
 
 import asyncio
+import socket
 import subprocess
 import sys
 import threading
@@ -117,6 +118,23 @@ def test_a_forked_child_under_gevent_connects_and_ends(cluster: FakeCluster) -> 
         print(ringhold.connect(sys.argv[1]).keyspace("").strings().get("k"))
     """
     assert run(cluster, GEVENT, program) == "works\n"
+
+
+@pytest.mark.parametrize("opening", [BLOCKING, GEVENT], ids=["threads", "gevent"])
+def test_a_program_forks_and_ends_while_it_connects_to_a_leader(cluster: FakeCluster, opening: str) -> None:
+    program = """
+        import os, signal
+        for _ in range(3):
+            store.put("k", "works")
+        if os.fork():
+            sys.exit(os.wait()[1] != 0)
+        signal.alarm(60)
+        print(ringhold.connect(sys.argv[1]).keyspace("").strings().get("k"))
+    """
+    with socket.create_server(("127.0.0.1", 0)) as silent:
+        cluster.leader = f"127.0.0.1:{silent.getsockname()[1]}"
+        cluster.advertised = [cluster.leader, cluster.start()]
+        assert run(cluster, opening, program) == "works\n"
 
 
 def test_closing_the_client_releases_all(cluster: FakeCluster, client: Client, store: Store[str]) -> None:

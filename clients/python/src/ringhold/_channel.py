@@ -19,6 +19,7 @@ OPTIONS = (
     ("grpc.use_local_subchannel_pool", 1),
     ("grpc.service_config", '{"loadBalancingConfig": [{"pick_first": {"shuffleAddressList": true}}]}'),
 )
+STATES = {state.value[0]: state for state in grpc.ChannelConnectivity}
 
 
 def start(thread: threading.Thread) -> bool:
@@ -60,6 +61,14 @@ class BlockingChannel:
         # This kind of stream keeps some memory when it is cancelled, so it suits only a program that is ending.
         self._threadless = self._threadless or self._open([*OPTIONS, ("SingleThreadedUnaryStream", 1)])
         return self._threadless.unary_stream(path)(request, timeout=seconds, metadata=headers)
+
+    def connectivity(self) -> grpc.ChannelConnectivity:
+        # The public way, `subscribe`, starts a thread for each channel. Tracing libraries add layers around a channel.
+        layer = self._usual
+        while layer := getattr(layer, "_channel", None):
+            if hasattr(layer, "check_connectivity_state"):
+                return STATES[layer.check_connectivity_state(True)]
+        return grpc.ChannelConnectivity.IDLE
 
     def close(self) -> None:
         for channel in filter(None, (self._usual, self._threadless)):

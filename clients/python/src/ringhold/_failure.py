@@ -49,14 +49,23 @@ class Failure(Exception):
 
 
 def diagnose(error: grpc.RpcError, address: str) -> Failure:
-    code, details = error.code().name, error.details() or ""
-    info, retry = error_details_pb2.ErrorInfo(), error_details_pb2.RetryInfo()
     trailers: Any = error.trailing_metadata() or ()  # pairs, though the type stubs of gRPC say otherwise
-    for name, value in trailers:
-        if name == "grpc-status-details-bin":
-            for detail in status_pb2.Status.FromString(value).details:
-                detail.Unpack(info)
-                detail.Unpack(retry)
+    status = next((value for name, value in trailers if name == "grpc-status-details-bin"), b"")
+    return of_status(error.code().name, error.details() or "", status_pb2.Status.FromString(status), address)
+
+
+def diagnose_status(content: bytes, address: str) -> Failure:
+    """For the error of one request in a shared call."""
+    status = status_pb2.Status.FromString(content)
+    code = next((code.name for code in grpc.StatusCode if code.value[0] == status.code), "UNKNOWN")
+    return of_status(code, status.message, status, address)
+
+
+def of_status(code: str, details: str, status: status_pb2.Status, address: str) -> Failure:
+    info, retry = error_details_pb2.ErrorInfo(), error_details_pb2.RetryInfo()
+    for detail in status.details:
+        detail.Unpack(info)
+        detail.Unpack(retry)
     if info.domain != "ringhold.io":
         return of_transport(code, details, address)
     if info.reason in NOT_BEGUN or retry.HasField("retry_delay"):

@@ -1,46 +1,25 @@
-"""Opens, keeps and closes the connections of a client. One of them is in use at a time."""
+"""Opens, keeps and closes the connections of a client."""
 
-import math
 import sys
 import threading
 from collections.abc import Callable
-from dataclasses import dataclass
 
 from ._directory import Directory
+from ._link import Link
+from ._routes import Routes
 from ._runtime import Channel, Runtime
 from .v1 import kv_pb2 as wire
 
-PAUSE_SECONDS_MAX = 1.0
 # The first limit is just below one attempt, so that a name with a frozen node behind it is soon resolved again.
 CONNECT_SECONDS_MIN = 2.5
 CONNECT_SECONDS_MAX = 20.0
 MAP_SECONDS = 10.0
-
-
-@dataclass(eq=False)
-class Link:
-    address: str
-    channel: Channel
-    opened_at: float
-    cluster: str = ""
-    greeted_at: float | None = None
-    map_is_old: bool = False
-    users: int = 0
-    silence: float = 0
-    counted_until: float = -math.inf
-
-    def heard(self, now: float) -> None:
-        self.silence, self.counted_until = 0, now
-
-    def waited_in_vain(self, since: float, now: float) -> None:
-        """Count at most 1 s of a pause between attempts: enough that a rare caller still leaves a frozen node."""
-        pause = PAUSE_SECONDS_MAX if self.silence else 0
-        self.silence += now - max(since - pause, self.counted_until)
-        self.counted_until = now
+# Even while its map is known to be outdated, the client asks a node no more often than this.
+MAP_SECONDS_MIN = 1.0
 
 
 class Links:
-    """Stays with a node until it fails, and then takes the next."""
+    """The default link takes all requests that have no direct one. It stays with a node until that fails."""
 
     def __init__(self, directory: Directory, runtime: Runtime, connect: Callable[[str], Channel]) -> None:
         self.directory = directory
@@ -53,16 +32,37 @@ class Links:
         self._waiting: dict[str, Link] = {}
         self._open: set[Link] = set()
         self._connect_seconds: dict[str, float] = {}
+        self._routes = Routes(runtime, self._open_link)
+        self._default_taken_at = runtime.now()
 
     def take(self) -> Link:
         with self._guard:
             if not (link := self._current):
                 address = self.directory.next()
-                link = self._waiting.pop(address, None) or Link(address, self._connect(address), self._runtime.now())
+                link = self._waiting.pop(address, None) or self._open_link(address)
                 self._current = link
-                self._open.add(link)
+            self._default_taken_at = self._runtime.now()
             link.users += 1
             return link
+
+    def take_direct(self, key: bytes, cluster: str, *, urgent: bool) -> Link | None:
+        """A connected link to the node for the key, if there is one. The caller must greet it if nobody has."""
+        with self._guard:
+            if self.closed or cluster not in ("", self._routes.map.cluster):
+                return None
+            # Now and then one request takes the default link, to notice if the endpoints lead to a new cluster.
+            if not urgent and self._runtime.now() - self._default_taken_at > MAP_SECONDS:
+                return None
+            link = self._routes.connected(key, self._current)
+            if not link or (link.greeted_at is None and (urgent or link.users)):
+                return None
+            link.users += 1
+            return link
+
+    def _open_link(self, address: str) -> Link:
+        link = Link(address, self._connect(address), self._runtime.now())
+        self._open.add(link)
+        return link
 
     def share(self, link: Link) -> None:
         with self._guard:
@@ -78,18 +78,39 @@ class Links:
                 return False
             link.cluster, link.greeted_at = self.directory.cluster, self._runtime.now()
             self._connect_seconds.pop(link.address, None)
+            self._routes.learn(answer)
             return True
 
-    def succeeded(self, link: Link) -> None:
+    def admit_direct(self, link: Link, answer: wire.ClusterMapResponse) -> bool:
+        """Unlike the default link, a direct one never takes the client to another cluster."""
+        with self._guard:
+            if not self._routes.keeps(link) or answer.cluster_id != self._routes.map.cluster:
+                return False
+            link.cluster, link.greeted_at = answer.cluster_id, self._runtime.now()
+            self._routes.learn(answer)
+            return True
+
+    def met_other_cluster(self, link: Link) -> None:
+        """If that was on the default link, no request is routed until it is clear again which cluster is meant."""
+        with self._guard:
+            if link is self._current:
+                self._routes.reset()
+
+    def succeeded(self, link: Link, receipt: wire.Receipt | None = None) -> None:
         with self._guard:
             if link is self._current:
                 self.directory.succeeded()
                 self._waiting.clear()
-                link.map_is_old = link.greeted_at is None or self._runtime.now() - link.greeted_at > MAP_SECONDS
+            self._routes.succeeded(link)
+            known = self._routes.map
+            knows_more = receipt and link.cluster == known.cluster and known.observe(receipt, link.address)
+            if self._runtime.now() - link.map_asked_at > (MAP_SECONDS_MIN if knows_more else MAP_SECONDS):
+                link.map_is_old = True
 
     def leave(self, link: Link, since: float, *, timed_out: bool) -> None:
         """Turns to the next address, after an attempt that began at `since` has failed."""
         with self._guard:
+            self._routes.failed(link)
             if link is self._current:
                 self._current, now = None, self._runtime.now()
                 self.directory.failed(link.address, now - since, has_answered=link.greeted_at is not None)
@@ -120,8 +141,10 @@ class Links:
             if self.closed:
                 self._current = None
                 self._waiting.clear()
+                self._routes.reset()
             for link in list(self._open):
-                if not link.users and link is not self._current and link is not self._waiting.get(link.address):
+                is_kept = link is self._current or self._routes.keeps(link) or link is self._waiting.get(link.address)
+                if not link.users and not is_kept:
                     self._open.remove(link)
                     return link
             return None

@@ -7,6 +7,7 @@ import sys
 from collections.abc import AsyncIterator, Awaitable
 from contextlib import asynccontextmanager, suppress
 from dataclasses import dataclass
+from functools import partial
 from typing import TypeVar
 
 import grpc
@@ -14,9 +15,12 @@ from google.protobuf.message import Message
 
 from ._directory import Directory
 from ._failure import Failure, Verdict, diagnose, other_cluster, timed_out, unreachable
-from ._links import Link, Links
-from ._runtime import Channel, Runtime, Stream
+from ._link import Link
+from ._links import Links
+from ._pipeline import Pipeline
+from ._runtime import Channel, Runtime, Stream, Tasks
 from ._settings import Settings
+from ._shard_map import receipt_of, routing_key
 from .v1 import kv_pb2 as wire
 
 R = TypeVar("R")
@@ -26,7 +30,7 @@ MEMBER_SECONDS = 1.0
 REQUEST_BYTES_MAX = 8 << 20  # what a node takes
 SERVICE = "/ringhold.v1.Kv/"
 # Another node would say the same, and a new connection would add to the load.
-STAY = {"QUOTA_EXCEEDED", "OVERLOADED", "CLOCK_AHEAD", "LOCKED"}
+STAY = {"QUOTA_EXCEEDED", "OVERLOADED", "CLOCK_AHEAD", "LOCKED", "CLIENT_BUSY"}
 
 
 @dataclass
@@ -89,15 +93,20 @@ class Nodes:
     ) -> bytes:
         since = self.runtime.now()
         async with self._connected(request, operation, until) as link:
+            cluster = link.cluster
+            send = partial(self._send, link, method, request, cluster, until)
+            # A release may run while the event loop cancels all tasks, also that of a shared call.
+            if isinstance(self.runtime, Tasks) and not operation.releases:
+                send = partial(self._pipeline(link, writes).call, method, request, cluster, until, send)
             try:
-                answer = await self._send(link, method, request, link.cluster, until)
+                answer = await self._answer(link, send())
             except Failure as failure:
                 if writes and failure.verdict is Verdict.IN_DOUBT:
-                    operation.bind(link.cluster)  # Another cluster would not recognize the retry.
+                    operation.bind(cluster)  # Another cluster would not recognize the retry.
                 self._failed(link, failure, since)
                 raise
-            self._links.succeeded(link)
-            operation.bind(link.cluster)
+            self._links.succeeded(link, receipt_of(request, answer))
+            operation.bind(cluster)
             return answer
 
     async def stream(self, method: str, request: Message, operation: Operation, until: float) -> "Answers":
@@ -129,11 +138,13 @@ class Nodes:
             message = f"the request has {size} bytes, and a node takes {REQUEST_BYTES_MAX}; send less"
             raise Failure(Verdict.REFUSED, "LIMIT_EXCEEDED", message)
         self._require_usable(operation)
-        link = self._links.take()
+        direct = await self._direct(request, operation, until)
+        link = direct or self._links.take()
         try:
+            self._require_usable(operation)
             # A fence from another client can name a new cluster, before this client has noticed the change.
             is_doubted = link.cluster != self.cluster or operation.cluster not in ("", link.cluster)
-            if link.greeted_at is None or link.map_is_old or is_doubted:
+            if not direct and (link.greeted_at is None or link.map_is_old or is_doubted):
                 await self._greet(link, until)
                 self._require_usable(operation)
             operation.require(link.cluster)
@@ -145,14 +156,30 @@ class Nodes:
                 if self.closed or not operation.releases:
                     await self._links.close_unused()
 
+    async def _direct(self, request: Message, operation: Operation, until: float) -> Link | None:
+        """Takes a link to the leader for the request, if one is connected and has shown that it is in our cluster."""
+        key, urgent = routing_key(request), operation.releases or isinstance(request, wire.RenewLeaseRequest)
+        link = None if key is None else self._links.take_direct(key, operation.cluster, urgent=urgent)
+        if not link or urgent or (link.greeted_at is not None and not link.map_is_old):
+            return link
+        since, is_admitted = self.runtime.now(), False
+        try:
+            with suppress(Failure):
+                # Most of the time is kept for the default link. Another cluster sees our id, and checks no login.
+                answer = await self._map(link, self.cluster, since + (until - since) / 10)
+                is_admitted = self._links.admit_direct(link, answer)
+        finally:
+            if not is_admitted and not self.forked:
+                self._links.leave(link, since, timed_out=False)
+                self._links.let_go(link)
+        return link if is_admitted else None
+
     async def _greet(self, link: Link, until: float) -> None:
         """A read goes first, so that a node which cannot be reached leaves no write in doubt."""
         since, is_endpoint = self.runtime.now(), self._links.directory.is_endpoint(link.address)
         until = min(until, since + (ATTEMPT_SECONDS if is_endpoint else MEMBER_SECONDS))
-        link.map_is_old = False
         try:
-            content = await self._send(link, "ClusterMap", wire.ClusterMapRequest(), "", until)
-            if not self._links.admit(link, wire.ClusterMapResponse.FromString(content)):
+            if not self._links.admit(link, await self._map(link, "", until)):
                 raise other_cluster(link.address)
         except Failure as failure:
             if is_endpoint and failure.verdict is not Verdict.IN_DOUBT:
@@ -162,10 +189,23 @@ class Nodes:
             self._links.leave(link, since, timed_out=failure.reason == "TIMEOUT")
             raise unreachable(link.address, failure.message) from failure
 
+    async def _map(self, link: Link, cluster: str, until: float) -> wire.ClusterMapResponse:
+        link.map_is_old, link.map_asked_at = False, self.runtime.now()
+        content = await self._answer(link, self._send(link, "ClusterMap", wire.ClusterMapRequest(), cluster, until))
+        return wire.ClusterMapResponse.FromString(content)
+
     async def _send(self, link: Link, method: str, request: Message, cluster: str, until: float) -> bytes:
         content, headers = request.SerializeToString(), self._headers(cluster)
-        sent = self.runtime.call(link.channel, SERVICE + method, content, headers, until - self.runtime.now())
-        return await self._answer(link, sent)
+        return await self.runtime.call(link.channel, SERVICE + method, content, headers, until - self.runtime.now())
+
+    def _pipeline(self, link: Link, writes: bool) -> Pipeline:
+        if writes not in link.pipelines:
+            link.pipelines[writes] = Pipeline(link.address, self.runtime.now, partial(self._send_shared, link))
+        return link.pipelines[writes]
+
+    def _send_shared(self, link: Link, request: Message, cluster: str, until: float) -> Stream:
+        method = link.channel.unary_stream(SERVICE + "Pipeline")
+        return method(request.SerializeToString(), metadata=self._headers(cluster), timeout=until - self.runtime.now())
 
     async def _answer(self, link: Link, pending: Awaitable[R]) -> R:
         """Callers may cancel each attempt before it times out, so a node's silence counts across attempts."""
@@ -175,6 +215,9 @@ class Nodes:
         except grpc.RpcError as error:
             link.heard(self.runtime.now())
             raise diagnose(error, link.address) from error
+        except Failure:
+            link.heard(self.runtime.now())
+            raise
         except BaseException:
             link.waited_in_vain(since, self.runtime.now())
             if link.silence >= ATTEMPT_SECONDS and not self.forked:
@@ -184,6 +227,8 @@ class Nodes:
         return answer
 
     def _failed(self, link: Link, failure: Failure, since: float) -> None:
+        if failure.reason == "WRONG_CLUSTER":
+            self._links.met_other_cluster(link)
         if failure.verdict is not Verdict.REFUSED and failure.reason not in STAY:
             self._links.leave(link, since, timed_out=failure.reason == "TIMEOUT")
 

@@ -111,6 +111,10 @@ class Runtime(ABC):
     def channel(self, target: str, tls: grpc.ChannelCredentials | None) -> Channel: ...
 
     @abstractmethod
+    def connectivity(self, channel: Channel) -> grpc.ChannelConnectivity:
+        """Returns at once. An idle channel begins to connect in the background."""
+
+    @abstractmethod
     async def result(self, returned: Any) -> Any:
         """The result of a method of a channel."""
 
@@ -150,6 +154,9 @@ class Threads(Runtime):
 
     def channel(self, target: str, tls: grpc.ChannelCredentials | None) -> Channel:
         return BlockingChannel(target, tls)
+
+    def connectivity(self, channel: BlockingChannel) -> grpc.ChannelConnectivity:
+        return channel.connectivity()
 
     async def result(self, returned: Any) -> Any:
         return returned
@@ -244,6 +251,9 @@ class Tasks(Runtime):
 
     def channel(self, target: str, tls: grpc.ChannelCredentials | None) -> Channel:
         return grpc.aio.secure_channel(target, tls, OPTIONS) if tls else grpc.aio.insecure_channel(target, OPTIONS)
+
+    def connectivity(self, channel: grpc.aio.Channel) -> grpc.ChannelConnectivity:
+        return channel.get_state(try_to_connect=True)
 
     async def result(self, returned: Any) -> Any:
         return await returned
