@@ -37,6 +37,9 @@ final class Reader {
                 ? KeyRanges.range(Bytes.EMPTY, position)
                 : KeyRanges.range(position, null));
     ranges = new ArrayDeque<>(reverse ? rest.reversed() : rest);
+    if (!rest.isEmpty()) {
+      store.readsWithin(new KeyRange(rest.getFirst().from(), rest.getLast().to()));
+    }
   }
 
   @Nullable Row next() throws InterruptedException {

@@ -42,6 +42,9 @@ public interface Store {
   /// @param snapshot from [#snapshot] of an earlier call; empty for a new one
   void readSnapshot(String snapshot);
 
+  /// Announces that the statement reads no key outside a range, so a snapshot may leave those out.
+  default void readsWithin(KeyRange extent) {}
+
   /// Empty until one has been read.
   String snapshot();
 

@@ -44,7 +44,13 @@ public enum Feature {
 
   /// The values that transactions check count towards what one log entry may read. Older builds
   /// would apply what newer ones refuse.
-  COUNTED_CHECKS(12);
+  COUNTED_CHECKS(12),
+  /// A watch or a snapshot of one key or tag uses one shard. Older builds could not go on from its
+  /// position or its text.
+  SINGLE_SHARD_READS(12),
+  /// A shard records the history of only those keyspaces that are watched. Older builds cannot read
+  /// the log entry that asks for it.
+  KEYSPACE_HISTORY(12);
 
   private final int level;
 

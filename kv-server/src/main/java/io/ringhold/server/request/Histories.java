@@ -3,6 +3,8 @@ package io.ringhold.server.request;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.ringhold.bytes.KeyRange;
+import io.ringhold.server.cluster.Feature;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
 import io.ringhold.server.routing.LeaderCalls;
@@ -11,6 +13,8 @@ import io.ringhold.server.shard.History;
 import io.ringhold.server.time.Time;
 import java.time.Duration;
 import java.util.Map;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -29,7 +33,7 @@ public final class Histories {
   private final LeaderCalls leaders;
   private final History.Bounds bounds;
   private final LongSupplier nowMs;
-  private final Map<History.Source, Feed> feeds = new ConcurrentHashMap<>();
+  private final Map<History.Source, ChangeCache> feeds = new ConcurrentHashMap<>();
   private final AtomicLong archivedAtMs = new AtomicLong();
 
   public Histories(
@@ -70,8 +74,15 @@ public final class Histories {
     return archivedAtMs.get();
   }
 
-  Feed feed(History.Source source) {
-    return feeds.computeIfAbsent(source, _ -> Feed.start(source, this, () -> feeds.remove(source)));
+  /// Returns the cache of a source's feed, which from now on follows this range too.
+  ///
+  /// @param newest the shard's version, if the caller has just read it. A new feed begins there
+  ChangeCache feed(History.Source source, KeyRange range, OptionalLong newest) {
+    ChangeCache cache =
+        feeds.computeIfAbsent(
+            source, _ -> Feed.start(source, range, newest, this, () -> feeds.remove(source)));
+    cache.want(range);
+    return cache;
   }
 
   /// @throws Failure when there is no page
@@ -82,12 +93,16 @@ public final class Histories {
     }
     archivedAtMs.accumulateAndGet(query.archivedAtMs(), Math::max);
     var trip = new Trip(time.after(TIMEOUT), endsHere);
+    OptionalInt recorded =
+        keyspaces.allows(Feature.KEYSPACE_HISTORY)
+            ? query.source().filter().keyspace()
+            : OptionalInt.empty();
     return leaders.history(
         query,
         trip,
         replica -> {
           try {
-            return replica.history(query, bounds, nowMs.getAsLong(), trip.deadline());
+            return replica.history(query, bounds, recorded, nowMs.getAsLong(), trip.deadline());
           } catch (Failure failure) {
             gone.increment(failure.is(Errors.HISTORY_GONE) ? 1 : 0);
             throw failure;

@@ -65,8 +65,12 @@ public record Keyspaces(String node, Supplier<ClusterState> state, Refresh refre
         "transactions, snapshots, and atomic batches and fences without a {tag}");
   }
 
+  boolean allows(Feature feature) {
+    return state.get().allows(feature);
+  }
+
   private void require(Feature feature, String verbs) {
-    if (!state.get().allows(feature)) {
+    if (!allows(feature)) {
       throw Errors.notReady(
           "%s work once all nodes have reported feature level %d; nothing was changed. A new cluster needs a few seconds for that. Otherwise upgrade all nodes"
               .formatted(verbs, feature.level()));

@@ -6,9 +6,11 @@ import static java.util.Objects.requireNonNull;
 import io.ringhold.ring.Arc;
 import io.ringhold.ring.Sharding;
 import io.ringhold.server.failure.Errors;
+import io.ringhold.server.failure.Failure;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.NavigableMap;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
@@ -18,12 +20,21 @@ import java.util.zip.CRC32C;
 final class Position {
   private static final int ARC_BYTES = 2 * Long.BYTES;
 
+  /// The version of arcs that the watch does not follow. It is the highest, because a mirror waits
+  /// until all versions have reached those of another position.
+  private static final long NOT_FOLLOWED = Long.MAX_VALUE;
+
   private final String scope;
   private final NavigableMap<Long, Long> versionByStart = new TreeMap<>(Long::compareUnsigned);
 
   /// @param scope names the cluster and the keyspace; the position is refused for others
   Position(String scope) {
     this.scope = scope;
+  }
+
+  /// Begins a position whose arcs get their versions from [#advance].
+  void beginEmpty() {
+    versionByStart.put(0L, 0L);
   }
 
   void decode(String text) {
@@ -55,13 +66,43 @@ final class Position {
 
   /// Gives each new shard the version of the shard that it was split from.
   void divide(Sharding sharding) {
-    sharding
-        .starts()
-        .forEach(start ->
-            versionByStart.put(start, requireNonNull(versionByStart.floorEntry(start)).getValue()));
+    sharding.starts().forEach(start -> versionByStart.put(start, versionAt(start)));
     if (versionByStart.size() > sharding.shards()) {
-      throw Errors.notReady("this node has not heard of the last split of a shard yet");
+      throw unknownSplit();
     }
+  }
+
+  /// Forgets all arcs but one, which may have been split from an arc of this position.
+  void narrowTo(Arc arc) {
+    if (versionByStart.higherKey(arc.start()) instanceof Long next && arc.contains(next)) {
+      throw unknownSplit();
+    }
+    long version = versionAt(arc.start());
+    versionByStart.clear();
+    versionByStart.put(0L, NOT_FOLLOWED);
+    versionByStart.put(arc.end(), NOT_FOLLOWED);
+    versionByStart.put(arc.start(), version);
+  }
+
+  boolean isNarrow() {
+    return versionByStart.containsValue(NOT_FOLLOWED);
+  }
+
+  /// @param hash of all watched keys; empty if they can be in any shard
+  void requireFollowed(OptionalLong hash) {
+    if (hash.isPresent() ? versionAt(hash.getAsLong()) == NOT_FOLLOWED : isNarrow()) {
+      throw Errors.invalid(
+          "INVALID_POSITION",
+          "the position is from a watch of one key or {tag}, and says nothing about the shards of these keys. Start again from now, and then read the keys");
+    }
+  }
+
+  private long versionAt(long hash) {
+    return requireNonNull(versionByStart.floorEntry(hash)).getValue();
+  }
+
+  private static Failure unknownSplit() {
+    return Errors.notReady("this node has not heard of the last split of a shard yet");
   }
 
   long of(Arc arc) {

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.ringhold.available.Quorums;
 import io.ringhold.available.Verb;
 import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
 import io.ringhold.server.access.Permission;
 import io.ringhold.server.cluster.Feature;
 import io.ringhold.server.cluster.Keyspace;
@@ -306,7 +307,13 @@ public record Requests(
 
   /// Nothing is read before the first page is asked for.
   public Result<Scan> scan(Caller caller, Scan.Options options) {
-    Result<Scan> scan = Result.of(() -> new Scan(this, caller.anywhere(), options));
+    return scan(caller, options, null);
+  }
+
+  /// @param extent the user's keys that this and later scans read from a new snapshot; null for
+  ///   only the range of this scan
+  public Result<Scan> scan(Caller caller, Scan.Options options, @Nullable KeyRange extent) {
+    Result<Scan> scan = Result.of(() -> new Scan(this, caller.anywhere(), options, extent));
     if (Scan.isEndOfSnapshot(scan) && options.snapshot() instanceof String snapshot) {
       try {
         endSnapshot(snapshot);

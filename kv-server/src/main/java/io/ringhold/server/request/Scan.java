@@ -1,11 +1,14 @@
 package io.ringhold.server.request;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.ringhold.available.Mode;
 import io.ringhold.available.Verb;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
 import io.ringhold.ring.Sharding;
 import io.ringhold.server.cluster.Available;
+import io.ringhold.server.cluster.Feature;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
@@ -15,10 +18,12 @@ import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Receipt;
 import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.shard.StorageKeys;
 import io.ringhold.server.transaction.Cut;
 import io.ringhold.storage.Direction;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the pages of one scan, within the memory of its call.
@@ -70,7 +75,9 @@ public final class Scan {
   /// cannot end the snapshot yet.
   private boolean opensSnapshot;
 
-  Scan(Requests requests, Caller caller, Options options) throws InterruptedException {
+  /// @param extent see [Requests#scan(Caller, Options, KeyRange)]
+  Scan(Requests requests, Caller caller, Options options, @Nullable KeyRange extent)
+      throws InterruptedException {
     this.requests = requests;
     this.caller = caller;
     this.options = options;
@@ -82,36 +89,49 @@ public final class Scan {
     use = Use.read("scan", range);
     memory = caller.line().memory();
     Direction direction = options.reverse() ? Direction.REVERSE : Direction.FORWARD;
-    cut = options.snapshot() instanceof String snapshot ? cut(snapshot) : null;
+    KeyRange pinned =
+        extent == null
+            ? range
+            : keyspace.range(extent.from(), requireNonNullElse(extent.to(), Bytes.EMPTY));
+    cut = options.snapshot() instanceof String snapshot ? cut(snapshot, pinned) : null;
+    if (cut != null && !cut.covers(range)) {
+      throw Errors.invalid(
+          "INVALID_POSITION",
+          "this snapshot was taken for one key or {tag}, and the range has other keys; nothing was read. Take a snapshot of a range that has all keys that you need");
+    }
     cutText = cut == null ? "" : cut.text();
     opensSnapshot = "".equals(options.snapshot());
     scan = new ScatterScan(cut == null ? sharding() : cut.sharding(), range, direction, this::read);
     rowsLeft = options.limit() <= 0 ? Long.MAX_VALUE : options.limit();
   }
 
-  private Cut cut(String snapshot) {
+  private Cut cut(String snapshot, KeyRange pinned) {
     if (options.level() != null && !(options.level() instanceof ReadLevel.Linearizable)) {
       throw Errors.invalid(
           "INVALID_RANGE",
           "a snapshot is linearizable; ask for it or for a weaker level, not both");
     }
-    Cut found = snapshot.isEmpty() ? newCut() : Cut.of(snapshot);
+    Cut found = snapshot.isEmpty() ? newCut(pinned) : Cut.of(snapshot);
     if (keyspace.id() >= found.nextKeyspace()) {
       throw Errors.newerThanSnapshot(keyspace.name());
     }
     return found;
   }
 
-  /// It holds up all writes for a moment, so its first page is permitted and charged in advance.
-  private Cut newCut() {
+  /// It can hold up all writes for a moment, so its first page is permitted and charged in advance.
+  private Cut newCut(KeyRange pinned) {
     Gate gate = requests.gate();
     gate.permit(caller.who(), List.of(use));
     requests.keyspaces().requireTransactions();
     gate.admit(caller.who());
     gate.charge(caller.who(), 1, () -> 0);
     long nextKeyspace = requests.keyspaces().state().get().nextId();
+    OptionalLong hash =
+        requests.keyspaces().allows(Feature.SINGLE_SHARD_READS)
+            ? StorageKeys.commonHash(pinned)
+            : OptionalLong.empty();
     Result<Cut> taken =
-        Result.of(() -> requests.strong().snapshots().take(nextKeyspace, caller.trip()));
+        Result.of(() -> requests.strong().snapshots().take(nextKeyspace, hash, caller.trip()));
     if (taken instanceof Result.Failed<Cut>) {
       gate.log(caller.who(), List.of(use), taken);
     }

@@ -7,12 +7,15 @@ import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
 import io.ringhold.ring.KeyHash;
 import io.ringhold.ring.Sharding;
+import io.ringhold.server.cluster.Feature;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.failure.Attempt;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
 import io.ringhold.server.shard.Change;
 import io.ringhold.server.shard.History;
+import io.ringhold.server.shard.KeyFilter;
+import io.ringhold.server.shard.StorageKeys;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Time;
 import java.time.Duration;
@@ -20,11 +23,11 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.OptionalLong;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 
 /// One client's watch. It holds only a position and no queue, so a slow client costs no memory.
 public final class Watcher {
@@ -62,6 +65,10 @@ public final class Watcher {
   private final Options options;
   private final Keyspace keyspace;
   private final KeyRange range;
+
+  /// The hash of all watched keys, if they have the same.
+  private final OptionalLong hash;
+
   private final Use use;
   private final Position position;
   private final Deadline end;
@@ -69,7 +76,7 @@ public final class Watcher {
   private final Map<Integer, Outage> outages = new HashMap<>();
 
   /// Random, so that streams which break early do not always serve the same shards.
-  private int lastShard = ThreadLocalRandom.current().nextInt(Short.MAX_VALUE);
+  private int turn = ThreadLocalRandom.current().nextInt(Short.MAX_VALUE);
 
   Watcher(Requests requests, Caller caller, Options options) throws InterruptedException {
     this.requests = requests;
@@ -80,6 +87,7 @@ public final class Watcher {
     memory = caller.line().memory();
     keyspace = requests.keyspaces().named(caller, options.keyspace(), Verb.WATCH);
     range = Limits.range(keyspace, options.start(), options.end());
+    hash = StorageKeys.commonHash(range);
     use = Use.read("watch", range);
     position = new Position(requests.keyspaces().state().get().clusterId() + "/" + keyspace.id());
     end = time.after(LIFETIME);
@@ -97,6 +105,7 @@ public final class Watcher {
       startNow();
     } else {
       position.decode(options.position());
+      position.requireFollowed(hash);
     }
     return this;
   }
@@ -127,16 +136,34 @@ public final class Watcher {
 
   private Sharding startNow() throws InterruptedException {
     Sharding sharding = requests.strong().shards().sharding();
-    for (int shard = 0; shard < sharding.shards(); shard++) {
+    position.beginEmpty();
+    for (int shard : alignPosition(sharding)) {
       History.Source source = source(sharding, shard);
-      position.advance(
-          source.arc(), histories.read(source.after(OptionalLong.empty(), false), false).version());
+      long version = histories.read(source.after(OptionalLong.empty(), false), false).version();
+      position.advance(source.arc(), version);
+      var _ = histories.feed(source, range, OptionalLong.of(version));
     }
     return sharding;
   }
 
+  /// Gives the position one arc for each shard that this watch follows, and returns these shards.
+  ///
+  /// While the cluster has older nodes, that is every shard, because the client may go on at one of
+  /// them. A narrow position proves that they are gone, even if this node has not heard so yet.
+  private List<Integer> alignPosition(Sharding sharding) {
+    if (hash.isPresent()
+        && (position.isNarrow() || requests.keyspaces().allows(Feature.SINGLE_SHARD_READS))) {
+      int shard = sharding.shardAt(hash.getAsLong());
+      position.narrowTo(sharding.arcOf(shard));
+      return List.of(shard);
+    }
+    position.divide(sharding);
+    return IntStream.range(0, sharding.shards()).boxed().toList();
+  }
+
   private History.Source source(Sharding sharding, int shard) {
-    return new History.Source(shard, sharding.arcOf(shard), options.oldValues());
+    return new History.Source(
+        shard, sharding.arcOf(shard), options.oldValues(), KeyFilter.of(keyspace.id()));
   }
 
   public Page progress() {
@@ -195,12 +222,13 @@ public final class Watcher {
   /// The shards take turns, so a busy one does not starve the others.
   private List<Change> poll() throws InterruptedException {
     Sharding sharding = requests.strong().shards().sharding();
-    position.divide(sharding);
+    List<Integer> shards = alignPosition(sharding);
+    outages.keySet().retainAll(shards);
     outages.values().removeIf(outage -> time.until(outage.retryAt()) == 0);
-    for (int i = 0; i < sharding.shards(); i++) {
-      lastShard = (lastShard + 1) % sharding.shards();
-      List<Change> changes =
-          outages.containsKey(lastShard) ? List.of() : poll(source(sharding, lastShard));
+    for (int i = 0; i < shards.size(); i++) {
+      turn = (turn + 1) % shards.size();
+      int shard = shards.get(turn);
+      List<Change> changes = outages.containsKey(shard) ? List.of() : poll(source(sharding, shard));
       if (!changes.isEmpty()) {
         return changes;
       }
@@ -231,13 +259,15 @@ public final class Watcher {
 
   private History.Page read(History.Source source, long after) throws InterruptedException {
     memory.shrinksTo(0);
-    if (histories.feed(source).after(after) instanceof List<History.Page> cached) {
+    ChangeCache cache = histories.feed(source, range, OptionalLong.empty());
+    if (cache.after(range, after) instanceof List<History.Page> cached) {
       return memory.answer(0, () -> selected(cached, after));
     }
-    History.Query query = source.after(OptionalLong.of(after), false);
+    History.Query query = source.covering(List.of(range)).after(OptionalLong.of(after), false);
     Attempt<History.Page> read = () -> selected(List.of(histories.read(query, false)), after);
-    // The leader works even if no change matches.
-    return count(0, () -> memory.answer(Limits.PAGE_BYTES_MAX, read));
+    Attempt<History.Page> withinMemory = () -> memory.answer(Limits.PAGE_BYTES_MAX, read);
+    // A watcher that is behind is charged, because the leader works even if no change matches.
+    return cache.isBehind(range, after) ? count(0, withinMemory) : withinMemory.make();
   }
 
   /// The changes that this watcher wants, with the user's keys.
@@ -253,12 +283,12 @@ public final class Watcher {
             .toList();
     History.Page last = pages.getLast();
     var page = new History.Page(after, changes, last.version(), last.completeAtMs(), last.more());
-    memory.grows(Feed.size(page));
+    memory.grows(ChangeCache.size(page));
     return page;
   }
 
-  boolean watchesAny(NavigableSet<Bytes> keys) {
-    return keys.ceiling(range.from()) instanceof Bytes first && watches(first);
+  KeyRange range() {
+    return range;
   }
 
   private boolean watches(Bytes key) {

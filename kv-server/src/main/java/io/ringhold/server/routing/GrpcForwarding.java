@@ -159,6 +159,7 @@ public final class GrpcForwarding implements Forwarding {
       case PinStep.Take(var arc, var holds) ->
           request.getTakeBuilder().setArcStart(arc.start()).setArcEnd(arc.end()).setHolds(holds);
       case PinStep.Confirm(var committed) -> request.getConfirmBuilder().addAllCommitted(committed);
+      case PinStep.TakeHash(var hash) -> request.setTakeHash(hash);
       case PinStep.Drop _ -> request.setDrop(true);
     }
     return whole(() -> peers.peer(node, deadline).pinShard(request.build())).getCommittedList();

@@ -15,5 +15,8 @@ public sealed interface PinStep {
   /// @param committed what all shards have answered to [Take]
   record Confirm(Set<Long> committed) implements PinStep {}
 
+  /// Replaces [Take] and [Confirm] in a snapshot of only the keys with one hash (ADR 42).
+  record TakeHash(long hash) implements PinStep {}
+
   record Drop() implements PinStep {}
 }

@@ -17,6 +17,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.PriorityQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -94,10 +95,11 @@ public final class ScatterScan {
     }
   }
 
-  /// The keys of one `{tag}` are in one shard, so their scan does not depend on the others.
+  /// One key or one `{tag}` is in one shard, so its scan does not depend on the others.
   private IntStream shardsOfRange(Sharding sharding) {
-    return StorageKeys.shareTag(range)
-        ? IntStream.of(sharding.shardOf(StorageKeys.userKey(range.from()).array()))
+    OptionalLong hash = StorageKeys.commonHash(range);
+    return hash.isPresent()
+        ? IntStream.of(sharding.shardAt(hash.getAsLong()))
         : IntStream.range(0, sharding.shards());
   }
 

@@ -28,6 +28,7 @@ record Attachment(
   private static final byte WITH_HISTORY = 17;
   private static final byte WITH_LEASES = 18;
   private static final byte WITH_MARKS = 19;
+  private static final byte WITH_RECORDED_KEYSPACES = 20;
 
   private static final int NO_CHILD = -1;
 
@@ -38,10 +39,11 @@ record Attachment(
     byte[] encoded = sessions.encode().array();
     ByteBuffer out =
         ByteBuffer.allocate(
-                4
+                5
                     + 8 * Long.BYTES
                     + Integer.BYTES
                     + history.encodedBytes()
+                    + history.keyspaces().encodedBytes()
                     + leases.encodedBytesMax()
                     + encoded.length)
             .putLong(fence);
@@ -52,6 +54,9 @@ record Attachment(
     }
     if (history.wasAskedFor()) {
       history.encode(out.put(WITH_HISTORY));
+    }
+    if (!history.keyspaces().isEmpty()) {
+      history.keyspaces().encode(out.put(WITH_RECORDED_KEYSPACES));
     }
     if (!leases.isEmpty()) {
       leases.encode(out.put(WITH_LEASES));
@@ -73,6 +78,9 @@ record Attachment(
     long fence = in.getLong();
     Arc arc = decodeArc(shard, in);
     History history = decodeHistory(in);
+    if (follows(WITH_RECORDED_KEYSPACES, in)) {
+      history.keyspaces().decode(in);
+    }
     Leases leases = follows(WITH_LEASES, in) ? Leases.decode(in) : new Leases();
     leases.retain(arc);
     return new Attachment(

@@ -53,6 +53,9 @@ public sealed interface Command {
   record KeepHistory(long untilMs, long oldValuesUntilMs, long ageMsMax, long bytesMax)
       implements Command {}
 
+  /// Like [KeepHistory], but the shard records only the changes of one keyspace.
+  record KeepKeyspaceHistory(int keyspace, KeepHistory limits) implements Command {}
+
   /// Asks each replica to hash its state right behind the log entry that carries this.
   record DigestMark() implements Command {}
 

@@ -4,6 +4,7 @@ import com.google.common.primitives.Longs;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
 import io.ringhold.ring.Arc;
+import io.ringhold.server.shard.RecordedKeyspaces.Recording;
 import io.ringhold.storage.Cursor;
 import io.ringhold.storage.Direction;
 import io.ringhold.storage.Shard;
@@ -13,18 +14,23 @@ import io.ringhold.storage.WriteBatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
 /// The recent changes of a shard, which it records only while somebody asks for them (ADR 19).
 ///
 /// Each change is a row in the shard's own store, under its version. So the history survives
 /// restarts, moves and splits with the data. Versions have no gaps, so a missing row always shows.
+/// A reader of one keyspace may pass missing rows only where [RecordedKeyspaces] proves that they
+/// are not of that keyspace.
 public final class History {
   private static final int PAGE_CHANGES_MAX = 4_000;
   private static final int PAGE_BYTES_MAX = 256 * 1024;
@@ -39,7 +45,15 @@ public final class History {
   private static final Command.KeepHistory NEVER_ASKED = new Command.KeepHistory(0, 0, 0, 0);
 
   /// The changes that a reader follows.
-  public record Source(int shard, Arc arc, boolean oldValues) {
+  public record Source(int shard, Arc arc, boolean oldValues, KeyFilter filter) {
+    public Source(int shard, Arc arc, boolean oldValues) {
+      this(shard, arc, oldValues, KeyFilter.ALL);
+    }
+
+    public Source covering(Collection<KeyRange> ranges) {
+      return new Source(shard, arc, oldValues, filter.covering(ranges));
+    }
+
     public Query after(OptionalLong version, boolean waits) {
       return new Query(this, version, waits, 0, false, 0);
     }
@@ -74,14 +88,39 @@ public final class History {
   private record Span(long firstAtMs, long lastAtMs, long lastVersion, long bytes) {}
 
   private final Deque<Span> spans = new ArrayDeque<>();
+  private final RecordedKeyspaces keyspaces = new RecordedKeyspaces();
   private volatile Command.KeepHistory asked = NEVER_ASKED;
   private volatile long droppedVersion;
   private long bytes;
   private long oldBytesInEntry;
 
-  /// What all readers together have asked for.
+  /// What the readers of all keyspaces have asked for.
   public Command.KeepHistory asked() {
     return asked;
+  }
+
+  /// Returns until when the readers of one keyspace, or else those of all, have asked for changes.
+  public long askedUntilMs(OptionalInt keyspace, boolean oldValues) {
+    if (keyspace.isEmpty()) {
+      return oldValues ? asked.oldValuesUntilMs() : asked.untilMs();
+    }
+    if (keyspaces.of(keyspace.getAsInt()) instanceof Recording recording) {
+      return oldValues ? recording.oldValuesUntilMs() : recording.untilMs();
+    }
+    return 0;
+  }
+
+  boolean hasReadersAt(long nowMs) {
+    return nowMs < asked.untilMs() || keyspaces.anyLastsBeyond(nowMs);
+  }
+
+  RecordedKeyspaces keyspaces() {
+    return keyspaces;
+  }
+
+  void keep(int keyspace, Command.KeepHistory more, long lastVersion) {
+    keyspaces.keep(keyspace, more, lastVersion);
+    keep(new Command.KeepHistory(0, 0, more.ageMsMax(), more.bytesMax()));
   }
 
   void keep(Command.KeepHistory more) {
@@ -99,14 +138,23 @@ public final class History {
   /// @return the version of its first operation
   long write(Shard store, WriteBatch batch, Predicate<Bytes> isLeased, Stamp stamp) {
     long nowMs = stamp.nowMs();
-    if (nowMs >= asked.untilMs() || batch.size() == 0) {
+    boolean recordsAll = nowMs < asked.untilMs();
+    if ((!recordsAll && keyspaces.isEmpty()) || batch.size() == 0) {
       return store.write(batch);
     }
     WriteBatch rows = new WriteBatch();
     Map<Bytes, Optional<Bytes>> inBatch = new HashMap<>();
+    var versions = new AtomicLong(store.lastSequence());
     batch.forEach((key, value, expiresAtMs) -> {
-      long version = store.lastSequence() + 1 + rows.size();
-      boolean knowsOld = nowMs < asked.oldValuesUntilMs() && oldBytesInEntry < OLD_BYTES_PER_ENTRY;
+      long version = versions.incrementAndGet();
+      Recording recording = keyspaces.isEmpty() ? null : keyspaces.of(StorageKeys.keyspace(key));
+      if (!recordsAll && recording == null) {
+        return;
+      }
+      boolean wantsOld =
+          nowMs < asked.oldValuesUntilMs()
+              || (recording != null && nowMs < recording.oldValuesUntilMs());
+      boolean knowsOld = wantsOld && oldBytesInEntry < OLD_BYTES_PER_ENTRY;
       Optional<Bytes> old =
           knowsOld ? inBatch.put(key, Optional.ofNullable(value)) : Optional.empty();
       if (old == null) {
@@ -126,7 +174,9 @@ public final class History {
               stamp.transaction());
       rows.put(key(version), row(change, stamp));
     });
-    count(new Span(nowMs, nowMs, store.lastSequence() + batch.size(), rows.bytes()));
+    if (rows.size() > 0) {
+      count(new Span(nowMs, nowMs, store.lastSequence() + batch.size(), rows.bytes()));
+    }
     return store.write(batch, rows);
   }
 
@@ -173,6 +223,7 @@ public final class History {
   /// Drops what is too old or too much. Compactions remove the rows later.
   void endEntry(long nowMs) {
     oldBytesInEntry = 0;
+    keyspaces.expire(nowMs);
     while (spans.peek() instanceof Span oldest
         && (bytes - oldest.bytes() > asked.bytesMax()
             || nowMs - oldest.lastAtMs() > asked.ageMsMax())) {
@@ -182,36 +233,51 @@ public final class History {
     }
   }
 
-  /// The next changes of the keys in an arc. Empty if one of them was dropped, or never recorded.
+  /// The next changes of a source. Empty if one of them may have been dropped, or never recorded.
   ///
   /// @param completeAtMs of the shard, from before the snapshot was taken
   public Optional<Page> read(
       Snapshot snapshot, Source source, long afterVersion, long completeAtMs) {
+    if (afterVersion < Math.min(droppedVersion, snapshot.sequence())) {
+      return Optional.empty();
+    }
+    long skipsFrom = recordedAfter(source.filter().keyspace());
     List<Change> changes = new ArrayList<>();
     long version = afterVersion;
     try (Cursor rows =
-        snapshot.scan(
-            new KeyRange(key(Math.max(afterVersion, droppedVersion) + 1), null),
-            Direction.FORWARD)) {
-      for (long read = 0; version < snapshot.sequence(); version++) {
-        if (!rows.next() || !rows.key().equals(key(version + 1))) {
+        snapshot.scan(new KeyRange(key(afterVersion + 1), null), Direction.FORWARD)) {
+      long bytesRead = 0;
+      for (int rowsRead = 0; version < snapshot.sequence() && rows.next(); rowsRead++) {
+        if (version < skipsFrom && !rows.key().equals(key(version + 1))) {
           return Optional.empty();
         }
         Bytes row = rows.value();
         ByteBuffer in = ByteBuffer.wrap(row.array());
         Change change = Change.decode(in);
-        if (read >= PAGE_BYTES_MAX || version - afterVersion >= PAGE_CHANGES_MAX) {
+        if (bytesRead >= PAGE_BYTES_MAX || rowsRead >= PAGE_CHANGES_MAX) {
           long boundMs = in.hasRemaining() ? in.getLong() : change.writtenAtMs();
           return Optional.of(new Page(afterVersion, changes, version, boundMs, true));
         }
-        read += row.length();
-        if (change.key().length() > 0 && StorageKeys.isIn(source.arc(), change.key())) {
+        bytesRead += row.length();
+        if (change.key().length() > 0
+            && source.filter().passes(change.key())
+            && StorageKeys.isIn(source.arc(), change.key())) {
           change = source.oldValues() ? change : change.withoutOld();
           changes.add(change);
         }
+        version = change.version();
       }
     }
-    return Optional.of(new Page(afterVersion, changes, version, completeAtMs, false));
+    return version < Math.min(skipsFrom, snapshot.sequence())
+        ? Optional.empty()
+        : Optional.of(new Page(afterVersion, changes, snapshot.sequence(), completeAtMs, false));
+  }
+
+  /// Returns the version after which a missing row cannot be a change that the reader wants.
+  private long recordedAfter(OptionalInt keyspace) {
+    return keyspace.isPresent() && keyspaces.of(keyspace.getAsInt()) instanceof Recording recording
+        ? recording.afterVersion()
+        : Long.MAX_VALUE;
   }
 
   private static Bytes key(long version) {

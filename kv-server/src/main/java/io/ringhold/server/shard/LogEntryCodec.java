@@ -31,6 +31,7 @@ public final class LogEntryCodec {
   private static final byte INSTALL = 9;
   private static final byte TRANSACT = 10;
   private static final byte QUEUED = 11;
+  private static final byte KEEP_KEYSPACE_HISTORY = 12;
   private static final byte PUT = 0;
   private static final byte DELETE = 1;
   private static final byte INCREMENT = 32;
@@ -61,6 +62,7 @@ public final class LogEntryCodec {
           1 + 2 * Long.BYTES + Integer.BYTES + id.client().length() + encodedBytesMax(write);
       case Command.Renew renew -> leaseBytes(renew.lease());
       case Command.KeepHistory _ -> 1 + 4 * Long.BYTES;
+      case Command.KeepKeyspaceHistory _ -> 1 + Integer.BYTES + 4 * Long.BYTES;
       case Command.Reserve _, Command.Install _ -> 1 + 3 * Long.BYTES;
       case Command.Fence(var _) -> 1 + Long.BYTES;
       case Command.Split split -> {
@@ -125,6 +127,8 @@ public final class LogEntryCodec {
         out.putLong(token);
       }
       case Command.KeepHistory limits -> putLimits(limits, out.put(KEEP_HISTORY));
+      case Command.KeepKeyspaceHistory(var keyspace, var limits) ->
+          putLimits(limits, out.put(KEEP_KEYSPACE_HISTORY).putInt(keyspace));
       case Command.Reserve(var arc, var version) ->
           out.put(RESERVE).putLong(arc.start()).putLong(arc.end()).putLong(version);
       case Command.Install(var arc, var version) ->
@@ -248,6 +252,7 @@ public final class LogEntryCodec {
       case DIGEST_MARK -> new Command.DigestMark();
       case RENEW -> new Command.Renew(getBytes(in), in.getLong());
       case KEEP_HISTORY -> getLimits(in);
+      case KEEP_KEYSPACE_HISTORY -> new Command.KeepKeyspaceHistory(in.getInt(), getLimits(in));
       case RESERVE -> new Command.Reserve(new Arc(in.getLong(), in.getLong()), in.getLong());
       case INSTALL -> new Command.Install(new Arc(in.getLong(), in.getLong()), in.getLong());
       case FENCE -> new Command.Fence(in.getLong());

@@ -154,6 +154,10 @@ public final class ShardMachine {
               history.keep(limits);
               yield new Outcome.Written(receipt, 0, List.of());
             }
+            case Command.KeepKeyspaceHistory(var keyspace, var limits) -> {
+              history.keep(keyspace, limits, store.lastSequence());
+              yield new Outcome.Written(receipt, 0, List.of());
+            }
             case Command.Reserve(var seenArc, var version)
                 when isUntouched(seenArc, version, nowMs) ->
                 // No row has this key.
@@ -217,7 +221,7 @@ public final class ShardMachine {
     return store.lastSequence() == version
         && arc.equals(seenArc)
         && transactions.participant() == null
-        && nowMs >= history.asked().untilMs();
+        && !history.hasReadersAt(nowMs);
   }
 
   /// Empty if the shard has a key in this arc. It may read many deletes, so it is not done while

@@ -5,6 +5,8 @@ import io.ringhold.bytes.KeyRange;
 import io.ringhold.ring.Arc;
 import io.ringhold.ring.KeyHash;
 import java.nio.ByteBuffer;
+import java.util.Objects;
+import java.util.OptionalLong;
 
 /// Keys as a shard stores them: the id of the keyspace, in 4 bytes, and the user's key.
 public final class StorageKeys {
@@ -23,6 +25,10 @@ public final class StorageKeys {
     return Bytes.wrap(ByteBuffer.allocate(Integer.BYTES).putInt(keyspace).array());
   }
 
+  static int keyspace(Bytes storageKey) {
+    return ByteBuffer.wrap(storageKey.array()).getInt();
+  }
+
   public static Bytes userKey(Bytes storageKey) {
     return storageKey.slice(Integer.BYTES, storageKey.length());
   }
@@ -38,6 +44,13 @@ public final class StorageKeys {
         && range.to() instanceof Bytes to
         && to.startsWith(range.from().slice(0, Integer.BYTES))
         && KeyHash.shareTag(userKey(range.from()).array(), userKey(to).array());
+  }
+
+  /// Returns the hash that all keys of a range have, if it is one key or lies within one `{tag}`.
+  public static OptionalLong commonHash(KeyRange range) {
+    boolean isOneKey =
+        range.from().length() > Integer.BYTES && Objects.equals(range.from().next(), range.to());
+    return isOneKey || shareTag(range) ? OptionalLong.of(hash(range.from())) : OptionalLong.empty();
   }
 
   /// Whether a key lies in a part of the ring.

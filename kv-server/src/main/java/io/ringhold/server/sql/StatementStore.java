@@ -16,6 +16,7 @@ import io.ringhold.server.request.Requests;
 import io.ringhold.server.request.Result;
 import io.ringhold.server.request.Scan;
 import io.ringhold.server.request.Write;
+import io.ringhold.server.shard.Change;
 import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.Outcome;
@@ -52,6 +53,8 @@ final class StatementStore implements Store {
   /// Whether the client knows the snapshot, and can send this call again.
   private boolean isSnapshotInCursor;
 
+  private KeyRange extent = KeyRange.all();
+
   StatementStore(Requests requests, Caller caller, String keyspace) {
     this.requests = requests;
     this.caller = caller;
@@ -67,6 +70,11 @@ final class StatementStore implements Store {
   public void readSnapshot(String snapshot) {
     this.snapshot = snapshot;
     isSnapshotInCursor = !snapshot.isEmpty();
+  }
+
+  @Override
+  public void readsWithin(KeyRange extent) {
+    this.extent = extent;
   }
 
   @Override
@@ -112,7 +120,7 @@ final class StatementStore implements Store {
   public Pages scan(KeyRange range, boolean reverse) throws InterruptedException {
     Bytes end = requireNonNullElse(range.to(), Bytes.EMPTY);
     var options = new Scan.Options(keyspace, range.from(), end, reverse, 0, null, false, snapshot);
-    Scan scan = withinQuota(() -> requests.scan(caller, options));
+    Scan scan = withinQuota(() -> requests.scan(caller, options, extent));
     return () -> {
       List<Entry> rows = List.of();
       while (rows.isEmpty() && scan.hasNext()) {

@@ -2,12 +2,17 @@ package io.ringhold.server.transaction;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ringhold.bytes.KeyRange;
 import io.ringhold.ring.Sharding;
 import io.ringhold.server.failure.Errors;
+import io.ringhold.server.shard.StorageKeys;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
 
 /// A snapshot of the cluster: where each shard is pinned. As a text it lets any node go on reading,
 /// and permits nothing: each page passes the gate.
@@ -16,12 +21,47 @@ import java.util.StringJoiner;
 /// @param sharding when it was taken. Later splits do not matter
 /// @param nodes by shard
 /// @param nextKeyspace keyspaces with this id or a higher one were created later
-public record Cut(String pin, Sharding sharding, List<String> nodes, long nextKeyspace) {
+/// @param only null for a snapshot of all keys. Otherwise `sharding` and `nodes` have one part
+public record Cut(
+    String pin, Sharding sharding, List<String> nodes, long nextKeyspace, @Nullable OneHash only) {
   /// Far more than a cluster has. The text comes from a client, and each shard costs a thread.
   private static final int SHARDS_MAX = 4_096;
 
+  /// The keys with one hash, and the shard that had them.
+  public record OneHash(long hash, int shard) {
+    private String text() {
+      return Long.toHexString(hash) + "@" + shard;
+    }
+
+    private static @Nullable OneHash of(String word) {
+      int at = word.indexOf('@');
+      return at < 0
+          ? null
+          : new OneHash(
+              Long.parseUnsignedLong(word.substring(0, at), 16),
+              Integer.parseInt(word.substring(at + 1)));
+    }
+  }
+
+  public Cut(String pin, Sharding sharding, List<String> nodes, long nextKeyspace) {
+    this(pin, sharding, nodes, nextKeyspace, null);
+  }
+
+  /// Returns the shard of the cluster that a part of [#sharding] stands for.
+  int shardOf(int part) {
+    return only == null ? part : only.shard();
+  }
+
+  /// Whether the snapshot has all keys of a range of storage keys.
+  public boolean covers(KeyRange range) {
+    return only == null
+        || Objects.equals(range.from(), range.to())
+        || StorageKeys.commonHash(range).equals(OptionalLong.of(only.hash()));
+  }
+
   public String text() {
-    var text = new StringJoiner(" ").add(pin).add(sharding.wasSplit() ? "split" : "equal");
+    String kind = only != null ? only.text() : sharding.wasSplit() ? "split" : "equal";
+    var text = new StringJoiner(" ").add(pin).add(kind);
     List<Long> starts = sharding.starts();
     for (int shard = 0; shard < nodes.size(); shard++) {
       text.add(Long.toHexString(starts.get(shard))).add(nodes.get(shard));
@@ -49,7 +89,8 @@ public record Cut(String pin, Sharding sharding, List<String> nodes, long nextKe
               words.getFirst(),
               words.get(1).equals("split") ? Sharding.of(starts) : Sharding.equal(shards),
               nodes,
-              Long.parseLong(words.getLast()));
+              Long.parseLong(words.getLast()),
+              shards == 1 ? OneHash.of(words.get(1)) : null);
       if (cut.text().equals(text)) {
         return cut;
       }

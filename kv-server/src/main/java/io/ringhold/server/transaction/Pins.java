@@ -1,7 +1,6 @@
 package io.ringhold.server.transaction;
 
 import com.google.common.collect.MapMaker;
-import io.ringhold.ring.Arc;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
 import io.ringhold.server.raft.replica.PinnedShard;
@@ -77,23 +76,29 @@ public final class Pins implements PinCalls.Here, AutoCloseable {
         readied.add(replica);
       }
       case PinStep.Take(var arc, var holds) -> {
-        PinnedShard pinned = take(shard, arc, holds);
+        PinnedShard pinned = take(shard, replica -> PinnedShard.take(replica, arc, holds));
         keep(name, pinned);
         return pinned.committed();
       }
       case PinStep.Confirm(var committed) -> use(name).confirm(committed, deadline);
+      case PinStep.TakeHash(var hash) ->
+          keep(name, take(shard, replica -> PinnedShard.takeHash(replica, hash)));
       case PinStep.Drop _ -> endSoon(name);
     }
     return List.of();
   }
 
-  private PinnedShard take(int shard, Arc arc, boolean holds) throws InterruptedException {
+  private interface Pinning {
+    PinnedShard of(Replica replica) throws InterruptedException;
+  }
+
+  private PinnedShard take(int shard, Pinning pinning) throws InterruptedException {
     Replica replica = replica(shard);
     if (!readied.contains(replica)) {
       throw gone(shard);
     }
     try {
-      return PinnedShard.take(replica, arc, holds);
+      return pinning.of(replica);
     } catch (StorageException _) {
       throw gone(shard);
     }

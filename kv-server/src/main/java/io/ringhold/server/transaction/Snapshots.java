@@ -15,6 +15,7 @@ import io.ringhold.server.time.Time;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
@@ -28,7 +29,8 @@ import java.util.stream.IntStream;
 /// Takes, reads and ends snapshots of the whole cluster (ADR 37).
 ///
 /// All shards are pinned, and then each confirms that it has not changed since. So at the moment
-/// between the two steps, the cluster was as the pins show it.
+/// between the two steps, the cluster was as the pins show it. A snapshot of one key or tag pins
+/// only its shard (ADR 42).
 public record Snapshots(PinCalls calls) {
   private static final Duration TRYING_MAX = Duration.ofSeconds(5);
   private static final Duration DROP_WITHIN = Duration.ofSeconds(2);
@@ -39,13 +41,16 @@ public record Snapshots(PinCalls calls) {
   }
 
   /// @param nextKeyspace see [Cut]
-  public Cut take(long nextKeyspace, Trip trip) throws InterruptedException {
+  /// @param hash of all keys that will be read, if they have the same
+  public Cut take(long nextKeyspace, OptionalLong hash, Trip trip) throws InterruptedException {
     Time time = calls.shards().time();
     long nanos = Math.min(TRYING_MAX.toNanos(), time.until(trip.deadline()) / 2);
     Deadline lastTry = time.after(Duration.ofNanos(nanos));
     while (true) {
       try {
-        return takeOnce(nextKeyspace, trip.deadline());
+        return hash.isPresent() && calls.shards().sharding().shards() > 1
+            ? takeOneShard(nextKeyspace, hash.getAsLong(), trip.deadline())
+            : takeAllShards(nextKeyspace, trip.deadline());
       } catch (Failure why) {
         if (time.until(lastTry) == 0 || trip.isAbandoned().getAsBoolean()) {
           throw why.facts().retryAfter() == null ? notTaken(why) : why;
@@ -63,7 +68,26 @@ public record Snapshots(PinCalls calls) {
                 + Errors.asCause(why)));
   }
 
-  private Cut takeOnce(long nextKeyspace, Deadline deadline) throws InterruptedException {
+  /// If a transaction across shards is writing the keys, this pins all shards instead. Waiting for
+  /// a moment without one might never end.
+  private Cut takeOneShard(long nextKeyspace, long hash, Deadline deadline)
+      throws InterruptedException {
+    int shard = calls.shards().sharding().shardAt(hash);
+    String pin = UUID.randomUUID().toString();
+    String node = calls.ready(pin, shard, deadline);
+    try {
+      var _ = calls.step(node, pin, shard, new PinStep.TakeHash(hash), deadline);
+    } catch (Failure why) {
+      if (why.isRefusal(Refusal.Reason.LOCKED)) {
+        return takeAllShards(nextKeyspace, deadline);
+      }
+      throw why;
+    }
+    return new Cut(
+        pin, Sharding.equal(1), List.of(node), nextKeyspace, new Cut.OneHash(hash, shard));
+  }
+
+  private Cut takeAllShards(long nextKeyspace, Deadline deadline) throws InterruptedException {
     Sharding sharding = calls.shards().sharding();
     String pin = UUID.randomUUID().toString();
     // First, so that no shard is held while another one has no leader.
@@ -84,8 +108,8 @@ public record Snapshots(PinCalls calls) {
     }
   }
 
-  public Answer.Page page(Cut cut, int shard, Query.Scan query, Trip trip) {
-    return calls.page(cut.nodes().get(shard), cut.pin(), shard, query, trip.deadline());
+  public Answer.Page page(Cut cut, int part, Query.Scan query, Trip trip) {
+    return calls.page(cut.nodes().get(part), cut.pin(), cut.shardOf(part), query, trip.deadline());
   }
 
   /// Does not wait. A pin that this does not reach ends by itself.
@@ -102,7 +126,9 @@ public record Snapshots(PinCalls calls) {
   private Set<Long> onAll(Cut cut, IntFunction<PinStep> step, Deadline deadline)
       throws InterruptedException {
     OnShard<List<Long>> ask =
-        shard -> calls.step(cut.nodes().get(shard), cut.pin(), shard, step.apply(shard), deadline);
+        part ->
+            calls.step(
+                cut.nodes().get(part), cut.pin(), cut.shardOf(part), step.apply(part), deadline);
     return onAll(cut.sharding(), ask).stream().flatMap(List::stream).collect(Collectors.toSet());
   }
 

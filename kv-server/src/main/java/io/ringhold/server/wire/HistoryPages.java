@@ -1,12 +1,18 @@
 package io.ringhold.server.wire;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.ringhold.api.admin.v1.HistoryPage;
 import io.ringhold.api.admin.v1.ReadHistoryRequest;
 import io.ringhold.api.admin.v1.ShardArc;
 import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
 import io.ringhold.ring.Arc;
+import io.ringhold.server.failure.Errors;
 import io.ringhold.server.shard.Change;
 import io.ringhold.server.shard.History;
+import io.ringhold.server.shard.KeyFilter;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /// The history of a shard on the wire, both ways.
@@ -25,14 +31,40 @@ public final class HistoryPages {
             .setAdvanceTime(query.advancesTime())
             .setArchivedAtMs(query.archivedAtMs());
     query.afterVersion().ifPresent(request::setAfterVersion);
+    KeyFilter filter = query.source().filter();
+    filter.keyspace().ifPresent(request::setKeyspaceId);
+    for (KeyRange range : filter.ranges()) {
+      request
+          .addRangesBuilder()
+          .setStart(Responses.wrap(range.from()))
+          .setEnd(Responses.wrap(requireNonNullElse(range.to(), Bytes.EMPTY)));
+    }
     return request.build();
+  }
+
+  private static KeyFilter filter(ReadHistoryRequest request) {
+    return new KeyFilter(
+        request.hasKeyspaceId() ? OptionalInt.of(request.getKeyspaceId()) : OptionalInt.empty(),
+        request.getRangesList().stream().map(HistoryPages::range).toList());
+  }
+
+  private static KeyRange range(ReadHistoryRequest.Range range) {
+    Bytes start = RequestReader.bytes(range.getStart());
+    Bytes end = range.getEnd().isEmpty() ? null : RequestReader.bytes(range.getEnd());
+    if (end != null && start.compareTo(end) > 0) {
+      throw Errors.invalid("INVALID_RANGE", "the range ends before it begins: start > end");
+    }
+    return new KeyRange(start, end);
   }
 
   public static History.Query query(ReadHistoryRequest request) {
     ShardArc arc = request.getArc();
     return new History.Query(
         new History.Source(
-            arc.getShard(), new Arc(arc.getStart(), arc.getEnd()), request.getOldValues()),
+            arc.getShard(),
+            new Arc(arc.getStart(), arc.getEnd()),
+            request.getOldValues(),
+            filter(request)),
         request.hasAfterVersion()
             ? OptionalLong.of(request.getAfterVersion())
             : OptionalLong.empty(),

@@ -26,7 +26,9 @@ class FeatureTest {
             "11 TRANSACTIONS",
             "12 CURSOR_TAGS",
             "12 DISK_MARKS",
-            "12 COUNTED_CHECKS");
+            "12 COUNTED_CHECKS",
+            "12 SINGLE_SHARD_READS",
+            "12 KEYSPACE_HISTORY");
   }
 
   @Test

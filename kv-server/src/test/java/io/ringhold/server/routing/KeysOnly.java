@@ -13,6 +13,7 @@ import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.time.Deadline;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
@@ -40,7 +41,11 @@ public interface KeysOnly {
 
     @Override
     default History.Page history(
-        History.Query query, History.Bounds bounds, long nowMs, Deadline deadline) {
+        History.Query query,
+        History.Bounds bounds,
+        OptionalInt recorded,
+        long nowMs,
+        Deadline deadline) {
       throw new UnsupportedOperationException();
     }
   }

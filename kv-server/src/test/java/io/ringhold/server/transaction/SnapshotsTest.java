@@ -19,12 +19,15 @@ import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.ReadLevel;
+import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.shard.StorageKeys;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Time;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
@@ -32,7 +35,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Two shards, each a number. Between the first pin and the second, a client counts both up.
 class SnapshotsTest {
-  @TempDir private Path root;
+  private static final long STAGED_HASH = 7;
+
+@TempDir private Path root;
 
   @Test
   void aSnapshotThatWritesHaveOvertakenIsTakenAgain() throws Exception {
@@ -44,12 +49,34 @@ class SnapshotsTest {
     assertThat(pinned(false)).containsExactlyInAnyOrder(0L, 1L);
   }
 
-  private List<Long> pinned(boolean confirms) throws Exception {
+  @Test
+void aSnapshotOfOneHashPinsOneShard() throws Exception {
+var shards = new TwoShards(true);
+Cut cut = take(shards, OptionalLong.of(-1));
+
+assertThat(shards.pins.get(cut.pin())).containsOnlyKeys(1);
+assertThat(Cut.of(cut.text())).isEqualTo(cut);
+assertThat(cut.covers(StorageKeys.DATA)).isFalse();
+}
+
+@Test
+void aSnapshotOfKeysWithAStagedWritePinsAllShards() throws Exception {
+var shards = new TwoShards(true);
+Cut cut = take(shards, OptionalLong.of(STAGED_HASH));
+
+assertThat(shards.pins.get(cut.pin())).containsOnlyKeys(0, 1);
+}
+
+private List<Long> pinned(boolean confirms) throws Exception {
     var shards = new TwoShards(confirms);
+Cut cut = take(shards, OptionalLong.empty());
+return List.copyOf(shards.pins.getOrDefault(cut.pin(), Map.of()).values());
+}
+
+private Cut take(TwoShards shards, OptionalLong hash) throws Exception {
     var calls = new ShardCalls("a", shards, shards, new DiskGuard(root, 0), Time.SYSTEM);
     var trip = new Trip(Deadline.in(Duration.ofMinutes(1)), false);
-    Cut cut = new Snapshots(new PinCalls(calls, shards)).take(2, trip);
-    return List.copyOf(shards.pins.getOrDefault(cut.pin(), Map.of()).values());
+    return new Snapshots(new PinCalls(calls, shards)).take(2, hash, trip);
   }
 
   private static final class TwoShards implements Routes, KeysOnly.Nodes, PinCalls.Here {
@@ -64,7 +91,10 @@ class SnapshotsTest {
     @Override
     public synchronized List<Long> step(String pin, int shard, PinStep step, Deadline deadline) {
       Map<Integer, Long> pinned = pins.computeIfAbsent(pin, _ -> new TreeMap<>());
-      if (step instanceof PinStep.Take) {
+      if (step.equals(new PinStep.TakeHash(STAGED_HASH))) {
+throw Errors.refused(Refusal.locked(shard));
+}
+if (step instanceof PinStep.Take || step instanceof PinStep.TakeHash) {
         pinned.put(shard, number);
         number = 1;
       }

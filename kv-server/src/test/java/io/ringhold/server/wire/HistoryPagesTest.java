@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringhold.api.admin.v1.ShardArc;
 import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
 import io.ringhold.ring.Arc;
 import io.ringhold.server.shard.Change;
 import io.ringhold.server.shard.History;
+import io.ringhold.server.shard.KeyFilter;
 import io.ringhold.storage.Versioned;
 import java.util.List;
 import java.util.OptionalLong;
@@ -20,6 +22,9 @@ class HistoryPagesTest {
         List.of(
             source.after(OptionalLong.empty(), false),
             source.after(OptionalLong.of(0), true),
+            new History.Source(3, Arc.ALL, false, KeyFilter.of(7))
+                .covering(List.of(KeyRange.prefix(Bytes.utf8("a"))))
+                .after(OptionalLong.of(1), true),
             new History.Query(source, OptionalLong.of(9), false, 7, true, 8))) {
       assertThat(HistoryPages.query(HistoryPages.request(query))).isEqualTo(query);
     }

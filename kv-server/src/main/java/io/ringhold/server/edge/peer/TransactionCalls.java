@@ -62,6 +62,7 @@ final class TransactionCalls {
           case TAKE ->
               new PinStep.Take(new Arc(take.getArcStart(), take.getArcEnd()), take.getHolds());
           case CONFIRM -> new PinStep.Confirm(Set.copyOf(request.getConfirm().getCommittedList()));
+          case TAKE_HASH -> new PinStep.TakeHash(request.getTakeHash());
           case DROP -> new PinStep.Drop();
           case STEP_NOT_SET -> throw Errors.invalid("EMPTY_OPERATION", "the request has no step");
         };

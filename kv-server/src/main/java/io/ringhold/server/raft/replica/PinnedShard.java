@@ -11,6 +11,7 @@ import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.shard.ShardMachine;
 import io.ringhold.server.shard.ShardView;
+import io.ringhold.server.shard.StorageKeys;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.txn.Attempt;
 import io.ringhold.txn.Row;
@@ -79,6 +80,19 @@ public final class PinnedShard implements AutoCloseable {
       pinned.close();
       throw why;
     }
+  }
+
+  /// Pins the keys with one hash, without pausing writes. It fails with `LOCKED` if one of them has
+  /// a staged write, because only another shard may know whether that has committed.
+  public static PinnedShard takeHash(Replica replica, long hash) throws InterruptedException {
+    PinnedShard pinned = take(replica, new Arc(hash, hash + 1), false);
+    if (pinned.open.intents().stream()
+        .anyMatch(intent -> intent.write() != null && StorageKeys.hash(intent.key()) == hash)) {
+      pinned.close();
+      throw Errors.refused(Refusal.locked(replica.shard()));
+    }
+    pinned.open = Open.NONE;
+    return pinned;
   }
 
   /// A value that has expired under an intent is gone only after its transaction, which the

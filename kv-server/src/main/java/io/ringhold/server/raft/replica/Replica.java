@@ -48,6 +48,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -242,9 +243,13 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
 
   @Override
   public History.Page history(
-      History.Query query, History.Bounds bounds, long nowMs, Deadline deadline)
+      History.Query query,
+      History.Bounds bounds,
+      OptionalInt recorded,
+      long nowMs,
+      Deadline deadline)
       throws InterruptedException {
-    return new ReplicaHistory(this, query, deadline).read(bounds, nowMs);
+    return new ReplicaHistory(this, query, deadline).read(bounds, recorded, nowMs);
   }
 
   private Answer atThisTime(Query query, Answer logged, Deadline deadline)

@@ -9,6 +9,7 @@ import io.ringhold.server.time.Deadline;
 import io.ringhold.storage.Snapshot;
 import io.ringhold.storage.StorageException;
 import java.time.Duration;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /// Reads the history of a shard on its leader, and keeps it recording.
@@ -18,8 +19,9 @@ record ReplicaHistory(Replica replica, History.Query query, Deadline deadline) {
   /// A leader that is cut off must not report that nothing changes.
   private static final ReadLevel RECENT = new ReadLevel.Bounded(Duration.ofSeconds(1));
 
-  History.Page read(History.Bounds bounds, long nowMs) throws InterruptedException {
-    keepRecording(bounds, nowMs);
+  History.Page read(History.Bounds bounds, OptionalInt recorded, long nowMs)
+      throws InterruptedException {
+    keepRecording(bounds, recorded, nowMs);
     OptionalLong after = query.afterVersion();
     if (query.waits()) {
       replica.awaitState(() -> replica.lastVersion() > after.orElse(0), Deadline.in(WAIT));
@@ -36,18 +38,20 @@ record ReplicaHistory(Replica replica, History.Query query, Deadline deadline) {
     }
   }
 
-  private void keepRecording(History.Bounds bounds, long nowMs) throws InterruptedException {
+  private void keepRecording(History.Bounds bounds, OptionalInt recorded, long nowMs)
+      throws InterruptedException {
     boolean oldValues = query.source().oldValues();
     long forMs =
         query.recordMs() <= 0 ? bounds.ageMs() : Math.min(bounds.ageMs(), query.recordMs());
     long neededMs = Math.max(nowMs, replica.appliedAtMs()) + forMs;
-    Command.KeepHistory asked = replica.machine().history().asked();
     if (query.advancesTime()
-        || (oldValues ? asked.oldValuesUntilMs() : asked.untilMs()) < neededMs) {
+        || replica.machine().history().askedUntilMs(recorded, oldValues) < neededMs) {
       long untilMs = neededMs + forMs / 10; // so that most reads write nothing
       var keep =
           new Command.KeepHistory(untilMs, oldValues ? untilMs : 0, bounds.ageMs(), bounds.bytes());
-      var _ = Errors.written(replica.write(keep, deadline));
+      Command command =
+          recorded.isPresent() ? new Command.KeepKeyspaceHistory(recorded.getAsInt(), keep) : keep;
+      var _ = Errors.written(replica.write(command, deadline));
     }
   }
 

@@ -9,6 +9,7 @@ import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.time.Deadline;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
@@ -36,7 +37,13 @@ public interface ShardReplica {
   /// The next page of the shard's history. The shard goes on recording for a while.
   ///
   /// @throws io.ringhold.server.failure.Failure when there is none
-  History.Page history(History.Query query, History.Bounds bounds, long nowMs, Deadline deadline)
+  /// @param recorded the keyspace that the shard shall go on recording; empty for all
+  History.Page history(
+      History.Query query,
+      History.Bounds bounds,
+      OptionalInt recorded,
+      long nowMs,
+      Deadline deadline)
       throws InterruptedException;
 
   /// The shard's time: that of the last entry applied.

@@ -1,0 +1,148 @@
+package io.ringhold.server.request;
+
+import static java.util.Objects.requireNonNull;
+
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
+import io.ringhold.server.shard.History;
+import io.ringhold.server.time.Deadline;
+import io.ringhold.server.time.Time;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// The newest pages of a [Feed], and for which key ranges they are complete.
+///
+/// The leader sends only the changes in the ranges that it was asked for. So the pages that were
+/// asked for before a range was wanted say nothing about that range.
+final class ChangeCache {
+  private static final int BYTES_MAX = 1 << 20;
+
+  /// What a page or a change takes on the heap besides its bytes.
+  private static final int OBJECT_BYTES = 160;
+
+  private static final Duration UNUSED_MAX = Duration.ofSeconds(10);
+
+  private static final class Subscription {
+    /// The version of the cache when the range was first wanted.
+    final long wantedAt;
+
+    /// The pages have all changes of the range after this version.
+    long completeAfter;
+
+    boolean wasAskedFor;
+    Deadline unused;
+
+    Subscription(long version, Deadline unused) {
+      this.wantedAt = version;
+      this.completeAfter = version;
+      this.unused = unused;
+    }
+  }
+
+  private final Time time;
+  private final NavigableMap<Long, History.Page> byVersion = new TreeMap<>();
+  private final Map<KeyRange, Subscription> subscriptions = new HashMap<>();
+  private long bytes;
+  private long bytesSinceAllWoke;
+
+  /// The cache has all pages after this version. There is none such while the feed is broken.
+  private long firstVersion;
+
+  private long lastVersion;
+
+  /// @param after the version after which the first page will begin, if it is known
+  ChangeCache(Time time, OptionalLong after) {
+    this.time = time;
+    firstVersion = after.orElse(Long.MAX_VALUE);
+    lastVersion = after.orElse(0);
+  }
+
+  synchronized void want(KeyRange range) {
+    Deadline unused = time.after(UNUSED_MAX);
+    subscriptions.computeIfAbsent(range, _ -> new Subscription(lastVersion, unused)).unused =
+        unused;
+  }
+
+  /// Returns the ranges that the next page must cover. Empty if nobody uses the cache any more.
+  synchronized List<KeyRange> rangesOfNextPage() {
+    subscriptions.values().removeIf(one -> time.until(one.unused) == 0);
+    subscriptions.values().forEach(one -> one.wasAskedFor = true);
+    return List.copyOf(subscriptions.keySet());
+  }
+
+  /// Adds the page for the last [#rangesOfNextPage], and returns which ranges should be read now.
+  synchronized Predicate<KeyRange> add(History.Page page) {
+    boolean wasBroken = firstVersion == Long.MAX_VALUE;
+    firstVersion = Math.min(firstVersion, page.afterVersion());
+    lastVersion = page.version();
+    Set<KeyRange> leftOut = new HashSet<>();
+    subscriptions.forEach((range, subscription) -> {
+      if (!subscription.wasAskedFor) {
+        subscription.completeAfter = page.version();
+        leftOut.add(range);
+      }
+    });
+    boolean wakesAll = store(page) || wasBroken;
+    var keys = new TreeSet<Bytes>();
+    page.changes().forEach(change -> keys.add(change.key()));
+    return range ->
+        wakesAll
+            || leftOut.contains(range)
+            || (keys.ceiling(range.from()) instanceof Bytes first
+                && first.compareTo(requireNonNull(range.to())) < 0);
+  }
+
+  /// Returns whether all watchers should advance now, before their positions leave the cache.
+  private boolean store(History.Page page) {
+    if (page.version() == page.afterVersion()) {
+      return false;
+    }
+    byVersion.put(page.version(), page);
+    bytes += size(page);
+    while (bytes - size(page) > BYTES_MAX) {
+      History.Page oldest = byVersion.pollFirstEntry().getValue();
+      bytes -= size(oldest);
+      firstVersion = oldest.version();
+    }
+    boolean wakesAll = bytesSinceAllWoke + size(page) > BYTES_MAX / 2;
+    bytesSinceAllWoke = wakesAll ? 0 : bytesSinceAllWoke + size(page);
+    return wakesAll;
+  }
+
+  static long size(History.Page page) {
+    return OBJECT_BYTES
+        + page.changes().stream().mapToLong(change -> OBJECT_BYTES + change.bytes()).sum();
+  }
+
+  synchronized void clear() {
+    byVersion.clear();
+    bytes = 0;
+    firstVersion = Long.MAX_VALUE;
+  }
+
+  /// The pages with later changes; the first one can also have earlier changes. Null if the cache
+  /// does not reach back so far for this range.
+  synchronized @Nullable List<History.Page> after(KeyRange range, long version) {
+    return subscriptions.get(range) instanceof Subscription one
+            && version >= Math.max(firstVersion, one.completeAfter)
+        ? List.copyOf(byVersion.tailMap(version, false).values())
+        : null;
+  }
+
+  /// Whether a watcher at this version is behind the cache. If not, it lacks at most the page that
+  /// was under way when its range was first wanted.
+  synchronized boolean isBehind(KeyRange range, long version) {
+    return !(subscriptions.get(range) instanceof Subscription one)
+        || version < Math.max(firstVersion, one.wantedAt);
+  }
+}
