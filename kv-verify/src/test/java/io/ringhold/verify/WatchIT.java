@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.ringhold.client.ClusterMap;
 import io.ringhold.client.Condition;
 import io.ringhold.client.KvClient;
+import io.ringhold.client.KvException;
 import io.ringhold.client.Operation;
 import io.ringhold.client.ScanRange;
 import io.ringhold.client.Scope;
 import io.ringhold.client.Watch;
+import io.ringhold.ring.Sharding;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -73,6 +76,63 @@ class WatchIT extends WithUsers {
     try (var client = patient()) {
       assertThatThrownBy(() -> Faults.awaitProgress(seen, 100_000, List.of(count(client))))
           .hasMessageContaining("a gap or a repeat");
+    }
+  }
+
+  /// With two replicas of each shard, the loss of one node leaves its shards without a majority.
+  @Test
+  void aWatchAndASnapshotOfOneKeyGoOnWhileOtherShardsHaveNoMajority() throws Exception {
+    cluster = Timeouts.HALF.on(clusters.prepare(3, 6));
+    cluster.set("RINGHOLD_REPLICATION", "2");
+    cluster.start();
+    // The key lies in the upper half of shard 0, which a split gives to a new shard.
+    String name =
+        IntStream.range(0, 1_000)
+            .mapToObj(i -> "k" + i)
+            .filter(one -> Sharding.equal(12).shardOf(bytes(one)) == 1)
+            .findFirst()
+            .orElseThrow();
+    byte[] key = bytes(name);
+    try (var client = cluster.client(Faults.TIMEOUT);
+        var impatient = cluster.client(Duration.ofSeconds(3))) {
+      FeatureLevel.awaitCommon(client);
+      try (Watch ofKey = client.watch("", ScanRange.key(key), Watch.FROM_NOW, false);
+          Watch ofAll = client.watch("", ScanRange.all(), Watch.FROM_NOW, false)) {
+        assertSeeAPut(client, key, ofKey, ofAll);
+        assertThat(client.countSnapshot("", ScanRange.all(), _ -> {})).isOne();
+        SplitsIT.split(client.admin(), 0, 6);
+        assertSeeAPut(client, key, ofKey, ofAll);
+
+        ClusterMap map =
+            await().atMost(Faults.TIMEOUT).until(client::clusterMap, one -> one.shardOf(key) == 6);
+        List<String> replicas = map.shards().get(6).replicas();
+        cluster.nodes().stream()
+            .filter(node -> !replicas.contains(node.name()))
+            .findFirst()
+            .orElseThrow()
+            .kill();
+        assertThatThrownBy(() -> impatient.watch("", ScanRange.all(), Watch.FROM_NOW, false))
+            .as("the control: a watch that needs all shards")
+            .isInstanceOf(KvException.class);
+
+        try (Watch begun = client.watch("", ScanRange.key(key), Watch.FROM_NOW, false);
+            Watch resumed = client.watch("", ScanRange.key(key), ofAll.position(), false)) {
+          assertSeeAPut(client, key, ofKey, begun, resumed);
+          assertThat(ofKey.nextPage()).as("an idle watch reports no outage").isEmpty();
+        }
+        assertThat(client.countSnapshot("", ScanRange.key(key), _ -> {})).isOne();
+        client.executeSnapshot(
+            "SELECT * FROM default WHERE key = ?",
+            List.of(name),
+            page -> assertThat(page.rows()).hasSize(1));
+      }
+    }
+  }
+
+  private static void assertSeeAPut(KvClient client, byte[] key, Watch... watches) {
+    long version = client.put("", key, key, Condition.NONE).version();
+    for (Watch watch : watches) {
+      assertThat(watch.next().version()).isEqualTo(version);
     }
   }
 

@@ -13,9 +13,6 @@ import java.util.function.Predicate;
 record Feed(History.Source source, ChangeCache cache, Histories histories) {
   private static final Duration AFTER_FAILURE = Duration.ofMillis(200);
 
-  /// A busy shard then sends few large pages instead of many small ones.
-  private static final Duration BETWEEN_PAGES = Duration.ofMillis(5);
-
   /// @param after empty to begin at the shard's newest version
   static ChangeCache start(
       History.Source source,
@@ -42,18 +39,20 @@ record Feed(History.Source source, ChangeCache cache, Histories histories) {
 
   private void follow(OptionalLong start) throws InterruptedException {
     OptionalLong after = start;
+    boolean isBehind = false;
     for (var ranges = cache.rangesOfNextPage();
         !ranges.isEmpty();
         ranges = cache.rangesOfNextPage()) {
       try {
         History.Query query = source.covering(ranges).after(after, after.isPresent());
-        History.Page page = histories.read(query, false);
+        History.Page page =
+            isBehind ? histories.read(query, false) : histories.readInNextRound(query);
         Predicate<KeyRange> hasNews = cache.add(page);
         histories.waiting.stream()
             .filter(watcher -> hasNews.test(watcher.range()))
             .forEach(Watcher::wake);
         after = OptionalLong.of(page.version());
-        histories.time.pass(page.more() ? Duration.ZERO : BETWEEN_PAGES);
+        isBehind = page.more();
       } catch (RuntimeException _) {
         // The watchers get the error when they ask the leader themselves.
         cache.clear();

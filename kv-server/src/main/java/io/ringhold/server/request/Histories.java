@@ -7,11 +7,14 @@ import io.ringhold.bytes.KeyRange;
 import io.ringhold.server.cluster.Feature;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
+import io.ringhold.server.routing.FanOut;
 import io.ringhold.server.routing.LeaderCalls;
+import io.ringhold.server.routing.PollRounds;
 import io.ringhold.server.routing.Trip;
 import io.ringhold.server.shard.History;
 import io.ringhold.server.time.Time;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -24,6 +27,9 @@ import java.util.function.LongSupplier;
 public final class Histories {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
+  /// A busy shard then sends few large pages instead of many small ones.
+  private static final Duration BETWEEN_PAGES = Duration.ofMillis(5);
+
   final Time time;
   final Set<Watcher> waiting = ConcurrentHashMap.newKeySet();
   final Counter sent;
@@ -31,6 +37,7 @@ public final class Histories {
   private final Counter gone;
   private final Keyspaces keyspaces;
   private final LeaderCalls leaders;
+  private final PollRounds rounds;
   private final History.Bounds bounds;
   private final LongSupplier nowMs;
   private final Map<History.Source, ChangeCache> feeds = new ConcurrentHashMap<>();
@@ -48,6 +55,7 @@ public final class Histories {
     this.bounds = bounds;
     this.time = time;
     this.nowMs = nowMs;
+    rounds = new PollRounds(time, BETWEEN_PAGES);
     gone =
         Counter.builder("ringhold.history.gone")
             .description("Reads of a history that the shard no longer had.")
@@ -83,6 +91,20 @@ public final class Histories {
             source, _ -> Feed.start(source, range, newest, this, () -> feeds.remove(source)));
     cache.want(range);
     return cache;
+  }
+
+  /// Makes the shards record, and returns the newest version of each.
+  List<Long> newestVersions(List<History.Source> sources) throws InterruptedException {
+    return FanOut.run(
+        sources,
+        source -> leaders.otherLeader(source.shard()),
+        source -> read(source.after(OptionalLong.empty(), false), false).version());
+  }
+
+  /// Reads a page after a short pause, in one call with the other feeds from the same node.
+  History.Page readInNextRound(History.Query query) throws InterruptedException {
+    return rounds.inNextRound(
+        leaders.otherLeader(query.source().shard()), () -> read(query, false));
   }
 
   /// @throws Failure when there is no page

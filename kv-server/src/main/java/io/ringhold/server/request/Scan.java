@@ -23,6 +23,7 @@ import io.ringhold.server.transaction.Cut;
 import io.ringhold.storage.Direction;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -101,7 +102,8 @@ public final class Scan {
     }
     cutText = cut == null ? "" : cut.text();
     opensSnapshot = "".equals(options.snapshot());
-    scan = new ScatterScan(cut == null ? sharding() : cut.sharding(), range, direction, this::read);
+    scan =
+        new ScatterScan(cut == null ? sharding() : cut.sharding(), range, direction, new Reader());
     rowsLeft = options.limit() <= 0 ? Long.MAX_VALUE : options.limit();
   }
 
@@ -239,23 +241,36 @@ public final class Scan {
         : requests.strong().snapshots().page(cut, shard, query, caller.trip());
   }
 
-  /// On any of the scan's threads.
-  private Answer.Page read(int shard, Query.Scan whole) throws InterruptedException {
-    Query.Scan query = options.keysOnly() ? whole.withoutValues() : whole;
-    ReadLevel level = options.level();
-    Answer.Page part =
-        keyspace.mode() == Mode.STRONG
-            ? caller.line().within(() -> readStrong(shard, query))
-            : requests.available().in(keyspace, caller).scan(shard, query, level != null);
-    if (options.keysOnly()) {
-      // Older nodes and AVAILABLE replicas send values all the same.
-      part =
-          new Answer.Page(
-              part.receipt(),
-              part.rows().stream().map(Answer.Row::withoutValues).toList(),
-              part.more());
+  private final class Reader implements ScatterScan.ShardReader {
+    @Override
+    public Optional<String> nodeOf(int shard) {
+      if (cut != null) {
+        return requests.strong().snapshots().otherNode(cut, shard);
+      }
+      return keyspace.mode() == Mode.STRONG
+          ? requests.strong().shards().routes().forRead(shard, false).otherNode()
+          : Optional.empty();
     }
-    memory.grows(ScatterScan.bytes(part.rows()));
-    return part;
+
+    /// On any of the scan's threads.
+    @Override
+    public Answer.Page read(int shard, Query.Scan whole) throws InterruptedException {
+      Query.Scan query = options.keysOnly() ? whole.withoutValues() : whole;
+      ReadLevel level = options.level();
+      Answer.Page part =
+          keyspace.mode() == Mode.STRONG
+              ? caller.line().within(() -> readStrong(shard, query))
+              : requests.available().in(keyspace, caller).scan(shard, query, level != null);
+      if (options.keysOnly()) {
+        // Older nodes and AVAILABLE replicas send values all the same.
+        part =
+            new Answer.Page(
+                part.receipt(),
+                part.rows().stream().map(Answer.Row::withoutValues).toList(),
+                part.more());
+      }
+      memory.grows(ScatterScan.bytes(part.rows()));
+      return part;
+    }
   }
 }

@@ -137,11 +137,12 @@ public final class Watcher {
   private Sharding startNow() throws InterruptedException {
     Sharding sharding = requests.strong().shards().sharding();
     position.beginEmpty();
-    for (int shard : alignPosition(sharding)) {
-      History.Source source = source(sharding, shard);
-      long version = histories.read(source.after(OptionalLong.empty(), false), false).version();
-      position.advance(source.arc(), version);
-      var _ = histories.feed(source, range, OptionalLong.of(version));
+    List<History.Source> sources =
+        alignPosition(sharding).stream().map(shard -> source(sharding, shard)).toList();
+    List<Long> versions = histories.newestVersions(sources);
+    for (int i = 0; i < sources.size(); i++) {
+      position.advance(sources.get(i).arc(), versions.get(i));
+      var _ = histories.feed(sources.get(i), range, OptionalLong.of(versions.get(i)));
     }
     return sharding;
   }

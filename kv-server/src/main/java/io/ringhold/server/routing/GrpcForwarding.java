@@ -2,7 +2,10 @@ package io.ringhold.server.routing;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.ringhold.api.peer.v1.AskShardsRequest;
+import io.ringhold.api.peer.v1.AskShardsResponse;
 import io.ringhold.api.peer.v1.PinShardRequest;
+import io.ringhold.api.peer.v1.ScanShardRequest;
 import io.ringhold.api.peer.v1.ShardTimeRequest;
 import io.ringhold.api.peer.v1.TransactRequest;
 import io.ringhold.api.v1.KvGrpc;
@@ -33,6 +36,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /// Passes requests on through the other nodes' gRPC services, and reads their responses and errors
 /// back into outcomes and answers.
@@ -102,7 +106,7 @@ public final class GrpcForwarding implements Forwarding {
   public Answer scan(String node, int shard, Query.Scan page, ReadLevel level, Deadline deadline)
       throws NoAnswer {
     var request = ShardPages.request(shard, page, level);
-    return read(() -> ShardPages.page(peers.peer(node, deadline).scanShard(request)));
+    return read(() -> scanShard(node, request, deadline));
   }
 
   @Override
@@ -124,7 +128,11 @@ public final class GrpcForwarding implements Forwarding {
   public History.Page history(String node, History.Query query, Deadline deadline) throws NoAnswer {
     var request = HistoryPages.request(query);
     return HistoryPages.page(
-        whole(() -> peers.admin(peers.node(node).storeId(), deadline).readHistory(request)));
+        whole(() ->
+            inBatch(node, one -> one.setHistory(request), deadline)
+                .map(AskShardsResponse::getHistory)
+                .orElseGet(
+                    () -> peers.admin(peers.node(node).storeId(), deadline).readHistory(request))));
   }
 
   @Override
@@ -162,7 +170,11 @@ public final class GrpcForwarding implements Forwarding {
       case PinStep.TakeHash(var hash) -> request.setTakeHash(hash);
       case PinStep.Drop _ -> request.setDrop(true);
     }
-    return whole(() -> peers.peer(node, deadline).pinShard(request.build())).getCommittedList();
+    return whole(() ->
+            inBatch(node, one -> one.setPin(request), deadline)
+                .map(AskShardsResponse::getPin)
+                .orElseGet(() -> peers.peer(node, deadline).pinShard(request.build())))
+        .getCommittedList();
   }
 
   @Override
@@ -170,7 +182,24 @@ public final class GrpcForwarding implements Forwarding {
       String node, String pin, int shard, Query.Scan page, Deadline deadline) throws NoAnswer {
     var request =
         ShardPages.request(shard, page, new ReadLevel.Stale()).toBuilder().setPin(pin).build();
-    return ShardPages.page(whole(() -> peers.peer(node, deadline).scanShard(request)));
+    return whole(() -> scanShard(node, request, deadline));
+  }
+
+  private Answer.Page scanShard(String node, ScanShardRequest request, Deadline deadline) {
+    return ShardPages.page(
+        inBatch(node, one -> one.setScan(request), deadline)
+            .map(AskShardsResponse::getScan)
+            .orElseGet(() -> peers.peer(node, deadline).scanShard(request)));
+  }
+
+  /// Sends a request with the thread's [NodeBatch]. Empty if it has to go in a call of its own.
+  private Optional<AskShardsResponse> inBatch(
+      String node, UnaryOperator<AskShardsRequest.One.Builder> setter, Deadline deadline) {
+    var request = setter.apply(AskShardsRequest.One.newBuilder()).build();
+    var part =
+        new AskShardsCall.Part(
+            node, peers.peer(node, deadline), request, new CompletableFuture<>());
+    return NodeBatch.offer(part) ? part.await() : Optional.empty();
   }
 
   private static Answer read(Supplier<Answer> call) throws NoAnswer {

@@ -12,6 +12,7 @@ import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Time;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /// Leases, histories and the steps of transactions, which only the leader of a shard serves.
@@ -79,6 +80,11 @@ public final class LeaderCalls {
         trip.endsHere(),
         ShardReplica::appliedAtMs,
         (others, node) -> others.timeMs(node, shard, trip.deadline()));
+  }
+
+  /// Returns the node that is taken for the leader of a shard, unless it is this one.
+  public Optional<String> otherLeader(int shard) {
+    return shards.routes().forWrite(shard, false).otherNode();
   }
 
   /// @param here reads it, if this node leads

@@ -2,12 +2,9 @@ package io.ringhold.server.routing;
 
 import static java.util.Objects.requireNonNull;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Context;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
-import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.ringhold.api.v1.KvGrpc;
@@ -18,6 +15,7 @@ import io.ringhold.server.failure.Errors;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.time.Burst;
 import io.ringhold.server.time.Deadline;
+import io.ringhold.server.wire.ErrorReader;
 import io.ringhold.server.wire.GrpcErrors;
 import java.util.ArrayList;
 import java.util.List;
@@ -145,18 +143,9 @@ final class PeerPipeline {
     private void complete(One answer) {
       var response = requireNonNull(unanswered.remove(answer.getRequest())).response();
       if (answer.hasError()) {
-        response.completeExceptionally(error(answer));
+        response.completeExceptionally(ErrorReader.decode(answer.getError()));
       } else {
         response.complete(answer);
-      }
-    }
-
-    private static StatusRuntimeException error(One answer) {
-      try {
-        return StatusProto.toStatusRuntimeException(
-            com.google.rpc.Status.parseFrom(answer.getError()));
-      } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
-        return Status.INTERNAL.withCause(e).asRuntimeException();
       }
     }
 

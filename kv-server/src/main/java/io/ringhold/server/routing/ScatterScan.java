@@ -17,13 +17,9 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.PriorityQueue;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +43,11 @@ public final class ScatterScan {
   /// Reads one page of one shard, here or on another node.
   public interface ShardReader {
     Answer.Page read(int shard, Query.Scan scan) throws InterruptedException;
+
+    /// Returns the other node that will probably be asked, so that its shards can share a call.
+    default Optional<String> nodeOf(int shard) {
+      return Optional.empty();
+    }
   }
 
   /// Rows in the scan's order, and the states of the shards that were asked for them.
@@ -179,18 +180,10 @@ public final class ScatterScan {
     if (empty.isEmpty()) {
       return;
     }
-    List<Callable<Answer.Page>> asks =
-        empty.stream().map(part -> (Callable<Answer.Page>) () -> read(part, perAsk)).toList();
-    try (ExecutorService perShard = Executors.newVirtualThreadPerTaskExecutor()) {
-      List<Future<Answer.Page>> pages = perShard.invokeAll(asks);
-      for (int i = 0; i < pages.size(); i++) {
-        take(empty.get(i), pages.get(i).get(), receipts);
-      }
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof RuntimeException failure) {
-        throw failure;
-      }
-      throw new IllegalStateException(e.getCause());
+    List<Answer.Page> pages =
+        FanOut.run(empty, part -> reader.nodeOf(part.shard), part -> read(part, perAsk));
+    for (int i = 0; i < pages.size(); i++) {
+      take(empty.get(i), pages.get(i), receipts);
     }
   }
 

@@ -4,6 +4,7 @@ import io.ringhold.ring.Arc;
 import io.ringhold.ring.Sharding;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
+import io.ringhold.server.routing.FanOut;
 import io.ringhold.server.routing.PinCalls;
 import io.ringhold.server.routing.PinStep;
 import io.ringhold.server.routing.Trip;
@@ -13,14 +14,11 @@ import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Time;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.Callable;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -35,10 +33,6 @@ public record Snapshots(PinCalls calls) {
   private static final Duration TRYING_MAX = Duration.ofSeconds(5);
   private static final Duration DROP_WITHIN = Duration.ofSeconds(2);
   private static final int PAUSE_MS_MAX = 100;
-
-  private interface OnShard<T> {
-    T run(int shard) throws InterruptedException;
-  }
 
   /// @param nextKeyspace see [Cut]
   /// @param hash of all keys that will be read, if they have the same
@@ -91,7 +85,11 @@ public record Snapshots(PinCalls calls) {
     Sharding sharding = calls.shards().sharding();
     String pin = UUID.randomUUID().toString();
     // First, so that no shard is held while another one has no leader.
-    List<String> nodes = onAll(sharding, shard -> calls.ready(pin, shard, deadline));
+    List<String> nodes =
+        FanOut.run(
+            all(sharding),
+            shard -> calls.shards().routes().forWrite(shard, false).otherNode(),
+            shard -> calls.ready(pin, shard, deadline));
     var cut = new Cut(pin, sharding, nodes, nextKeyspace);
     boolean holds = sharding.shards() > 1;
     try {
@@ -125,27 +123,21 @@ public record Snapshots(PinCalls calls) {
 
   private Set<Long> onAll(Cut cut, IntFunction<PinStep> step, Deadline deadline)
       throws InterruptedException {
-    OnShard<List<Long>> ask =
+    FanOut.Task<Integer, List<Long>> ask =
         part ->
             calls.step(
                 cut.nodes().get(part), cut.pin(), cut.shardOf(part), step.apply(part), deadline);
-    return onAll(cut.sharding(), ask).stream().flatMap(List::stream).collect(Collectors.toSet());
+    return FanOut.run(all(cut.sharding()), part -> otherNode(cut, part), ask).stream()
+        .flatMap(List::stream)
+        .collect(Collectors.toSet());
   }
 
-  private static <T> List<T> onAll(Sharding sharding, OnShard<T> work) throws InterruptedException {
-    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      List<Callable<T>> tasks =
-          IntStream.range(0, sharding.shards())
-              .<Callable<T>>mapToObj(shard -> () -> work.run(shard))
-              .toList();
-      List<T> results = new ArrayList<>();
-      for (Future<T> ended : threads.invokeAll(tasks)) {
-        if (ended.state() == Future.State.FAILED) {
-          throw Errors.of(ended.exceptionNow());
-        }
-        results.add(ended.resultNow());
-      }
-      return results;
-    }
+  /// Returns the node that has a part of a snapshot, unless it is this one.
+  public Optional<String> otherNode(Cut cut, int part) {
+    return Optional.of(cut.nodes().get(part)).filter(node -> !node.equals(calls.shards().self()));
+  }
+
+  private static List<Integer> all(Sharding sharding) {
+    return IntStream.range(0, sharding.shards()).boxed().toList();
   }
 }

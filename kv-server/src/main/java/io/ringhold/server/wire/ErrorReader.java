@@ -4,6 +4,7 @@ import com.google.common.base.Enums;
 import com.google.common.base.Strings;
 import com.google.common.base.Throwables;
 import com.google.protobuf.Any;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.Durations;
@@ -45,6 +46,15 @@ public final class ErrorReader {
       }
     }
     return Optional.empty();
+  }
+
+  /// Reads the error of one request in a shared call, as a call of its own would have thrown it.
+  public static StatusRuntimeException decode(ByteString status) {
+    try {
+      return StatusProto.toStatusRuntimeException(Status.parseFrom(status));
+    } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
+      return io.grpc.Status.INTERNAL.withCause(e).asRuntimeException();
+    }
   }
 
   /// What became of a write; empty when no outcome says it, as of one that is not valid.

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/// Where a watch begins. A watch makes its shards record their history, so the test that
-/// needs a shard without one has the node before all others that watch.
+/// Where a watch begins. A watch makes its shards record their history, so the test that needs a
+/// shard without one has the node before all others that watch.
 @Order(2)
 @QuarkusTest
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

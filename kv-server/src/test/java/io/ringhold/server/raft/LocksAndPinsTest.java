@@ -296,10 +296,12 @@ class LocksAndPinsTest {
       var pins = new Pins("node", _ -> leader, time, Long.MAX_VALUE);
       Attempt attempt = prepare(leader, "staged");
       pins.step("decided", 0, new PinStep.Ready(), soon());
-long hash = StorageKeys.hash(KEY);
-assertThatExceptionOfType(Failure.class).as("this shard alone cannot tell whether the staged write has committed")
-.isThrownBy(() -> pins.step("alone", 0, new PinStep.TakeHash(hash), soon())).matches(why -> why.isRefusal(Refusal.Reason.LOCKED));
-PinnedShard.takeHash(leader, hash + 1).close();
+      long hash = StorageKeys.hash(KEY);
+      assertThatExceptionOfType(Failure.class)
+          .as("this shard alone cannot tell whether the staged write has committed")
+          .isThrownBy(() -> pins.step("alone", 0, new PinStep.TakeHash(hash), soon()))
+          .matches(why -> why.isRefusal(Refusal.Reason.LOCKED));
+      PinnedShard.takeHash(leader, hash + 1).close();
       for (String pin : List.of("decided", "undecided")) {
         pins.step(pin, 0, new PinStep.Take(Arc.ALL, false), soon());
       }

@@ -104,22 +104,29 @@ class HistoryAndLeasesTest {
   }
 
   private void recordKeyspace() {
-apply(new Command.KeepKeyspaceHistory(1, new Command.KeepHistory(nowMs + 10_000, nowMs + 10_000, 20_000, 50_000)));
-}
+    apply(
+        new Command.KeepKeyspaceHistory(
+            1, new Command.KeepHistory(nowMs + 10_000, nowMs + 10_000, 20_000, 50_000)));
+  }
 
-private static Operation putInOtherKeyspace() {
-return new Operation.Put(StorageKeys.prefix(2).concat(Bytes.utf8("other")), Bytes.utf8("x"), new Condition.None());
-}
+  private static Operation putInOtherKeyspace() {
+    return new Operation.Put(
+        StorageKeys.prefix(2).concat(Bytes.utf8("other")), Bytes.utf8("x"), new Condition.None());
+  }
 
-private String history(long after) {
-return history(after, KeyFilter.ALL);
-}
+  private String history(long after) {
+    return history(after, KeyFilter.ALL);
+  }
 
-private String history(long after, KeyFilter filter) {
+  private String history(long after, KeyFilter filter) {
     try (Snapshot snapshot = store.snapshot()) {
       return machine
           .history()
-          .read(snapshot, new History.Source(0, machine.arc(), true, filter), after, machine.completeAtMs())
+          .read(
+              snapshot,
+              new History.Source(0, machine.arc(), true, filter),
+              after,
+              machine.completeAtMs())
           .map(page ->
               page.changes().stream()
                   .map(change ->
@@ -149,72 +156,75 @@ private String history(long after, KeyFilter filter) {
   }
 
   @Test
-void aReaderOfOneKeyspaceMakesNoOtherRecord() {
-recordKeyspace();
-write(putInOtherKeyspace());
-assertThat(machine.hasHistory()).isFalse();
-write(put("a", "1"), putInOtherKeyspace(), put("a", "2"));
-restart();
-write(putInOtherKeyspace());
+  void aReaderOfOneKeyspaceMakesNoOtherRecord() {
+    recordKeyspace();
+    write(putInOtherKeyspace());
+    assertThat(machine.hasHistory()).isFalse();
+    write(put("a", "1"), putInOtherKeyspace(), put("a", "2"));
+    restart();
+    write(putInOtherKeyspace());
 
-assertThat(history(0, KeyFilter.of(1))).isEqualTo("a null>1, a 1>2");
-assertThat(history(3, KeyFilter.of(1))).isEqualTo("a 1>2");
-assertThat(history(4, KeyFilter.of(1))).isEmpty();
-for (long after = 0; after < 5; after++) {
-assertThat(history(after, KeyFilter.of(2))).isEqualTo("gone");
-assertThat(history(after)).as("for a backup").isEqualTo("gone");
-}
-}
+    assertThat(history(0, KeyFilter.of(1))).isEqualTo("a null>1, a 1>2");
+    assertThat(history(3, KeyFilter.of(1))).isEqualTo("a 1>2");
+    assertThat(history(4, KeyFilter.of(1))).isEmpty();
+    for (long after = 0; after < 5; after++) {
+      assertThat(history(after, KeyFilter.of(2))).isEqualTo("gone");
+      assertThat(history(after)).as("for a backup").isEqualTo("gone");
+    }
+  }
 
-@Test
-void theRecordingOfAKeyspaceTakesOverFromThatOfAll() {
-record();
-write(put("a", "1"), putInOtherKeyspace());
-nowMs += 9_000;
-recordKeyspace();
-nowMs += 9_000;
-write(putInOtherKeyspace(), put("a", "2"));
+  @Test
+  void theRecordingOfAKeyspaceTakesOverFromThatOfAll() {
+    record();
+    write(put("a", "1"), putInOtherKeyspace());
+    nowMs += 9_000;
+    recordKeyspace();
+    nowMs += 9_000;
+    write(putInOtherKeyspace(), put("a", "2"));
 
-assertThat(history(0, KeyFilter.of(1))).isEqualTo("a null>1, a 1>2");
-}
+    assertThat(history(0, KeyFilter.of(1))).isEqualTo("a null>1, a 1>2");
+  }
 
-@Test
-void aReaderOfOneKeyspaceGetsAllItsChangesOrHearsThatTheyAreGone() {
-var random = new Random(42);
-var written = new TreeMap<Long, String>();
-int whole = 0;
-for (int step = 0; step < 2_000; step++) {
-nowMs += random.nextInt(2_000);
-int choice = random.nextInt(30);
-if (choice == 0) {
-record();
-} else if (choice < 4) {
-recordKeyspace();
-} else if (choice < 15) {
-written.put(write(put("k" + step, "v")), "k" + step + " null>v");
-} else {
-write(putInOtherKeyspace());
-}
-long after = Math.max(0, store.lastSequence() - random.nextInt(30));
-String read = history(after, KeyFilter.of(1));
-assertThat(read).isIn("gone", String.join(", ", written.tailMap(after, false).values()));
-whole += read.equals("gone") ? 0 : 1;
-}
-assertThat(whole).as("both cases occur").isBetween(200, 1_800);
-}
+  @Test
+  void aReaderOfOneKeyspaceGetsAllItsChangesOrHearsThatTheyAreGone() {
+    var random = new Random(42);
+    var written = new TreeMap<Long, String>();
+    int whole = 0;
+    for (int step = 0; step < 2_000; step++) {
+      nowMs += random.nextInt(2_000);
+      int choice = random.nextInt(30);
+      if (choice == 0) {
+        record();
+      } else if (choice < 4) {
+        recordKeyspace();
+      } else if (choice < 15) {
+        written.put(write(put("k" + step, "v")), "k" + step + " null>v");
+      } else {
+        write(putInOtherKeyspace());
+      }
+      long after = Math.max(0, store.lastSequence() - random.nextInt(30));
+      String read = history(after, KeyFilter.of(1));
+      assertThat(read).isIn("gone", String.join(", ", written.tailMap(after, false).values()));
+      whole += read.equals("gone") ? 0 : 1;
+    }
+    assertThat(whole).as("both cases occur").isBetween(200, 1_800);
+  }
 
-@Test
-void aShardReturnsOnlyTheChangesThatWereAskedFor() {
-record();
-write(put("a", "1"), put("b7", "1"), put("c", "1"), putInOtherKeyspace());
-KeyFilter many = KeyFilter.of(1).covering(IntStream.range(0, 1_000).mapToObj(i -> KeyRange.prefix(key("b" + i))).toList());
+  @Test
+  void aShardReturnsOnlyTheChangesThatWereAskedFor() {
+    record();
+    write(put("a", "1"), put("b7", "1"), put("c", "1"), putInOtherKeyspace());
+    KeyFilter many =
+        KeyFilter.of(1)
+            .covering(
+                IntStream.range(0, 1_000).mapToObj(i -> KeyRange.prefix(key("b" + i))).toList());
 
-assertThat(history(0, many)).isEqualTo("b7 null>1");
-assertThat(many.ranges()).hasSizeLessThanOrEqualTo(KeyFilter.RANGES_MAX);
-assertThat(IntStream.range(0, 1_000)).allMatch(i -> many.passes(key("b" + i + "z")));
-}
+    assertThat(history(0, many)).isEqualTo("b7 null>1");
+    assertThat(many.ranges()).hasSizeLessThanOrEqualTo(KeyFilter.RANGES_MAX);
+    assertThat(IntStream.range(0, 1_000)).allMatch(i -> many.passes(key("b" + i + "z")));
+  }
 
-@Test
+  @Test
   void aHistoryThatIsTooLargeOrTooOldLeavesTheDisk() {
     record();
     for (int i = 0; i < 100; i++) {

@@ -64,11 +64,12 @@ class ReservationTest {
     assertVoidedBy(DELETE);
     assertVoidedBy(new Command.Split(1, 1, new UUID(0, 1), -5, List.of()));
     assertVoidedBy(new Command.KeepHistory(2_000, 0, 1_000, 1_000));
-}
+  }
 
-@Test
-void aWatchOfOneKeyspaceVoidsIt() {
-assertVoidedBy(new Command.KeepKeyspaceHistory(1, new Command.KeepHistory(2_000, 0, 1_000, 1_000)));
+  @Test
+  void aWatchOfOneKeyspaceVoidsIt() {
+    assertVoidedBy(
+        new Command.KeepKeyspaceHistory(1, new Command.KeepHistory(2_000, 0, 1_000, 1_000)));
   }
 
   private void assertVoidedBy(Command command) {

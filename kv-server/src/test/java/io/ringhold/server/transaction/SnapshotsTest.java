@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SnapshotsTest {
   private static final long STAGED_HASH = 7;
 
-@TempDir private Path root;
+  @TempDir private Path root;
 
   @Test
   void aSnapshotThatWritesHaveOvertakenIsTakenAgain() throws Exception {
@@ -50,30 +50,30 @@ class SnapshotsTest {
   }
 
   @Test
-void aSnapshotOfOneHashPinsOneShard() throws Exception {
-var shards = new TwoShards(true);
-Cut cut = take(shards, OptionalLong.of(-1));
+  void aSnapshotOfOneHashPinsOneShard() throws Exception {
+    var shards = new TwoShards(true);
+    Cut cut = take(shards, OptionalLong.of(-1));
 
-assertThat(shards.pins.get(cut.pin())).containsOnlyKeys(1);
-assertThat(Cut.of(cut.text())).isEqualTo(cut);
-assertThat(cut.covers(StorageKeys.DATA)).isFalse();
-}
+    assertThat(shards.pins.get(cut.pin())).containsOnlyKeys(1);
+    assertThat(Cut.of(cut.text())).isEqualTo(cut);
+    assertThat(cut.covers(StorageKeys.DATA)).isFalse();
+  }
 
-@Test
-void aSnapshotOfKeysWithAStagedWritePinsAllShards() throws Exception {
-var shards = new TwoShards(true);
-Cut cut = take(shards, OptionalLong.of(STAGED_HASH));
+  @Test
+  void aSnapshotOfKeysWithAStagedWritePinsAllShards() throws Exception {
+    var shards = new TwoShards(true);
+    Cut cut = take(shards, OptionalLong.of(STAGED_HASH));
 
-assertThat(shards.pins.get(cut.pin())).containsOnlyKeys(0, 1);
-}
+    assertThat(shards.pins.get(cut.pin())).containsOnlyKeys(0, 1);
+  }
 
-private List<Long> pinned(boolean confirms) throws Exception {
+  private List<Long> pinned(boolean confirms) throws Exception {
     var shards = new TwoShards(confirms);
-Cut cut = take(shards, OptionalLong.empty());
-return List.copyOf(shards.pins.getOrDefault(cut.pin(), Map.of()).values());
-}
+    Cut cut = take(shards, OptionalLong.empty());
+    return List.copyOf(shards.pins.getOrDefault(cut.pin(), Map.of()).values());
+  }
 
-private Cut take(TwoShards shards, OptionalLong hash) throws Exception {
+  private Cut take(TwoShards shards, OptionalLong hash) throws Exception {
     var calls = new ShardCalls("a", shards, shards, new DiskGuard(root, 0), Time.SYSTEM);
     var trip = new Trip(Deadline.in(Duration.ofMinutes(1)), false);
     return new Snapshots(new PinCalls(calls, shards)).take(2, hash, trip);
@@ -92,9 +92,9 @@ private Cut take(TwoShards shards, OptionalLong hash) throws Exception {
     public synchronized List<Long> step(String pin, int shard, PinStep step, Deadline deadline) {
       Map<Integer, Long> pinned = pins.computeIfAbsent(pin, _ -> new TreeMap<>());
       if (step.equals(new PinStep.TakeHash(STAGED_HASH))) {
-throw Errors.refused(Refusal.locked(shard));
-}
-if (step instanceof PinStep.Take || step instanceof PinStep.TakeHash) {
+        throw Errors.refused(Refusal.locked(shard));
+      }
+      if (step instanceof PinStep.Take || step instanceof PinStep.TakeHash) {
         pinned.put(shard, number);
         number = 1;
       }

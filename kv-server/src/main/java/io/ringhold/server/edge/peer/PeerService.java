@@ -5,6 +5,8 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.quarkus.grpc.GrpcService;
+import io.ringhold.api.admin.v1.HistoryPage;
+import io.ringhold.api.admin.v1.ReadHistoryRequest;
 import io.ringhold.api.peer.v1.CandidacyRequest;
 import io.ringhold.api.peer.v1.CandidacyResponse;
 import io.ringhold.api.peer.v1.ConfirmTermsRequest;
@@ -12,6 +14,8 @@ import io.ringhold.api.peer.v1.ConfirmTermsResponse;
 import io.ringhold.api.peer.v1.HelloRequest;
 import io.ringhold.api.peer.v1.HelloResponse;
 import io.ringhold.api.peer.v1.PeerGrpc;
+import io.ringhold.api.peer.v1.PinShardRequest;
+import io.ringhold.api.peer.v1.PinShardResponse;
 import io.ringhold.api.peer.v1.ReadIndexRequest;
 import io.ringhold.api.peer.v1.ReadIndexResponse;
 import io.ringhold.api.peer.v1.ScanShardRequest;
@@ -39,7 +43,10 @@ public class PeerService implements BindableService {
             .raw(PeerGrpc.getScanShardMethod(), this::scanShard)
             .unary(PeerGrpc.getTransactMethod(), TransactionCalls::transact)
             .unary(PeerGrpc.getShardTimeMethod(), TransactionCalls::shardTime)
-            .unary(PeerGrpc.getPinShardMethod(), TransactionCalls::pin)
+            .raw(PeerGrpc.getPinShardMethod(), this::pinShard)
+            .rawStream(
+                PeerGrpc.getAskShardsMethod(),
+                new ShardRequests(this::scanShard, this::pinShard, this::readHistory)::serve)
             .unary(PeerGrpc.getIntroduceMethod(), DocumentCalls::introduce)
             .unary(PeerGrpc.getReportDamageMethod(), DocumentCalls::reportDamage)
             .unary(PeerGrpc.getReadStateMethod(), DocumentCalls::readState)
@@ -96,6 +103,14 @@ public class PeerService implements BindableService {
   private static void candidacy(
       CandidacyRequest request, StreamObserver<CandidacyResponse> answer) {
     ServerCalls.asyncUnimplementedUnaryCall(PeerGrpc.getCandidacyMethod(), answer);
+  }
+
+  private void pinShard(PinShardRequest request, StreamObserver<PinShardResponse> answer) {
+    Calls.unary(answer, () -> TransactionCalls.pin(nodes.serving(), request));
+  }
+
+  private void readHistory(ReadHistoryRequest request, StreamObserver<HistoryPage> answer) {
+    Calls.reading(answer, 0, () -> ShardReads.history(nodes.serving(), request));
   }
 
   private void scanShard(ScanShardRequest request, StreamObserver<ScanShardResponse> answer) {

@@ -1,5 +1,7 @@
 package io.ringhold.server.edge.peer;
 
+import io.ringhold.api.admin.v1.HistoryPage;
+import io.ringhold.api.admin.v1.ReadHistoryRequest;
 import io.ringhold.api.peer.v1.CountKeyspaceRequest;
 import io.ringhold.api.peer.v1.CountKeyspaceResponse;
 import io.ringhold.api.peer.v1.ScanShardRequest;
@@ -13,6 +15,7 @@ import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.routing.Trip;
 import io.ringhold.server.shard.Answer;
+import io.ringhold.server.wire.HistoryPages;
 import io.ringhold.server.wire.RequestReader;
 import io.ringhold.server.wire.ShardPages;
 import java.util.Optional;
@@ -33,6 +36,12 @@ final class ShardReads {
         counted.orElseThrow(
             () -> Errors.notReady("this node cannot read shard " + request.getShard()));
     return CountKeyspaceResponse.newBuilder().setBytes(size.bytes()).setKeys(size.keys()).build();
+  }
+
+  static HistoryPage history(ServingNode node, ReadHistoryRequest request)
+      throws InterruptedException {
+    return HistoryPages.response(
+        request.getArc(), node.requests().histories().read(HistoryPages.query(request), true));
   }
 
   static ScanShardResponse scanShard(ServingNode node, ScanShardRequest request)

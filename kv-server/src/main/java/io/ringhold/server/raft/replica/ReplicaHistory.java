@@ -24,7 +24,7 @@ record ReplicaHistory(Replica replica, History.Query query, Deadline deadline) {
     keepRecording(bounds, recorded, nowMs);
     OptionalLong after = query.afterVersion();
     if (query.waits()) {
-      replica.awaitState(() -> replica.lastVersion() > after.orElse(0), Deadline.in(WAIT));
+      replica.awaitState(() -> replica.lastVersion() > after.orElse(0), endOfWait());
     }
     if (replica.awaitFresh(after.isPresent() ? RECENT : new ReadLevel.Linearizable(), deadline)
         instanceof Refusal refusal) {
@@ -36,6 +36,13 @@ record ReplicaHistory(Replica replica, History.Query query, Deadline deadline) {
     } catch (StorageException e) {
       throw Errors.refused(replica.unreadable(e));
     }
+  }
+
+  /// The waits for all idle shards of a node end at the same moments, so that their reader asks for
+  /// all of them again in one call.
+  private static Deadline endOfWait() {
+    long latest = Deadline.in(WAIT).atNanos();
+    return new Deadline(latest - Math.floorMod(latest, WAIT.toNanos()));
   }
 
   private void keepRecording(History.Bounds bounds, OptionalInt recorded, long nowMs)

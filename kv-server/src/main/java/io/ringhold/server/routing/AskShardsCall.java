@@ -1,0 +1,102 @@
+package io.ringhold.server.routing;
+
+import com.google.common.collect.Lists;
+import io.grpc.Status;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.StreamObserver;
+import io.ringhold.api.peer.v1.AskShardsRequest;
+import io.ringhold.api.peer.v1.AskShardsResponse;
+import io.ringhold.api.peer.v1.PeerGrpc;
+import io.ringhold.server.wire.ErrorReader;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+
+/// One call of `Peer/AskShards`. Each of its requests ends as it would in a call of its own.
+final class AskShardsCall implements StreamObserver<AskShardsResponse> {
+  // Together these keep a call well below the largest message that a node accepts.
+  private static final int REQUESTS_MAX = 64;
+  private static final int REQUEST_BYTES_MAX = 16 * 1024;
+
+  /// @param peer has the request's deadline
+  /// @param response is empty if the request was not carried out, and has to be sent alone
+  record Part(
+      String node,
+      PeerGrpc.PeerBlockingStub peer,
+      AskShardsRequest.One request,
+      CompletableFuture<Optional<AskShardsResponse>> response) {
+    boolean isSmall() {
+      return request.getSerializedSize() <= REQUEST_BYTES_MAX;
+    }
+
+    /// Blocks and throws as a blocking stub does.
+    Optional<AskShardsResponse> await() {
+      try {
+        return response.get();
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw Status.CANCELLED.withCause(e).asRuntimeException();
+      } catch (ExecutionException e) {
+        throw Status.fromThrowable(e).asRuntimeException(Status.trailersFromThrowable(e));
+      }
+    }
+  }
+
+  private final List<Part> parts;
+
+  private AskShardsCall(List<Part> parts) {
+    this.parts = parts;
+  }
+
+  /// Does not block. The requests are for one node, and have nearly the same deadline.
+  static void send(List<Part> parts) {
+    Lists.partition(parts, REQUESTS_MAX).forEach(some -> new AskShardsCall(some).start());
+  }
+
+  private void start() {
+    if (parts.size() == 1) {
+      handBack();
+      return;
+    }
+    try {
+      var request = AskShardsRequest.newBuilder();
+      parts.forEach(part -> request.addRequests(part.request()));
+      var peer = parts.getLast().peer();
+      var call = peer.getChannel().newCall(PeerGrpc.getAskShardsMethod(), peer.getCallOptions());
+      ClientCalls.asyncServerStreamingCall(call, request.build(), this);
+    } catch (RuntimeException | Error e) {
+      onError(e);
+    }
+  }
+
+  private void handBack() {
+    parts.forEach(part -> part.response().complete(Optional.empty()));
+  }
+
+  @Override
+  public void onNext(AskShardsResponse answer) {
+    var response = parts.get(answer.getRequest()).response();
+    if (answer.hasError()) {
+      response.completeExceptionally(ErrorReader.decode(answer.getError()));
+    } else {
+      response.complete(Optional.of(answer));
+    }
+  }
+
+  @Override
+  public void onError(Throwable error) {
+    if (Status.fromThrowable(error).getCode() == Status.Code.UNIMPLEMENTED) {
+      handBack(); // The node is older than this call, and has done nothing.
+    } else {
+      parts.forEach(part -> part.response().completeExceptionally(error));
+    }
+  }
+
+  @Override
+  public void onCompleted() {
+    if (!parts.stream().allMatch(part -> part.response().isDone())) {
+      onError(Status.INTERNAL.withDescription("an answer is missing").asRuntimeException());
+    }
+  }
+}

@@ -1,0 +1,65 @@
+package io.ringhold.server.routing;
+
+import io.ringhold.server.failure.Attempt;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Lets tasks that work on different shards of one other node share a call to it (ADR 42).
+///
+/// Each task runs the ordinary code for one shard. Its first request waits until every other task
+/// has made one too, or has ended. Later requests, such as retries, go alone.
+final class NodeBatch {
+  private static final ScopedValue<Member> CURRENT = ScopedValue.newInstance();
+
+  private final String node;
+  private final List<AskShardsCall.Part> parts = new ArrayList<>();
+  private int awaited;
+
+  NodeBatch(String node) {
+    this.node = node;
+  }
+
+  /// Adds a task, which must then be run.
+  synchronized Member join() {
+    awaited++;
+    return new Member();
+  }
+
+  /// One task of the batch. Only the thread of that task uses it.
+  final class Member {
+    private boolean hasArrived;
+
+    <T> T run(Attempt<T> task) throws InterruptedException {
+      try {
+        return ScopedValue.where(CURRENT, this).call(task::make);
+      } finally {
+        var _ = arrive(null);
+      }
+    }
+
+    /// Returns whether the batch has taken the request.
+    private boolean arrive(AskShardsCall.@Nullable Part part) {
+      if (hasArrived) {
+        return false;
+      }
+      hasArrived = true;
+      boolean fits = part != null && part.node().equals(node) && part.isSmall();
+      AskShardsCall.send(add(fits ? part : null));
+      return fits;
+    }
+  }
+
+  /// Returns all requests to the last task that arrives, and none to the others.
+  private synchronized List<AskShardsCall.Part> add(AskShardsCall.@Nullable Part part) {
+    if (part != null) {
+      parts.add(part);
+    }
+    return --awaited == 0 ? List.copyOf(parts) : List.of();
+  }
+
+  /// Returns whether the current thread's batch will send the request.
+  static boolean offer(AskShardsCall.Part part) {
+    return CURRENT.isBound() && CURRENT.get().arrive(part);
+  }
+}

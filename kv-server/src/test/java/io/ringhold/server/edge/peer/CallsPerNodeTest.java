@@ -1,0 +1,340 @@
+package io.ringhold.server.edge.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.grpc.Server;
+import io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.StreamObserver;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.ringhold.api.admin.v1.AdminGrpc;
+import io.ringhold.api.admin.v1.HistoryPage;
+import io.ringhold.api.admin.v1.ReadHistoryRequest;
+import io.ringhold.api.peer.v1.AskShardsRequest;
+import io.ringhold.api.peer.v1.AskShardsResponse;
+import io.ringhold.api.peer.v1.PeerGrpc;
+import io.ringhold.api.peer.v1.PinShardRequest;
+import io.ringhold.api.peer.v1.PinShardResponse;
+import io.ringhold.api.peer.v1.ScanShardRequest;
+import io.ringhold.api.peer.v1.ScanShardResponse;
+import io.ringhold.bytes.Bytes;
+import io.ringhold.ring.Sharding;
+import io.ringhold.server.access.Access;
+import io.ringhold.server.access.AuditLog;
+import io.ringhold.server.access.Grant;
+import io.ringhold.server.access.Identity;
+import io.ringhold.server.access.Permission;
+import io.ringhold.server.access.Quota;
+import io.ringhold.server.cluster.ClusterState;
+import io.ringhold.server.cluster.Feature;
+import io.ringhold.server.cluster.States;
+import io.ringhold.server.disk.DiskGuard;
+import io.ringhold.server.edge.NodeWithoutShards;
+import io.ringhold.server.edge.calls.Calls;
+import io.ringhold.server.edge.load.WithCallMemory;
+import io.ringhold.server.failure.Errors;
+import io.ringhold.server.failure.Failure;
+import io.ringhold.server.request.Caller;
+import io.ringhold.server.request.Gate;
+import io.ringhold.server.request.Histories;
+import io.ringhold.server.request.Keyspaces;
+import io.ringhold.server.request.PatientLine;
+import io.ringhold.server.request.Requests;
+import io.ringhold.server.request.Scan;
+import io.ringhold.server.request.StrongKeys;
+import io.ringhold.server.request.Watcher;
+import io.ringhold.server.routing.GrpcForwarding;
+import io.ringhold.server.routing.LeaderCalls;
+import io.ringhold.server.routing.OneNode;
+import io.ringhold.server.routing.PeerClients;
+import io.ringhold.server.routing.Route;
+import io.ringhold.server.routing.Routes;
+import io.ringhold.server.routing.ShardCalls;
+import io.ringhold.server.shard.Answer;
+import io.ringhold.server.shard.History;
+import io.ringhold.server.shard.Receipt;
+import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.time.Deadline;
+import io.ringhold.server.time.Time;
+import io.ringhold.server.transaction.Cut;
+import io.ringhold.server.wire.ShardPages;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Counts the calls of a node without replicas. One gRPC server plays 50 nodes with 500 empty
+/// shards.
+class CallsPerNodeTest {
+  private static final int NODES = 50;
+  private static final int SHARDS = 500;
+  private static final Sharding SHARDING = Sharding.equal(SHARDS);
+
+  private final Caller caller = new Caller(Identity.user("alice"), false, new PatientLine());
+  private final AtomicInteger calls = new AtomicInteger();
+  private final AtomicInteger lookups = new AtomicInteger();
+  private final Queue<ReadHistoryRequest> polls = new ConcurrentLinkedQueue<>();
+  private final CountDownLatch endOfPause = new CountDownLatch(1);
+  private final CountDownLatch endedFeeds = new CountDownLatch(SHARDS);
+  private volatile boolean areOld;
+  private volatile int failingShard = -1;
+  private volatile ClusterState state;
+  private Server server;
+  private PeerClients peers;
+  private NodeWithoutShards node;
+  private Requests requests;
+
+  @BeforeEach
+  void start(@TempDir Path root) throws Exception {
+    var builder =
+        NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+    WithCallMemory.in(builder);
+    server = builder.addService(new OtherPeers()).addService(new OtherAdmins()).build().start();
+    peers = new PeerClients(new OneNode("127.0.0.1:" + server.getPort()), Optional.empty());
+    var access =
+        new Access(
+            Map.of("r", List.of(Grant.forCluster(Permission.ADMIN))),
+            Map.of("alice", new Access.User(List.of("r"), List.of(), new Quota(0, 0))));
+    state =
+        States.with(States.of(1, List.of("a"), List.of(List.of("a"))), access)
+            .withFeatureLevel(Feature.SINGLE_SHARD_READS.level());
+    node = new NodeWithoutShards(root);
+    Time time = new OneRound();
+    var keyspaces = new Keyspaces("a", () -> state, _ -> true);
+    Requests its = node.requests(keyspaces, new Gate(() -> state, new AuditLog(() -> 0), time));
+    var shards =
+        new ShardCalls(
+            "a", new EvenRoutes(), new GrpcForwarding(peers), new DiskGuard(root, 0), time);
+    var leaders = new LeaderCalls(shards, time);
+    requests =
+        new Requests(
+            keyspaces,
+            its.gate(),
+            new StrongKeys(shards, leaders, its.strong().snapshots().calls().here()),
+            its.available(),
+            new Histories(
+                keyspaces,
+                leaders,
+                new History.Bounds(1, 1),
+                time,
+                () -> 0,
+                new SimpleMeterRegistry()),
+            time,
+            () -> 0);
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    peers.close();
+    endOfPause.countDown();
+    server.shutdownNow().awaitTermination();
+    node.close();
+  }
+
+  @Test
+  void aScanCallsEachNodeOnce() {
+    assertThat(scan("", "", null).receipts().stream().map(Receipt::shard))
+        .containsExactlyElementsOf(IntStream.range(0, SHARDS).boxed().toList());
+    assertThat(calls).hasValue(NODES);
+  }
+
+  @Test
+  void olderNodesAreCalledForEachShard() {
+    areOld = true;
+
+    assertThat(scan("", "", null).receipts()).hasSize(SHARDS);
+    assertThat(calls).hasValue(NODES + SHARDS);
+  }
+
+  @Test
+  void theErrorOfOneShardKeepsItsReason() {
+    failingShard = 123;
+
+    assertThatExceptionOfType(Failure.class)
+        .isThrownBy(() -> scan("", "", null))
+        .matches(why -> why.isRefusal(Refusal.Reason.OVERLOADED));
+  }
+
+  @Test
+  void aSnapshotCallsEachNodeForThreeStepsAndAPage() {
+    assertThat(scan("", "", "").receipts()).hasSize(SHARDS);
+    assertThat(calls).hasValue(4 * NODES);
+  }
+
+  @Test
+  void aSnapshotOfATagCallsOneShardAndServesNoOtherKeys() {
+    Scan.Page page = scan("{t}", "{t~", "");
+
+    assertThat(page.receipts().stream().map(Receipt::shard))
+        .containsExactly(SHARDING.shardOf(Bytes.utf8("t").array()));
+    assertThat(calls).hasValue(3);
+    assertThat(scan("{t}5", "{t}5\0", page.snapshot()).receipts()).hasSize(1);
+    assertThatThrownBy(() -> scan("{u}", "{u~", page.snapshot()))
+        .hasMessageContaining("has other keys");
+  }
+
+  @Test
+  void aWatchCallsEachNodeToBeginAndInEachRound() throws Exception {
+    watch("a", "b");
+    assertThat(calls).hasValue(NODES);
+
+    // Each read looks its leader up twice, but the first feed of each node pauses in between.
+    await().atMost(Duration.ofMinutes(1)).until(() -> lookups.get() == 4 * SHARDS - NODES);
+    endOfPause.countDown();
+    endedFeeds.await();
+
+    assertThat(calls).hasValue(2 * NODES);
+    assertThat(polls)
+        .hasSize(SHARDS)
+        .allMatch(poll -> poll.hasKeyspaceId() && poll.getRangesCount() == 1);
+  }
+
+  @Test
+  void aWatchOfAKeyCallsOneShard() {
+    assertThat(watch("k", "k\0")).hasSizeLessThan(80);
+    assertThat(calls).hasValue(1);
+  }
+
+  @Test
+  void whileThereAreOlderNodesAPositionAndASnapshotHaveAllShards() {
+    state = state.withFeatureLevel(Feature.TRANSACTIONS.level());
+
+    assertThat(watch("k", "k\0")).isEqualTo(watch("", ""));
+    assertThat(Cut.of(scan("{t}", "{t~", "").snapshot()).nodes()).hasSize(SHARDS);
+  }
+
+  private Scan.Page scan(String start, String end, @Nullable String snapshot) {
+    var options =
+        new Scan.Options("", Bytes.utf8(start), Bytes.utf8(end), false, 100, null, false, snapshot);
+    return requests.scan(caller, options).orThrow().next().orThrow();
+  }
+
+  private String watch(String start, String end) {
+    var options =
+        new Watcher.Options(
+            "", Bytes.utf8(start), Bytes.utf8(end), false, "", OptionalLong.empty());
+    return requests.watch(caller, options).orThrow().progress().position();
+  }
+
+  private void answerScan(ScanShardRequest request, StreamObserver<ScanShardResponse> answer) {
+    Calls.unary(
+        answer,
+        () -> {
+          if (request.getShard() == failingShard) {
+            throw Errors.overloaded("busy");
+          }
+          return ShardPages.response(
+              new Answer.Page(new Receipt(request.getShard(), 1, 1), List.of(), false));
+        });
+  }
+
+  private void answerHistory(ReadHistoryRequest request, StreamObserver<HistoryPage> answer) {
+    Calls.unary(
+        answer,
+        () -> {
+          if (request.getWait()) {
+            polls.add(request);
+            throw Errors.overloaded("one round is enough");
+          }
+          return HistoryPage.getDefaultInstance();
+        });
+  }
+
+  private final class OtherPeers extends PeerGrpc.PeerImplBase {
+    private final ShardRequests methods =
+        new ShardRequests(
+            CallsPerNodeTest.this::answerScan,
+            (_, answer) -> Calls.unary(answer, PinShardResponse::getDefaultInstance),
+            CallsPerNodeTest.this::answerHistory);
+
+    @Override
+    public void askShards(AskShardsRequest request, StreamObserver<AskShardsResponse> answer) {
+      calls.incrementAndGet();
+      if (areOld) {
+        super.askShards(request, answer);
+      } else {
+        methods.serve(request, answer);
+      }
+    }
+
+    @Override
+    public void scanShard(ScanShardRequest request, StreamObserver<ScanShardResponse> answer) {
+      calls.incrementAndGet();
+      methods.scan().invoke(request, answer);
+    }
+
+    @Override
+    public void pinShard(PinShardRequest request, StreamObserver<PinShardResponse> answer) {
+      calls.incrementAndGet();
+      methods.pin().invoke(request, answer);
+    }
+  }
+
+  private final class OtherAdmins extends AdminGrpc.AdminImplBase {
+    @Override
+    public void readHistory(ReadHistoryRequest request, StreamObserver<HistoryPage> answer) {
+      calls.incrementAndGet();
+      answerHistory(request, answer);
+    }
+  }
+
+  /// Holds the feeds in their first pause, and ends them in the longer one after a failure.
+  private final class OneRound implements Time {
+    /// It lies in the future, so that no call runs out of time.
+    private final long nanos = Deadline.in(Duration.ofMinutes(5)).atNanos();
+
+    @Override
+    public long nanos() {
+      return nanos;
+    }
+
+    @Override
+    public void pass(Duration pause) throws InterruptedException {
+      if (pause.toMillis() > 100) {
+        endedFeeds.countDown();
+        throw new InterruptedException();
+      }
+      endOfPause.await();
+    }
+  }
+
+  private final class EvenRoutes implements Routes {
+    @Override
+    public Sharding sharding() {
+      return SHARDING;
+    }
+
+    @Override
+    public Route forWrite(int shard, boolean forwarded) {
+      lookups.incrementAndGet();
+      return new Route.Remote("node-" + shard % NODES);
+    }
+
+    @Override
+    public Route forRead(int shard, boolean forwarded) {
+      return forWrite(shard, forwarded);
+    }
+
+    @Override
+    public void leaderIs(int shard, String node) {}
+
+    @Override
+    public void couldNotAnswer(int shard, String node) {}
+  }
+}
