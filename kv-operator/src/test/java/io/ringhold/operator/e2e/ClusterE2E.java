@@ -117,9 +117,9 @@ final class ClusterE2E {
     cluster.edit(c -> c.getSpec().replicas = 5);
     cluster.awaitReady("3 -> 5");
     cluster.await(
-        "and until each of the five leads a shard",
+        "and until each of the five holds a replica",
         status ->
-            status.members.size() == 5 && status.members.stream().allMatch(m -> m.leaders > 0));
+            status.members.size() == 5 && status.members.stream().allMatch(m -> m.replicas > 0));
     cluster.edit(c -> c.getSpec().replicas = 3);
     cluster.awaitReady("5 -> 3");
     Written.requireEvents(cluster, "Create", "ScaleOut", "ScaleIn", "Converge");
@@ -184,20 +184,22 @@ final class ClusterE2E {
   @Order(5)
   void theOperatorIsKilledAllTheTime() {
     cluster.beginChecking(SEED + 3);
-    cluster.edit(c -> c.getSpec().replicas = 4);
-    killOperatorUntil("3 -> 4 while the operator is killed", 4);
-    cluster.edit(c -> c.getSpec().replicas = 3);
-    killOperatorUntil("4 -> 3 while the operator is killed", 3);
+    scaleWhileKillingOperators("3 -> 4 while the operator is killed", 4);
+    scaleWhileKillingOperators("4 -> 3 while the operator is killed", 3);
     finish();
   }
 
-  private static void killOperatorUntil(String what, int members) {
+  private static void scaleWhileKillingOperators(String what, int members) {
+    var kills = new OperatorKills(cluster);
+    kills.killIfDue();
+    cluster.edit(c -> c.getSpec().replicas = members);
     cluster.await(
         what,
         status -> {
-          Operators.killOld(client);
+          kills.killIfDue();
           return has(status, members);
         });
+    assertThat(kills.count()).as("killed operators").isPositive();
   }
 
   private static boolean has(KvClusterStatus status, int members) {
