@@ -442,7 +442,7 @@ spec:
                     type: "integer"
                 type: "object"
               shards:
-                description: "Number of shards of a new cluster. Shards are the parts that the keys are divided into. Each has one leader, which takes its writes. With more members than copies of each key, a rebalance splits shards until there is one for each member. More shards make writes slower. You cannot change this field later.\nDefault: 1"
+                description: "Number of shards of a new cluster. Shards are the parts that the keys are divided into. Each has one leader, which takes its writes. With more members than copies of each key, a rebalance splits shards until every member holds data. More shards make writes slower. You cannot change this field later.\nDefault: 1"
                 default: 1
                 maximum: 1024.0
                 minimum: 1.0

@@ -8,7 +8,7 @@ spec:
   version: "0.1.0"
   replicas: 5
   replicationFactor: 3
-  shards: 5 # one for each node from the start
+  shards: 2 # enough for every node to hold data from the start
   resources:
     requests: {cpu: "2", memory: 4Gi}
     limits: {memory: 4Gi}

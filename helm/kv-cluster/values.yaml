@@ -18,7 +18,7 @@ spec:
   # -- Copies of each key: 1, 3, 5 or 7. Cannot be changed later.
   replicationFactor: 3
   # -- Number of shards of a new cluster. This value cannot be changed later. With more nodes than copies of each key, a rebalance splits shards
-  # until there is one for each node.
+  # until every node holds data.
   shards: 1
   resources:
     requests: {cpu: 500m, memory: 1Gi}

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// A cluster begins with one shard. When it has more nodes than replicas of a shard, a rebalance
-/// splits that until every node leads something.
+/// splits that until every node holds data.
 class GrowthIT {
   private static final int KEYS = Soak.or(100, 500);
   private static final int NODES = 5;
@@ -25,7 +25,7 @@ class GrowthIT {
   @RegisterExtension final Clusters clusters = new Clusters();
 
   @Test
-  void everyNodeComesToLeadAShard() throws Exception {
+  void everyNodeComesToHoldData() throws Exception {
     ProcessCluster cluster = clusters.running(3, 1, Timeouts.HALF);
     try (var client = cluster.client()) {
       var stop = new AtomicBoolean();
@@ -39,13 +39,16 @@ class GrowthIT {
         await("the new nodes to be members")
             .atMost(TIMEOUT)
             .ignoreExceptions()
-            .until(() ->
-                client.admin().rebalance(client.admin().cluster().known().epoch()).splits()
-                    == NODES - 1);
-        await("every node to lead")
+            .until(() -> client.admin().cluster().known().members().size() == NODES);
+        await("a rebalance that splits the shard")
             .atMost(TIMEOUT)
             .ignoreExceptions()
-            .until(() -> leaders(client) == NODES);
+            .until(() ->
+                client.admin().rebalance(client.admin().cluster().known().epoch()).splits() == 1);
+        await("every node to hold a replica, and the shards to have different leaders")
+            .atMost(TIMEOUT)
+            .ignoreExceptions()
+            .until(() -> holders(client) == NODES && leaders(client) == 2);
       } finally {
         stop.set(true);
       }
@@ -57,6 +60,13 @@ class GrowthIT {
       }
       assertThat(ReplicaComparison.of(cluster).differences()).isEmpty();
     }
+  }
+
+  private static long holders(KvClient client) {
+    var state = client.admin().cluster().known();
+    return state.unfinishedMoves().isEmpty()
+        ? state.shards().stream().flatMap(shard -> shard.nodes().stream()).distinct().count()
+        : 0;
   }
 
   private static long leaders(KvClient client) {

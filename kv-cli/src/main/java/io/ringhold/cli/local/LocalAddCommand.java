@@ -78,7 +78,7 @@ final class LocalAddCommand implements Callable<Integer> {
     boolean splits = plan.splits() > 0;
     say(
         splits
-            ? "shards are split until there is one for each node, and then spread (epoch %d)"
+            ? "shards are split until every node can hold a replica, and then spread (epoch %d)"
                 .formatted(plan.epoch())
             : "%d moves planned (epoch %d)".formatted(plan.moves().size(), plan.epoch()));
     if (noWait || (!splits && plan.moves().isEmpty())) {

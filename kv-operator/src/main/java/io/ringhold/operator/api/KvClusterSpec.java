@@ -84,8 +84,8 @@ public final class KvClusterSpec {
 
   /// Number of shards of a new cluster. Shards are the parts that the keys are divided into. Each
   /// has one leader, which takes its writes. With more members than copies of each key, a rebalance
-  /// splits shards until there is one for each member. More shards make writes slower. You cannot
-  /// change this field later.
+  /// splits shards until every member holds data. More shards make writes slower. You cannot change
+  /// this field later.
   @Default("1")
   @Min(1)
   @Max(1024)

@@ -1,48 +1,77 @@
 package io.ringhold.server.cluster;
 
 import io.ringhold.ring.Arc;
+import io.ringhold.ring.Node;
+import io.ringhold.ring.Zones;
 import io.ringhold.server.cluster.NextStep.Group;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /// A shard that is being split. A new one takes the end of its arc; its replicas begin on the same
 /// disks. One shard is split at a time, and it is not moved meanwhile.
 ///
 /// @param border the first hash of the new shard
-/// @param spreads whether others follow until there is a shard for each node, and then all replicas
-///   are spread over the nodes
+/// @param spreads whether others follow until none is [#missing], and then all replicas are spread
+///   over the nodes
 public record Split(int shard, long border, boolean spreads) {
+  private static final double ROUNDING_ERROR = 1e-6;
+
   /// Splits a shard in two halves, and nothing else.
   static ClusterState half(ClusterState state, int shard) {
     long border = state.sharding().arcOf(shard).behind(1, 2);
     return state.splitting(new Split(shard, border, false));
   }
 
-  /// How many shards a cluster needs: one for each node to lead. But one is enough as long as there
-  /// are no more nodes than replicas: then every node has all data anyway, and few large shards are
-  /// faster than many small ones.
-  public static int shardsFor(int nodes, int replication) {
-    return nodes <= replication ? 1 : nodes;
+  /// The fewest shards that give every node a replica (ADR 40). A shard has only so many replicas
+  /// in one zone, so a zone that is larger than the others needs more shards.
+  public static int shardsFor(List<Node> nodes, int replication) {
+    if (nodes.size() <= replication) {
+      return 1;
+    }
+    int largestZone =
+        Collections.max(
+            nodes.stream().collect(Collectors.toMap(Node::zone, _ -> 1, Integer::sum)).values());
+    return Math.max(
+        Math.ceilDiv(nodes.size(), replication),
+        Math.ceilDiv(largestZone, Zones.replicasMax(nodes, replication)));
   }
 
-  /// How many shards are missing.
+  /// How many shards a rebalance adds. The widest shard limits the capacity, so it splits until no
+  /// shard is wider than those of a new cluster of this size, or there is one for each node.
   public static int missing(ClusterState state) {
-    return state.allows(Feature.SPLITS)
-        ? Math.max(0, shardsFor(state.active().size(), state.replication()) - state.shards())
-        : 0;
+    if (!state.allows(Feature.SPLITS)) {
+      return 0;
+    }
+    int wanted = wanted(state);
+    int parts =
+        IntStream.range(0, state.shards())
+            .map(shard -> parts(state.sharding().arcOf(shard), wanted))
+            .sum();
+    return Math.max(0, Math.min(parts, state.active().size()) - state.shards());
   }
 
-  /// Begins to make the shards that are missing. The borders are chosen so that in the end all are
-  /// equally large; one that is no larger than that is halved.
+  /// Begins the next split of a rebalance, at a border that lets all parts of the widest shard end
+  /// equally large.
   static ClusterState next(ClusterState from) {
     int shard = widest(from);
     Arc arc = from.sharding().arcOf(shard);
-    int parts = Math.max(2, (int) Math.round(arc.share() * from.active().size()));
+    int parts = parts(arc, wanted(from));
     return from.splitting(new Split(shard, arc.behind((parts + 1) / 2, parts), true));
+  }
+
+  private static int wanted(ClusterState state) {
+    return shardsFor(state.active().stream().map(Member::asDisk).toList(), state.replication());
+  }
+
+  /// Into how many parts an arc must be cut, so that none is wider than one of `shards` equal arcs.
+  private static int parts(Arc arc, int shards) {
+    return Math.max(1, (int) Math.ceil(arc.share() * shards - ROUNDING_ERROR));
   }
 
   private static int widest(ClusterState state) {

@@ -1,5 +1,6 @@
 package io.ringhold.server.membership;
 
+import io.ringhold.ring.Node;
 import io.ringhold.server.cluster.Split;
 import io.ringhold.server.disk.DataDirectory;
 import io.ringhold.server.disk.StartRefused;
@@ -195,10 +196,11 @@ public record Founding(
           new Roster.Entry(
               member.name(), storeId, member.grpcAddress(), member.raftAddress(), zone));
     }
+    List<Node> zoned = nodes.stream().map(node -> new Node(node.name(), node.zone())).toList();
     return new Roster(
         plan.cluster(),
         UUID.randomUUID().toString(),
-        plan.shards().orElse(Split.shardsFor(nodes.size(), plan.replication())),
+        plan.shards().orElse(Split.shardsFor(zoned, plan.replication())),
         plan.replication(),
         nodes);
   }

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Random;
 import java.util.Set;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
@@ -19,7 +20,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SplitRulesTest {
   private static ClusterState cluster(int nodes, int shards) {
@@ -39,14 +40,39 @@ class SplitRulesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {4, 5, 6, 7, 9, 64})
-  void oneShardBecomesEqualOnesAndEveryNodePrefersToLeadOne(int nodes) {
-    ClusterState state = rebalanced(cluster(nodes, 1));
-    assertThat(state.shards()).isEqualTo(nodes);
-    for (int shard = 0; shard < nodes; shard++) {
-      assertThat(state.sharding().arcOf(shard).share()).isBetween(0.99 / nodes, 1.01 / nodes);
+  @CsvSource({"4,1,2", "5,1,2", "6,1,2", "7,1,3", "9,1,3", "64,1,22", "9,2,4", "12,4,4", "10,3,6"})
+  void aRebalanceMakesFewEqualShards(int nodes, int before, int after) {
+    assertThat(Split.missing(cluster(nodes, before))).isEqualTo(after - before);
+    ClusterState state = rebalanced(cluster(nodes, before));
+    assertThat(state.shards()).isEqualTo(after);
+    for (int shard = 0; shard < after; shard++) {
+      assertThat(state.sharding().arcOf(shard).share()).isBetween(0.99 / after, 1.01 / after);
     }
-    assertThat(state.moves().open()).isNotEmpty();
+    assertThat(holders(state)).hasSize(nodes);
+  }
+
+  @Test
+  void everyNodeHoldsDataAfterARebalanceWhateverTheZonesAre() {
+    var random = new Random(64);
+    for (int run = 0; run < 200; run++) {
+      int nodes = random.nextInt(4, 14);
+      int zones = random.nextInt(1, 6);
+      List<Member> members =
+          IntStream.range(0, nodes)
+              .mapToObj(at -> States.member("n" + at, "zone-" + random.nextInt(zones)))
+              .toList();
+      ClusterState state = rebalanced(cluster(nodes, random.nextInt(1, 4)).withMembers(members));
+      assertThat(holders(state)).as("run %d", run).hasSize(nodes);
+      assertThat(state.shards()).isLessThanOrEqualTo(nodes);
+    }
+  }
+
+  /// The disks that hold a shard when the open moves have ended. The meta group does not count.
+  private static Set<String> holders(ClusterState state) {
+    return Plans.projected(state).stream()
+        .skip(1)
+        .flatMap(List::stream)
+        .collect(Collectors.toSet());
   }
 
   @Test

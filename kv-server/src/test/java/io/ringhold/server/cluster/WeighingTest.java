@@ -48,6 +48,13 @@ class WeighingTest {
   }
 
   @Test
+  void aHotShardIsSplitInAClusterWithTheFewestShards() {
+    for (String zones : List.of("xxxx", "xxxxx", "xyzxyz")) {
+      assertThat(atRest(cluster(zones, 2), TWO_TAGS, zones).shards()).as(zones).isEqualTo(3);
+    }
+  }
+
+  @Test
   void threeNodesWithThreeReplicasAreNeverSplit() {
     assertNotSplit(loads(cluster("xyz", 1), TWO_TAGS), "every node holds it already");
     assertNotSplit(loads(cluster("xxx", 4), TWO_TAGS), "every node holds it already");
@@ -111,7 +118,7 @@ class WeighingTest {
             "paused", SIX.withMoves(Moves.NONE.withPaused(true)),
             "being split or moved", Split.half(SIX, 3),
             "not in service", SIX.with(resting),
-            "not spread", cluster("xyzxyz", 2),
+            "not spread", cluster("xyzxyz", 1),
             "upgrade", SIX.withFeatureLevel(1))
         .forEach((why, state) -> assertNotSplit(loads(state, TWO_TAGS), why));
     Loads loads = loads(SIX, TWO_TAGS);

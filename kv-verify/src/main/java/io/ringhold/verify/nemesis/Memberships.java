@@ -76,8 +76,8 @@ final class Memberships {
     }
   }
 
-  /// Once. The shards split and move under all other faults. Then every node has to lead a shard;
-  /// new faults wait for that, because a node that was just killed cannot lead.
+  /// Once. The shards split and move under all other faults. Then every node has to hold a replica;
+  /// new faults wait for that, because a node that was just killed cannot say so.
   private void grow(Fault fault, Random random) throws IOException, InterruptedException {
     if (cluster.nodes().size() >= 2 * nodesAtFirst) {
       return;
@@ -95,16 +95,15 @@ final class Memberships {
       operator.awaitSettled();
       newFaults.lock();
       try {
-        operator.untilAll("every node to lead a shard", cluster.nodes(), this::leads);
+        operator.untilAll("every node to hold a replica", cluster.nodes(), this::holdsData);
       } finally {
         newFaults.unlock();
       }
     }
   }
 
-  private boolean leads(ServerProcess node) {
-    return operator.status(node).replicas().stream()
-        .anyMatch(replica -> replica.role() == NodeStatus.Role.LEADER && !replica.isMeta());
+  private boolean holdsData(ServerProcess node) {
+    return operator.status(node).replicas().stream().anyMatch(replica -> !replica.isMeta());
   }
 
   private void start(ServerProcess node) throws InterruptedException {

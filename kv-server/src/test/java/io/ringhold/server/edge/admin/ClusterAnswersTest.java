@@ -27,6 +27,6 @@ class ClusterAnswersTest {
     assertThat(Split.missing(drained)).isZero();
     assertThat(List.of(four, splitting, drained))
         .map(ClusterAnswers::splits)
-        .containsExactly(0, 3, 1);
+        .containsExactly(0, 1, 1);
   }
 }
