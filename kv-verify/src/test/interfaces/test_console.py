@@ -4,7 +4,7 @@ import re
 import subprocess
 
 from axe_playwright_python.sync_playwright import Axe
-from conftest import REWRITE, ROOT, Cluster, until
+from conftest import REWRITE, ROOT, SHORT_LIFE, Cluster, until
 from playwright.sync_api import expect
 
 
@@ -419,7 +419,7 @@ def test_a_node_dies_comes_back_and_is_drained(cluster, page):
     expect(node).to_contain_text("no answer")
     shows(page, "some shards lack a replica")
     review(page)
-    cluster.run("kv local start 2")
+    cluster.run(f"{SHORT_LIFE} kv local start 2")
     shows(page, "Every shard has all of its replicas.")
     click(page, "Drain node-2")
     expect(row(page, "Moves", "drain node-2")).to_be_visible()

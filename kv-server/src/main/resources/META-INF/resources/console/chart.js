@@ -50,8 +50,14 @@ function points({timeline: {steps, now_ms, step_ms}, uptime_ms}, times) {
 }
 
 /** The points that no line reaches. */
-const lonely = ({data}, series) =>
-  [...data[series].keys()].filter(i => data[series][i] !== null && (data[series][i - 1] ?? data[series][i + 1] ?? null) === null);
+function lonely({data}, series) {
+  const values = data[series];
+  const found = [];
+  for (let i = 0; i < values.length; i++) {
+    if (values[i] !== null && (i === 0 || values[i - 1] === null) && (i === values.length - 1 || values[i + 1] === null)) found.push(i);
+  }
+  return found;
+}
 
 class Chart {
   #area = html("div");
@@ -69,7 +75,7 @@ class Chart {
   show(names, data) {
     if (names.join() !== this.#names.join()) this.#create(names);
     this.#plot.setData(data);
-    const highest = Math.max(0, ...data.slice(1).flat());
+    const highest = Math.max(0, ...data.slice(1).map(values => Math.max(...values)));
     Object.assign(this.#area, {role: "img", ariaLabel: `A line for each node. The highest value is ${number(highest, 2)}.`});
   }
 

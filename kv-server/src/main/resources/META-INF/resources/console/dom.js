@@ -50,6 +50,7 @@ export function table(name, columns, rows) {
 export function update(parent, ...children) {
   children.forEach((next, i) => {
     const old = parent.childNodes[i];
+    if (old?.isEqualNode(next)) return;
     if (!old) parent.append(next);
     else if (old.cloneNode().isEqualNode(next.cloneNode())) update(old, ...next.childNodes);
     else old.replaceWith(next);
