@@ -29,7 +29,8 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -108,23 +109,26 @@ class S3BucketTest {
   }
 
   @Test
-  void anUploadThatGetsNoAnswerIsRepeated() throws IOException {
-    var hung = new AtomicBoolean();
-    server.createContext(
-        "/bucket/",
-        exchange -> {
-          if (hung.getAndSet(true)) {
-            serve(exchange);
-          }
-        });
+  void anUploadThatGetsNoAnswerIsRepeated() throws Exception {
+    // No attempt is answered, because an answer would have to come before the SDK's own timer.
+    var attempts = new CountDownLatch(2);
+    server.createContext("/bucket/", _ -> attempts.countDown());
     var variables = Map.of("AWS_ENDPOINT_URL", endpoint);
     try (var bucket =
         new S3Bucket(
-            "s3://bucket/orders", variables, Duration.ofMillis(500), Duration.ofMinutes(2))) {
+            "s3://bucket/orders", variables, Duration.ofMillis(20), Duration.ofMinutes(2))) {
+      assertThatThrownBy(() -> bucket.put("a", new byte[1])).isInstanceOf(IOException.class);
+    }
+    assertThat(attempts.await(1, TimeUnit.MINUTES)).isTrue();
+  }
+
+  @Test
+  void aRepeatedUploadCanSucceed() throws IOException {
+    fail(500, "InternalError");
+    try (Bucket bucket = bucket()) {
       bucket.put("a", new byte[1]);
     }
-    assertThat(hung).isTrue();
-    assertThat(requests).isNotEmpty();
+    assertThat(requests).hasSize(2);
   }
 
   @Test

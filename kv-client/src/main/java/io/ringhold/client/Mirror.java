@@ -24,6 +24,7 @@ public final class Mirror<V> implements AutoCloseable {
   private final KvClient client;
   private final String keyspace;
   private final Layout<V> layout;
+  private final Duration toleratedOutage;
   private final Thread follower = new Thread(this::follow, "ringhold-mirror");
   private volatile Copy copy;
   private volatile @Nullable KvException failure;
@@ -38,15 +39,17 @@ public final class Mirror<V> implements AutoCloseable {
     }
   }
 
-  private Mirror(KvClient client, String keyspace, Layout<V> layout) {
+  private Mirror(KvClient client, String keyspace, Layout<V> layout, Duration toleratedOutage) {
     this.client = client;
     this.keyspace = keyspace;
     this.layout = layout;
+    this.toleratedOutage = toleratedOutage;
     copy = load();
   }
 
-  static <V> Mirror<V> start(KvClient client, String keyspace, Layout<V> layout) {
-    var mirror = new Mirror<>(client, keyspace, layout);
+  static <V> Mirror<V> start(
+      KvClient client, String keyspace, Layout<V> layout, Duration toleratedOutage) {
+    var mirror = new Mirror<>(client, keyspace, layout, toleratedOutage);
     mirror.follower.setDaemon(true);
     mirror.follower.start();
     return mirror;
@@ -112,7 +115,7 @@ public final class Mirror<V> implements AutoCloseable {
       while (!closed) {
         try {
           advance();
-          failure = copy.watch().lastingFailure();
+          failure = copy.watch().lastingFailure(toleratedOutage);
         } catch (KvException e) {
           failure = e;
           if (e.reason().equals("CLOSED")) {

@@ -10,14 +10,12 @@ final class Outage {
   /// A busy watch gets no empty page, so this long without a failure also ends an outage.
   private static final Duration CALM = Duration.ofSeconds(10);
 
-  private final Duration tolerated;
   private final LongSupplier nanos;
   private @Nullable Failure last;
   private long firstAtNanos;
   private long lastAtNanos;
 
-  Outage(Duration tolerated, LongSupplier nanos) {
-    this.tolerated = tolerated;
+  Outage(LongSupplier nanos) {
     this.nanos = nanos;
   }
 
@@ -36,7 +34,7 @@ final class Outage {
   }
 
   /// Null unless the failures have gone on for longer than is tolerated.
-  @Nullable KvException lasting() {
+  @Nullable KvException lasting(Duration tolerated) {
     return last == null || lastAtNanos - firstAtNanos < tolerated.toNanos()
         ? null
         : last.as(KvException.Kind.UNAVAILABLE, last.message());

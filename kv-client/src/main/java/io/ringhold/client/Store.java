@@ -217,7 +217,7 @@ public final class Store<V> {
 
   /// Loads this store into memory, and keeps the copy current. Close it.
   public Mirror<V> mirror() {
-    return call("mirror", kv -> Mirror.start(kv, keyspace, layout));
+    return call("mirror", kv -> Mirror.start(kv, keyspace, layout, kv.options().deadline()));
   }
 
   /// Waits until the key is free, however long that takes, and holds it until you close the lease.

@@ -48,7 +48,7 @@ public final class Watch implements Iterator<Change>, AutoCloseable {
     this.binding = binding.forOperation();
     this.timeout = timeout;
     this.request = request;
-    outage = new Outage(timeout, System::nanoTime);
+    outage = new Outage(System::nanoTime);
     if (request.getPosition().isEmpty()) {
       nextPage();
     }
@@ -134,9 +134,9 @@ public final class Watch implements Iterator<Change>, AutoCloseable {
     return change;
   }
 
-  /// Why some changes have not come for longer than the deadline, even if others have.
-  @Nullable KvException lastingFailure() {
-    return outage.lasting();
+  /// Why some changes have not come for longer than is tolerated, even if others have.
+  @Nullable KvException lastingFailure(Duration tolerated) {
+    return outage.lasting(tolerated);
   }
 
   private void requireRightStart(WatchResponse response) {

@@ -19,6 +19,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class MirrorTest {
+  private static final Duration AMPLE = Duration.ofMinutes(1);
+
   @AutoClose private final FakeCluster cluster = new FakeCluster();
   @AutoClose private final Ringhold ringhold = new Ringhold(cluster.client());
   private final Store<String> store = ringhold.keyspace("default").prefix("s/").strings();
@@ -48,7 +50,7 @@ class MirrorTest {
     try (var mirror = store.mirror()) {
       assertThat(mirror.toMap()).containsOnlyKeys("gone", "kept");
       nextWatch().onNext(page.build());
-      await().until(() -> mirror.get("new").isPresent());
+      await().atMost(AMPLE).until(() -> mirror.get("new").isPresent());
       assertThat(mirror.toMap()).isEqualTo(Map.of("kept", "2", "new", "3"));
     }
   }
@@ -61,7 +63,9 @@ class MirrorTest {
       store.put("new", "2");
       nextWatch().onError(Errors.refused(Status.Code.OUT_OF_RANGE, "HISTORY_GONE"));
 
-      await().until(() -> mirror.get("new").isPresent() && mirror.failure().isEmpty());
+      await()
+          .atMost(AMPLE)
+          .until(() -> mirror.get("new").isPresent() && mirror.failure().isEmpty());
       assertThat(mirror.toMap()).containsOnlyKeys("new");
     }
   }
@@ -76,7 +80,7 @@ class MirrorTest {
       assertThat(mirror.get("a")).contains("1");
 
       resumed.onNext(WatchResponse.newBuilder().setPosition(FakeCluster.positionAt(9)).build());
-      await().until(() -> mirror.failure().isEmpty());
+      await().atMost(AMPLE).until(() -> mirror.failure().isEmpty());
       assertThat(cluster.seen(ScanRequest.class)).hasSize(1);
     }
   }
@@ -86,37 +90,38 @@ class MirrorTest {
     store.put("a", "1");
     var page = WatchResponse.newBuilder().setPosition(FakeCluster.positionAt(9));
     page.addChangesBuilder().setKey(text("s/b")).setVersion(2).setValue(text("2"));
-    try (var mirror = store.withDeadline(Duration.ofSeconds(1)).mirror()) {
-      await()
-          .until(() -> {
-            var stream = nextWatch();
-            stream.onNext(page.build());
-            stream.onError(Errors.retry("NO_LEADER", 1, Map.of()));
-            return mirror.failure().isPresent();
-          });
+    var layout = new Layout<>("s/", Codec.STRINGS);
+    try (var client = cluster.client();
+        var mirror = Mirror.start(client, "default", layout, Duration.ZERO)) {
+      nextWatch().onError(Errors.retry("NO_LEADER", 1, Map.of()));
+      var resumed = nextWatch();
+      resumed.onNext(page.build());
+      await().atMost(AMPLE).until(() -> mirror.failure().isPresent());
+      assertThat(mirror.get("b")).contains("2");
 
-      nextWatch().onNext(page.clearChanges().build());
-      await().until(() -> mirror.failure().isEmpty());
+      resumed.onNext(page.clearChanges().build());
+      await().atMost(AMPLE).until(() -> mirror.failure().isEmpty());
     }
   }
 
   @Test
   void aBusyWatchHasAnOutageOnlyWhileItKeepsFailing() {
     var now = new AtomicLong();
-    var outage = new Outage(Duration.ofSeconds(1), now::get);
+    var tolerated = Duration.ofSeconds(1);
+    var outage = new Outage(now::get);
     var failure = Failure.own(Failure.Verdict.NOT_NOW, "NO_LEADER", "no leader", null);
     outage.failed(failure);
     now.addAndGet(Duration.ofSeconds(2).toNanos());
     outage.received(1);
-    assertThat(outage.lasting()).isNull();
+    assertThat(outage.lasting(tolerated)).isNull();
 
     outage.failed(failure);
     outage.received(1);
-    assertThat(outage.lasting()).hasMessageContaining("no leader");
+    assertThat(outage.lasting(tolerated)).hasMessageContaining("no leader");
 
     now.addAndGet(Duration.ofSeconds(10).toNanos());
     outage.received(1);
-    assertThat(outage.lasting()).isNull();
+    assertThat(outage.lasting(tolerated)).isNull();
   }
 
   @Test
@@ -131,12 +136,12 @@ class MirrorTest {
       stream.onNext(page.build());
       page.clearChanges().addChangesBuilder().setKey(text("s/marker")).setVersion(5);
       stream.onNext(page.build());
-      await().until(() -> mirror.get("marker").isEmpty());
+      await().atMost(AMPLE).until(() -> mirror.get("marker").isEmpty());
       assertThat(mirror.get("gone")).isEmpty();
 
       page.clearChanges().addChangesBuilder().setKey(text("s/gone")).setVersion(6);
       stream.onNext(page.setPosition(FakeCluster.positionAt(9, 9, 6, 6)).build());
-      await().until(() -> mirror.get("new").isPresent());
+      await().atMost(AMPLE).until(() -> mirror.get("new").isPresent());
       assertThat(mirror.toMap()).containsOnlyKeys("new");
     }
   }
@@ -156,6 +161,7 @@ class MirrorTest {
       ringhold.close();
 
       await()
+          .atMost(AMPLE)
           .untilAsserted(
               () -> assertThatThrownBy(mirror::toMap).isInstanceOf(IllegalStateException.class));
     }

@@ -71,7 +71,7 @@ class TransportTest {
     try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       port = socket.getLocalPort();
     }
-    var failure = put(port, KEY, IN_VAIN);
+    var failure = put(port, KEY, AMPLE);
     assertThat(failure).isNotNull();
     assertThat(failure.kind()).isEqualTo(Kind.UNAVAILABLE);
     assertThat(failure.reason()).isEqualTo("UNREACHABLE");
@@ -139,7 +139,7 @@ class TransportTest {
       node.close();
       node.server.awaitTermination();
       var put = threads.submit(() -> put(client, KEY));
-      await().until(() -> tries.get() > 5);
+      await().atMost(AMPLE).until(() -> tries.get() > 5);
       try (var _ = new LoneNode(port)) {
         assertThat(put.get()).isNull();
       }

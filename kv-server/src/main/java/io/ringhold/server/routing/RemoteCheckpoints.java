@@ -21,7 +21,6 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /// The checkpoints of other nodes, through their peer services. A call has no deadline, but ends
@@ -29,7 +28,6 @@ import java.util.function.Supplier;
 public record RemoteCheckpoints(PeerClients peers, String self) implements CheckpointSource {
   private static final Duration CLOSE_TIME_MAX = Duration.ofSeconds(2);
   private static final Duration LOOK_PERIOD = Duration.ofMillis(500);
-  private static final int SILENT_LOOKS_MAX = 2;
 
   @Override
   public CheckpointList open(String node, int shard, UUID group, long indexMin)
@@ -91,13 +89,13 @@ public record RemoteCheckpoints(PeerClients peers, String self) implements Check
   private <T> void each(String node, Supplier<Iterator<T>> call, Taker<T> taker)
       throws IOException, InterruptedException {
     Context.CancellableContext context = Context.current().withCancellation();
-    var heard = new AtomicBoolean();
-    Thread.startVirtualThread(() -> cancelWhenSilent(context, node, heard));
+    var silence = new SourceSilence();
+    Thread.startVirtualThread(() -> cancelWhenSilent(context, node, silence));
     Context before = context.attach();
     try {
       Iterator<T> answers = call.get();
       while (answers.hasNext()) {
-        heard.set(true);
+        silence.received();
         taker.take(answers.next());
       }
     } catch (StatusRuntimeException e) {
@@ -113,18 +111,14 @@ public record RemoteCheckpoints(PeerClients peers, String self) implements Check
 
   /// The keep-alive is too slow: gRPC pings after 10 s at the earliest. A replica takes no entries
   /// while it fetches, and the next leader may need it for a majority.
-  private void cancelWhenSilent(Context.CancellableContext call, String node, AtomicBoolean heard) {
-    int silentLooks = 0;
-    while (silentLooks < SILENT_LOOKS_MAX) {
-      heard.set(false);
+  private void cancelWhenSilent(
+      Context.CancellableContext call, String node, SourceSilence silence) {
+    do {
       Uninterruptibles.sleepUninterruptibly(LOOK_PERIOD);
       if (call.isCancelled()) {
         return;
       }
-      // A piece may arrive while the question waits.
-      boolean isSilent = !heard.get() && peers.isSilent(node) && !heard.get();
-      silentLooks = isSilent ? silentLooks + 1 : 0;
-    }
+    } while (!silence.hasLastedTooLong(() -> peers.isSilent(node)));
     call.cancel(
         Status.UNAVAILABLE
             .withDescription("node %s has stopped answering".formatted(node))

@@ -14,16 +14,36 @@ import io.ringhold.api.peer.v1.ReadCheckpointRequest;
 import io.ringhold.api.peer.v1.ReadCheckpointResponse;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 class RemoteCheckpointsTest {
   @Test
+  void anAnswerOrAPieceEndsASilence() {
+    var silence = new SourceSilence();
+    BooleanSupplier fails = () -> true;
+    BooleanSupplier answers = () -> false;
+    BooleanSupplier sendsInstead =
+        () -> {
+          silence.received();
+          return true;
+        };
+
+    assertThat(List.of(fails, answers, fails, sendsInstead, fails))
+        .map(silence::hasLastedTooLong)
+        .containsOnly(false);
+    silence.received();
+    assertThat(List.of(fails, fails, fails))
+        .map(silence::hasLastedTooLong)
+        .containsExactly(false, false, true);
+  }
+
+  @Test
   @Timeout(60)
-  void aFetchEndsOnlyWhenItsNodeNeitherAnswersNorSends() throws Exception {
+  void aFetchEndsWhenItsNodeNeitherAnswersNorSends() throws Exception {
     var loopback = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     var source = new FadingSource();
     Server server = NettyServerBuilder.forAddress(loopback).addService(source).build().start();
@@ -31,39 +51,31 @@ class RemoteCheckpointsTest {
         new PeerClients(new OneNode("127.0.0.1:" + server.getPort()), Optional.empty())) {
       // The first connection of a JVM can take longer than a question may.
       await().forever().until(() -> !peers.isSilent("a"));
-      source.questions.set(0);
+      source.isSilent = true;
 
       assertThatIOException()
           .isThrownBy(() -> new RemoteCheckpoints(peers, "b").read("a", "id", "file", _ -> {}))
           .withMessage("node a has stopped answering");
 
-      assertThat(source.questions).hasValueGreaterThanOrEqualTo(4);
     } finally {
       server.shutdownNow().awaitTermination();
     }
   }
 
-  /// Answers up to question 1, sends a piece instead of answer 2, and is then silent.
+  /// Never sends a piece, and answers probes until the test silences it.
   private static final class FadingSource extends PeerGrpc.PeerImplBase {
-    final AtomicInteger questions = new AtomicInteger(Integer.MIN_VALUE);
-    private final CompletableFuture<StreamObserver<ReadCheckpointResponse>> pieces =
-        new CompletableFuture<>();
+    volatile boolean isSilent;
 
     @Override
     public void readCheckpoint(
-        ReadCheckpointRequest request, StreamObserver<ReadCheckpointResponse> answer) {
-      pieces.complete(answer);
-    }
+        ReadCheckpointRequest request, StreamObserver<ReadCheckpointResponse> answer) {}
 
     @Override
     public void confirmTerms(
         ConfirmTermsRequest request, StreamObserver<ConfirmTermsResponse> answer) {
-      int question = questions.incrementAndGet();
-      if (question <= 1) {
+      if (!isSilent) {
         answer.onNext(ConfirmTermsResponse.getDefaultInstance());
         answer.onCompleted();
-      } else if (question == 2) {
-        pieces.join().onNext(ReadCheckpointResponse.getDefaultInstance());
       }
     }
   }
