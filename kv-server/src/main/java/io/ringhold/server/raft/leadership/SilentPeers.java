@@ -55,7 +55,7 @@ final class SilentPeers {
     return silences;
   }
 
-  private void note(String peer, long silentMs) {
+  void note(String peer, long silentMs) {
     if (silentMs <= silenceMsMax) {
       overdue.remove(peer);
       if (silent.remove(peer)) {
