@@ -59,12 +59,12 @@ sealed interface Mistake {
 
     @Override
     public String notice() {
-      return "a comparison%s had a text on one side and a number or boolean on the other. These are never equal, less or greater, so other rows may have matched than you meant. %s"
+      return "a comparison%s had different types: text against a number or boolean. Neither is converted, so the wrong rows may have matched. %s"
           .formatted(
               name.isEmpty() ? "" : " of \"" + name + "\"",
               name.equals(Expr.Column.VALUE.title())
-                  ? "The column value is a text; JSON(value) reads a number from it"
-                  : "Write a number as 5 and a text as '5'; x || '' makes a text of either");
+                  ? "The value column is always text. To compare it with a number, write JSON(value)"
+                  : "Write numbers without quotes (5) and text in single quotes ('5'). If the rows have both types, compare as text: x || '' = '5'");
     }
   }
 
