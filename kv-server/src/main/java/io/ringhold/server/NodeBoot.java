@@ -8,14 +8,12 @@ import io.ringhold.server.cluster.Joining;
 import io.ringhold.server.cluster.Member;
 import io.ringhold.server.disk.DataDirectory;
 import io.ringhold.server.disk.DiskGuard;
-import io.ringhold.server.disk.DiskMarks;
 import io.ringhold.server.disk.DiskWatch;
 import io.ringhold.server.disk.SetBackNote;
 import io.ringhold.server.disk.StartRefused;
 import io.ringhold.server.edge.peer.GrpcDocumentSearch;
 import io.ringhold.server.edge.peer.GrpcPeerCalls;
 import io.ringhold.server.edge.peer.Introductions;
-import io.ringhold.server.edge.peer.MarkCalls;
 import io.ringhold.server.edge.peer.PeerQuestions;
 import io.ringhold.server.edge.peer.ReplicaCalls;
 import io.ringhold.server.failure.Causes;
@@ -25,14 +23,12 @@ import io.ringhold.server.membership.ConfiguredMember;
 import io.ringhold.server.membership.DocumentSearch;
 import io.ringhold.server.membership.Founding;
 import io.ringhold.server.membership.Groups;
-import io.ringhold.server.membership.MarkExchange;
 import io.ringhold.server.membership.MetaGroup;
 import io.ringhold.server.membership.Mover;
 import io.ringhold.server.membership.NewestState;
 import io.ringhold.server.membership.NodeReconciler;
 import io.ringhold.server.membership.ReplicaManifest;
 import io.ringhold.server.membership.Roster;
-import io.ringhold.server.membership.SetBackDetector;
 import io.ringhold.server.metrics.AvailableMeters;
 import io.ringhold.server.metrics.EngineMeters;
 import io.ringhold.server.metrics.NodeMeters;
@@ -75,7 +71,6 @@ import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
-import java.util.Random;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -128,26 +123,18 @@ final class NodeBoot {
     PeerClients peers = started(new PeerClients(new ViewAddresses(view), certificates));
     GrpcPeerCalls peerCalls = new GrpcPeerCalls(plan.cluster(), peers);
     Member self = plan.self(data.storeId());
-    DiskMarks marks = DiskMarks.under(root, InstantSource.system(), new Random());
-    if (SetBackNote.read(root).orElse(null) instanceof SetBackNote note) {
+    SetBackCheck setBack = started(new SetBackCheck(plan, data, view, holder));
+    if (setBack.earlierFinding().orElse(null) instanceof SetBackNote note) {
       holder.introduce(introduction(plan.self(note.nextStoreId()), plan, view, Optional.empty()));
-      holder.waiting(note.explain(plan.node()));
-      new SetBackRecovery(plan, data, marks, peerCalls).await(note, view.state());
+      setBack.awaitRecovery(note, peerCalls);
       return false;
     }
-    var detector = new SetBackDetector(self.storeId(), marks);
-    holder.comparesMarksWith(detector);
+    setBack.answerPeers();
     Optional<Roster> roster = enter(plan, self, data, view, manifest, peerCalls, peers);
     LogShardNames.takeFrom(view::state);
-    holder.starting("the node asks the others what they remember of its disk");
-    var markCalls = new MarkCalls(peers, plan.cluster(), plan.node());
-    started(new MarkExchange(self.storeId(), marks, detector, view::state, markCalls))
-        .start(timing);
-    if (detector.finding().isDone()) {
-      detector.finding().join().write(root);
+    if (!setBack.passes(peers, timing, refused)) {
       return false;
     }
-    var _ = detector.finding().thenAcceptAsync(note -> stopAsSetBack(note, root));
     DiskGuard disk = new DiskGuard(root, config.diskFreeMibMin() << 20);
     RaftNode raft = raft(plan, data, view, peers, disk);
     holder.opensShardsOf(raft);
@@ -161,18 +148,6 @@ final class NodeBoot {
         plan.cluster(),
         self.grpcAddress());
     return true;
-  }
-
-  /// A witness has answered only after the replicas were opened.
-  private void stopAsSetBack(SetBackNote note, Path root) {
-    try {
-      note.write(root);
-    } catch (IOException e) {
-      LOG.log(Level.WARNING, "the disk did not store that it was set back: {0}", e.getMessage());
-    }
-    refused.accept(
-        "the node stops; start it again, so that it can be replaced. The reason: "
-            + note.explain(config.node()));
   }
 
   /// As configured, else from [ClusterInfo]. When that says nothing in time, the node stays where

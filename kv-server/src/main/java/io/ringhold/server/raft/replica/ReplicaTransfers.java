@@ -61,7 +61,7 @@ public final class ReplicaTransfers implements AutoCloseable {
   private final Checkpoints checkpoints;
   private final LongAdder bytesReceived = new LongAdder();
   private final FetchQueue queue;
-  private final Quorum quorum;
+  private final FetchUrgency urgency;
   private final Set<Thread> running = ConcurrentHashMap.newKeySet();
 
   /// Those for which a newer state is on its way. Two would share one directory.
@@ -84,7 +84,7 @@ public final class ReplicaTransfers implements AutoCloseable {
     this.flush = flush;
     this.timing = timing;
     this.queue = new FetchQueue(timing.replicaPeriod());
-    this.quorum = new Quorum(peers);
+    this.urgency = new FetchUrgency(peers);
     this.checkpoints =
         new Checkpoints(
             options.root().resolve("checkpoints"),
@@ -247,7 +247,8 @@ public final class ReplicaTransfers implements AutoCloseable {
   private void prioritize(Replica replica, Checkpoints.InUse checkpoint) {
     try {
       checkpoints.setUrgent(
-          checkpoint.id(), quorum.needs(replica.seat(), checkpoint.readers(), checkpoint.index()));
+          checkpoint.id(),
+          urgency.isUrgent(replica.seat(), checkpoint.readers(), checkpoint.index()));
     } catch (IOException _) {
       // The replica or the checkpoint has been closed meanwhile.
     }
@@ -354,7 +355,7 @@ public final class ReplicaTransfers implements AutoCloseable {
     if (noticeTerm != NO_NOTICE && replica.term() != noticeTerm) {
       return FetchQueue.Priority.OBSOLETE;
     }
-    return quorum.needs(replica.seat(), Set.of(replica.seat().node()), firstIndex - 1)
+    return urgency.isUrgent(replica.seat(), Set.of(replica.seat().node()), firstIndex - 1)
         ? FetchQueue.Priority.URGENT
         : FetchQueue.Priority.NORMAL;
   }

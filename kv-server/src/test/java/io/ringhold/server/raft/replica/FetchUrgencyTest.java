@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @SideBySide
-class QuorumTest {
+class FetchUrgencyTest {
   @Test
   void aVoterIsNeededOnlyWhenAnotherIsAwayOrBehind(@TempDir Path root) throws Exception {
     try (var cluster = new TestCluster(root, TestCluster.Weakness.none())) {
@@ -21,14 +21,14 @@ class QuorumTest {
       List<String> followers = TestCluster.othersThan(leader);
       Set<String> fetching = Set.of(followers.getFirst());
       Seat seat = cluster.replica(leader).seat();
-      var quorum = new Quorum(cluster.peersOf(leader));
+      var urgency = new FetchUrgency(cluster.peersOf(leader));
 
-      await().atMost(TestCluster.TIMEOUT).until(() -> !quorum.needs(seat, fetching, 0));
-      assertThat(quorum.needs(seat, fetching, 1_000)).as("the other is behind").isTrue();
+      await().atMost(TestCluster.TIMEOUT).until(() -> !urgency.isUrgent(seat, fetching, 0));
+      assertThat(urgency.isUrgent(seat, fetching, 1_000)).as("the other is behind").isTrue();
 
       cluster.firewall().isolate(followers.getLast());
-      assertThat(quorum.needs(seat, fetching, 0)).as("the other is away").isTrue();
-      assertThat(quorum.needs(seat, Set.of("node-9"), 1_000)).as("it has no vote").isFalse();
+      assertThat(urgency.isUrgent(seat, fetching, 0)).as("the other is away").isTrue();
+      assertThat(urgency.isUrgent(seat, Set.of("node-9"), 1_000)).as("it has no vote").isFalse();
     }
   }
 }

@@ -12,11 +12,11 @@ import java.util.Set;
 
 /// Finds out whether a shard can commit without the replicas that fetch its state. They take no
 /// entries meanwhile. The answer only decides how fast they fetch, so a wrong one harms no data.
-record Quorum(Peers peers) {
+record FetchUrgency(Peers peers) {
   /// Whether the shard takes no write until one of these nodes has its state. Blocks for a moment.
   ///
   /// @param index that a voter's log must have reached, or else it is far behind as well
-  boolean needs(Seat seat, Set<String> fetchingNodes, long index) throws IOException {
+  boolean isUrgent(Seat seat, Set<String> fetchingNodes, long index) throws IOException {
     List<Set<String>> halves = VotersOf.halves(seat.division().getRaftConf());
     List<String> voters = halves.stream().flatMap(Set::stream).distinct().toList();
     List<String> others =

@@ -1,0 +1,96 @@
+package io.ringhold.server;
+
+import io.ringhold.server.disk.DataDirectory;
+import io.ringhold.server.disk.DiskMarks;
+import io.ringhold.server.disk.SetBackNote;
+import io.ringhold.server.disk.StartRefused;
+import io.ringhold.server.edge.peer.MarkCalls;
+import io.ringhold.server.membership.ClusterView;
+import io.ringhold.server.membership.MarkExchange;
+import io.ringhold.server.membership.PeerCalls;
+import io.ringhold.server.membership.SetBackDetector;
+import io.ringhold.server.node.NodeHolder;
+import io.ringhold.server.routing.PeerClients;
+import io.ringhold.server.time.Timing;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.Random;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The steps of a node's start that keep an older copy of its disk from voting, in their order.
+final class SetBackCheck implements AutoCloseable {
+  private static final Logger LOG = System.getLogger(SetBackCheck.class.getName());
+
+  private final NodePlan plan;
+  private final DataDirectory data;
+  private final ClusterView view;
+  private final NodeHolder holder;
+  private final DiskMarks marks;
+  private final SetBackDetector detector;
+  private volatile @Nullable MarkExchange exchange;
+
+  SetBackCheck(NodePlan plan, DataDirectory data, ClusterView view, NodeHolder holder)
+      throws IOException, StartRefused {
+    this.plan = plan;
+    this.data = data;
+    this.view = view;
+    this.holder = holder;
+    this.marks = DiskMarks.under(data.root(), InstantSource.system(), new Random());
+    this.detector = new SetBackDetector(data.storeId(), marks);
+  }
+
+  Optional<SetBackNote> earlierFinding() throws IOException, StartRefused {
+    return SetBackNote.read(data.root());
+  }
+
+  /// See [SetBackRecovery#await].
+  void awaitRecovery(SetBackNote note, PeerCalls peerCalls)
+      throws IOException, StartRefused, InterruptedException {
+    holder.waiting(note.explain(plan.node()));
+    new SetBackRecovery(plan, data, marks, peerCalls).await(note, view.state());
+  }
+
+  /// Lets other nodes compare marks with this one, which need not know its cluster yet.
+  void answerPeers() {
+    holder.comparesMarksWith(detector);
+  }
+
+  /// Compares marks with the other members, and goes on doing so until it is closed. Returns false,
+  /// and stores the finding, if their first answers show that the disk was set back.
+  ///
+  /// @param stop is told why the node must stop if a later answer shows it
+  boolean passes(PeerClients peers, Timing timing, Consumer<String> stop) throws IOException {
+    holder.starting("the node asks the others what they remember of its disk");
+    var calls = new MarkCalls(peers, plan.cluster(), plan.node());
+    exchange = new MarkExchange(data.storeId(), marks, detector, view::state, calls);
+    exchange.start(timing);
+    if (detector.finding().isDone()) {
+      detector.finding().join().write(data.root());
+      return false;
+    }
+    var _ = detector.finding().thenAcceptAsync(note -> storeAndStop(note, stop));
+    return true;
+  }
+
+  private void storeAndStop(SetBackNote note, Consumer<String> stop) {
+    try {
+      note.write(data.root());
+    } catch (IOException e) {
+      LOG.log(Level.WARNING, "the disk did not store that it was set back: {0}", e.getMessage());
+    }
+    stop.accept(
+        "the node stops; start it again, so that it can be replaced. The reason: "
+            + note.explain(plan.node()));
+  }
+
+  @Override
+  public void close() {
+    if (exchange instanceof MarkExchange started) {
+      started.close();
+    }
+  }
+}
