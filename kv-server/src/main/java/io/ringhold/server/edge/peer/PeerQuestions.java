@@ -1,6 +1,5 @@
 package io.ringhold.server.edge.peer;
 
-import com.google.common.collect.Lists;
 import com.google.protobuf.MessageLite;
 import io.ringhold.api.peer.v1.CandidacyRequest;
 import io.ringhold.api.peer.v1.CandidacyResponse;
@@ -106,8 +105,7 @@ public record PeerQuestions(NodeHolder nodes) implements NodeEdge {
   /// A disk that was set back may have forgotten a higher term.
   private boolean knowsTermOf(Replica replica) {
     SetBackDetector detector = nodes.detectorOrNull();
-    return detector == null
-        || detector.isClearedAmong(Lists.transform(replica.voters(), ShardGroup::storeIdOf));
+    return detector == null || detector.isClearedAmong(replica.voterStoreIds());
   }
 
   CompletableFuture<ReadIndexResponse> readIndex(ReadIndexRequest request) {

@@ -35,7 +35,7 @@ public final class Seat implements Leader {
   /// Every request asks for them.
   private volatile @Nullable Voters voters;
 
-  private record Voters(RaftConfiguration conf, List<Set<String>> halves) {}
+  private record Voters(RaftConfiguration conf, List<Set<String>> halves, List<String> storeIds) {}
 
   public Seat(
       ShardGroup group, ShardGroup.Member self, Timing timing, Supplier<@Nullable String> problem) {
@@ -90,25 +90,40 @@ public final class Seat implements Leader {
                     .formatted(node, shard)));
       }
       return new Standing.Claim(
-          term, division.getRaftLog().getLastCommittedIndex(), voters(division.getRaftConf()));
+          term,
+          division.getRaftLog().getLastCommittedIndex(),
+          voters(division.getRaftConf()).halves());
     } catch (IOException _) {
       return new Standing.NotLeading(unavailable());
     }
   }
 
-  private List<Set<String>> voters(RaftConfiguration conf) {
+  private Voters voters(RaftConfiguration conf) {
     Voters known = voters;
     if (known == null || !known.conf().equals(conf)) {
-      known = new Voters(conf, VotersOf.halves(conf));
+      known =
+          new Voters(
+              conf,
+              VotersOf.halves(conf),
+              VotersOf.peerIds(conf).stream().map(ShardGroup::storeIdOf).toList());
       voters = known;
     }
-    return known.halves();
+    return known;
   }
 
   /// Peer ids of those that vote, as far as this replica knows; none when it is closed.
   public List<String> voters() {
     try {
       return VotersOf.peerIds(division().getRaftConf());
+    } catch (IOException _) {
+      return List.of();
+    }
+  }
+
+  /// The store ids of [#voters]. The list is built only when the voters have changed.
+  public List<String> voterStoreIds() {
+    try {
+      return voters(division().getRaftConf()).storeIds();
     } catch (IOException _) {
       return List.of();
     }

@@ -364,9 +364,9 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
         division == null ? List.of() : ReplicaReport.PeerProgress.of(division.getInfo()));
   }
 
-  /// Returns the peer ids of the voters, as far as this replica knows them.
-  public List<String> voters() {
-    return seat.voters();
+  /// Returns the store ids of the voters, as far as this replica knows them.
+  public List<String> voterStoreIds() {
+    return seat.voterStoreIds();
   }
 
   /// Held for as long as a change of the voters takes, up to a minute. Not the monitor: a replica
