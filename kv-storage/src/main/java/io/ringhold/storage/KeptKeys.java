@@ -13,4 +13,11 @@ public interface KeptKeys {
   ///   then, so nothing newer may decide
   /// @return what several threads may ask at once
   Predicate<Entry> of(Bytes attachment);
+
+  /// Merges keep the values that expire after this time, even if the shard's time has passed it.
+  ///
+  /// @param attachment as for [#of]
+  default long expiryHorizonMs(Bytes attachment) {
+    return Long.MAX_VALUE;
+  }
 }

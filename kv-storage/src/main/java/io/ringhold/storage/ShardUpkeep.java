@@ -265,8 +265,11 @@ final class ShardUpkeep {
     Version version = shard.retainedVersion();
     try {
       // Whoever reads what comes of this has applied at least what is durable.
-      long nowMs = shard.durable().timestampMs();
-      var keys = kept.of(shard.attachment());
+      long durableMs = shard.durable().timestampMs();
+      // It is read second, because the horizon of an older flush may not cover a newer time.
+      var attachment = shard.attachment();
+      long nowMs = Math.min(durableMs, kept.expiryHorizonMs(attachment));
+      var keys = kept.of(attachment);
       if (!isReclaiming) {
         reclaimer.endPass();
       } else if (!reclaimer.isInPass() && isPassAsked.getAndSet(false)) {

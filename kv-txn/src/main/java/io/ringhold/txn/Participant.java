@@ -391,6 +391,10 @@ public final class Participant {
         Stream.concat(locks.attempts().stream().limit(1), open.attempts().stream().limit(1))
             .mapToLong(attempt -> attempt.txn().issuedAtMs())
             .reduce(Long.MAX_VALUE, Math::min);
+    // The client's clock may be ahead, so a value can expire before its transaction is dated.
+    for (Row.Intent intent : prolonging(KeyRange.all())) {
+      openFromMs = Math.min(openFromMs, intent.expiresAtMs() - 1);
+    }
     return new Marks(nowMs, timeMs, elapsedMs, openFromMs);
   }
 }

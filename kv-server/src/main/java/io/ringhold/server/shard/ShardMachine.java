@@ -10,7 +10,6 @@ import io.ringhold.storage.Shard;
 import io.ringhold.storage.Snapshot;
 import io.ringhold.storage.Versioned;
 import io.ringhold.storage.WriteBatch;
-import io.ringhold.storage.entry.Entry;
 import io.ringhold.txn.Attempt;
 import io.ringhold.txn.Participant;
 import io.ringhold.txn.Row;
@@ -23,7 +22,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// A shard's state and the rules that change it. One thread applies; any thread asks.
@@ -58,11 +56,6 @@ public final class ShardMachine {
     this.arc = attachment.arc();
     this.transactions =
         new Transactions(shard, store, attachment, this::arc, deletedBytes::addAndGet);
-  }
-
-  /// Which entries of a shard's store are its own; those of others are left from before a split.
-  public static Predicate<Entry> kept(int shard, Bytes attachment) {
-    return Attachment.kept(shard, attachment);
   }
 
   /// The leases in a checkpoint, and the keys that are attached to them.
@@ -435,8 +428,8 @@ public final class ShardMachine {
     return answer(query, view);
   }
 
-  /// The same for a weaker read. It sees a value that a transaction may prolong as not yet expired,
-  /// and is [Answer.Locked] only if a merge of tables has dropped that value.
+  /// The same for a weaker read, which never waits for a transaction. It sees a value that one may
+  /// prolong as not yet expired; [Retention] keeps such values in the store.
   public Answer answerWeakly(Query query) {
     long freeSince = transactions.freeSince();
     boolean wasFree = freeSince != Transactions.LOCKED;
@@ -452,10 +445,9 @@ public final class ShardMachine {
     synchronized (this) {
       List<Row.Intent> intents = ask(shared -> shared.prolonging(query.range()), List.of());
       for (Row.Intent intent : intents) {
-        if (!(store.get(intent.key()) instanceof Versioned value)) {
-          return new Answer.Locked(Set.of(intent.attempt()));
-        }
-        if (StorageKeys.isIn(query instanceof Query.Scan scan ? scan.arc() : arc, intent.key())) {
+        if (store.get(intent.key()) instanceof Versioned value
+            && StorageKeys.isIn(
+                query instanceof Query.Scan scan ? scan.arc() : arc, intent.key())) {
           prolonged.put(intent.key(), value);
         }
       }

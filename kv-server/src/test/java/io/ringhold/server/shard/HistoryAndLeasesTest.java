@@ -48,7 +48,7 @@ class HistoryAndLeasesTest {
   }
 
   private void openShard(int shard) {
-    store = engine.openShard("s" + shard, attachment -> ShardMachine.kept(shard, attachment));
+    store = engine.openShard("s" + shard, new Retention(shard));
     machine = new ShardMachine(shard, store);
   }
 

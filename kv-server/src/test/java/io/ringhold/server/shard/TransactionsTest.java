@@ -2,6 +2,7 @@ package io.ringhold.server.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
+import static org.awaitility.Awaitility.await;
 
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
@@ -13,7 +14,6 @@ import io.ringhold.storage.EngineOptions;
 import io.ringhold.storage.Shard;
 import io.ringhold.storage.Snapshot;
 import io.ringhold.storage.Versioned;
-import io.ringhold.storage.WriteBatch;
 import io.ringhold.storage.entry.Entry;
 import io.ringhold.storage.io.DiskFileSystem;
 import io.ringhold.txn.Answer.Failed;
@@ -81,7 +81,7 @@ class TransactionsTest {
   }
 
   private void openShard() {
-    store = engine.openShard("s", attachment -> ShardMachine.kept(0, attachment));
+    store = engine.openShard("s", new Retention(0));
     machine = new ShardMachine(0, store);
   }
 
@@ -250,12 +250,43 @@ class TransactionsTest {
     assertThat(((Answer.Page) machine.answer(all)).rows())
         .as("a read that passes intents")
         .isEmpty();
-    store.write(new WriteBatch().delete(A)); // A merge of tables does this to an expired value.
-    assertThat(machine.answerWeakly(all)).isEqualTo(new Answer.Locked(Set.of(persists)));
     commit(persists, commitMs, A);
     commit(keeps, commitMs, B);
     assertThat(get(A)).isEqualTo("plain");
     assertThat(get(B)).isEqualTo("absent");
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {0, 30_000})
+  void mergesKeepAnExpiredValueThatATransactionMayProlong(long clientAheadMs) {
+    apply(put(A, new Condition.None(), 100));
+    Versioned before = store.get(A);
+    var attempt = new Attempt(new TxnId(nowMs + clientAheadMs, B, 1), key("elsewhere"), 1, 0);
+    step(new Prepare(attempt, writing(new SetTtl(A, 0))));
+    nowMs += 100;
+    mergeAllTables();
+    restart();
+    mergeAllTables();
+    assertThat(((Answer.Value) machine.answerWeakly(new Query.Get(A))).value())
+        .isNotNull()
+        .isEqualTo(before);
+
+    step(new Resolve(attempt, List.of(A), new Fate.Aborted()));
+    assertThat(((Answer.Value) machine.answerWeakly(new Query.Get(A))).value()).isNull();
+    mergeAllTables();
+    assertThat(store.get(A)).as("without the intent, the same merges drop it").isNull();
+  }
+
+  /// Each new table has keys on both sides of `A`, so it is merged with the table that has `A`.
+  private void mergeAllTables() {
+    int tables = EngineOptions.defaults().levelZeroTablesMax();
+    for (int i = 0; i < 2 * tables; i++) {
+      List.of(key("0"), B).forEach(key -> apply(put(key, new Condition.None(), 0)));
+      store.flush(machine.attachment());
+    }
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> store.stats().levels().getFirst().tables() < tables);
   }
 
   @Test
@@ -466,7 +497,7 @@ class TransactionsTest {
       byte[] row = StorageKeys.TRANSACTIONS.concat(Formats.name(Row.Name.of(attempt, key))).array();
       var entry = new Entry();
       entry.at(Entry.put(1), row, 0, row.length, row, 0, 0);
-      assertThat(ShardMachine.kept(0, machine.attachment()).test(entry))
+      assertThat(new Retention(0).of(machine.attachment()).test(entry))
           .isEqualTo(key.equals(stays));
     }
   }

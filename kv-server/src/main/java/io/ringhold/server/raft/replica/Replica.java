@@ -207,8 +207,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     }
     meter.count(query);
     if (!(level instanceof ReadLevel.Linearizable)) {
-      Answer weak = answer(query);
-      return weak instanceof Answer.Locked ? answerInTurn(query, deadline) : weak;
+      return answer(query);
     }
     Answer answer = answerInTurn(query, deadline);
     return answer.expiresAtMs() == Versioned.NEVER ? answer : atThisTime(query, answer, deadline);

@@ -6,7 +6,7 @@ import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.raft.log.LogDirectories;
 import io.ringhold.server.raft.ratis.RaftGroups;
 import io.ringhold.server.shard.Command;
-import io.ringhold.server.shard.ShardMachine;
+import io.ringhold.server.shard.Retention;
 import io.ringhold.server.time.Timing;
 import io.ringhold.server.transfer.Staging;
 import io.ringhold.server.transfer.TransferProgress;
@@ -116,8 +116,7 @@ public record ReplicaWork(
     if (!engine.shardExists(name) && (entries || votes)) {
       throw new IOException("its Raft log is there but its tables are not; replace the replica");
     }
-    Shard store =
-        engine.openShard(name, attachment -> ShardMachine.kept(group.shard(), attachment));
+    Shard store = engine.openShard(name, new Retention(group.shard()));
     try {
       requireLog(entries, votes, store, staging);
       return store;

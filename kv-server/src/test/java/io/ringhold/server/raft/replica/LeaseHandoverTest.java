@@ -15,6 +15,7 @@ import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.shard.RequestIdentity;
+import io.ringhold.server.shard.Retention;
 import io.ringhold.server.shard.ShardMachine;
 import io.ringhold.server.shard.StorageKeys;
 import io.ringhold.server.time.Deadline;
@@ -58,7 +59,7 @@ class LeaseHandoverTest implements Time, LeaseHandover.Leader {
   void open(@TempDir Path directory) throws Exception {
     engine =
         Engine.open(new DiskFileSystem(), directory, EngineOptions.defaults(), EngineListener.NONE);
-    machine = new ShardMachine(0, engine.openShard("s", kept -> ShardMachine.kept(0, kept)));
+    machine = new ShardMachine(0, engine.openShard("s", new Retention(0)));
     handover =
         new LeaseHandover(
             machine,
