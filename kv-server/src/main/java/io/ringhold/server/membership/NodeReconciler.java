@@ -46,7 +46,9 @@ public final class NodeReconciler implements AutoCloseable {
   private final DroppedKeyspaces droppedKeyspaces;
   private final Semaphore look = new Semaphore(0);
   private final Map<Integer, Long> missingSince = new HashMap<>();
+  private final ShardChecks checks = new ShardChecks();
   private volatile boolean closed;
+  private long leadersEpoch;
   private boolean isRefused;
   private int refreshes;
   private int rounds;
@@ -92,18 +94,22 @@ public final class NodeReconciler implements AutoCloseable {
     }
   }
 
-  private void round() throws InterruptedException {
+  void round() throws InterruptedException {
     try {
       refresh();
       keepView();
       ClusterState state = view.state();
       raft.use(state.featureLevel());
-      raft.preferLeaders(preferredLeaders(state));
+      if (leadersEpoch != state.epoch()) {
+        raft.preferLeaders(preferredLeaders(state));
+        leadersEpoch = state.epoch();
+      }
       introduce(state);
-      adoptWhatWasSplitOff(state);
+      Set<Integer> due = shardsToCheck(state);
+      adoptWhatWasSplitOff(state, due);
       copyWhatComes(state);
       dropWhatWent(state);
-      dropPartialCopies(state);
+      dropPartialCopies(state, due);
       reportDamage(state);
       droppedKeyspaces.sweep(state);
       for (Replica replica : raft.replicas()) {
@@ -178,12 +184,30 @@ public final class NodeReconciler implements AutoCloseable {
     return preferred;
   }
 
+  private Set<Integer> shardsToCheck(ClusterState state) {
+    Set<Integer> planned = plannedHere(state);
+    return checks.next(
+        state.shards(),
+        shard ->
+            state.isPlaced(shard, self.storeId())
+                || planned.contains(shard)
+                || !(raft.state(shard) instanceof ReplicaState.Absent));
+  }
+
+  /// Returns the shards that open moves take to this disk, whether they have begun or not.
+  private Set<Integer> plannedHere(ClusterState state) {
+    return state.moves().open().stream()
+        .filter(move -> self.storeId().equals(move.to()))
+        .map(Move::shard)
+        .collect(Collectors.toSet());
+  }
+
   /// When a shard is split, each of its replicas makes one of the new shard, which is written down
   /// here. A node that copied the old shard after the split makes none: then it is rebuilt like a
   /// damaged one. One that has moved away meanwhile, or whose move was cancelled when it had been
   /// copied, is written down too, since only those are deleted.
-  private void adoptWhatWasSplitOff(ClusterState state) {
-    for (int shard = ClusterState.META; shard < state.shards(); shard++) {
+  private void adoptWhatWasSplitOff(ClusterState state, Set<Integer> shards) {
+    for (int shard : shards) {
       if (manifest.held().containsKey(shard) || comes(state, shard)) {
         missingSince.remove(shard);
       } else if (isAdopted(Groups.joined(state.clusterId(), shard))) {
@@ -319,13 +343,9 @@ public final class NodeReconciler implements AutoCloseable {
   }
 
   /// What arrived is kept as long as a move may go on with it.
-  private void dropPartialCopies(ClusterState state) {
-    Set<Integer> coming =
-        state.moves().open().stream()
-            .filter(move -> self.storeId().equals(move.to()))
-            .map(Move::shard)
-            .collect(Collectors.toSet());
-    for (int shard = ClusterState.META; shard < state.shards(); shard++) {
+  private void dropPartialCopies(ClusterState state, Set<Integer> shards) {
+    Set<Integer> coming = plannedHere(state);
+    for (int shard : shards) {
       try {
         if (!coming.contains(shard) && !manifest.held().containsKey(shard)) {
           raft.local(Groups.joined(state.clusterId(), shard)).dropPartialCopy();
