@@ -280,10 +280,10 @@ spec:
                     - "Manual"
                     type: "string"
                   movesAtOnce:
-                    description: "Number of shards that can move at the same time in the whole cluster.\nDefault: 2"
+                    description: "Number of shards that can move at the same time in the whole cluster. 0 lets it grow with the number of members.\nDefault: 2"
                     default: 2
                     maximum: 64.0
-                    minimum: 1.0
+                    minimum: 0.0
                     type: "integer"
                 type: "object"
               replace:

@@ -164,6 +164,7 @@ class ClusterVerbsTest {
         "move cancel x",
         "move limit",
         "move limit --concurrent 0",
+        "move limit --concurrent 3 --auto",
         "move limit --rate fast",
         "shard move 1 --from a",
         "shard move x --from a --to b",

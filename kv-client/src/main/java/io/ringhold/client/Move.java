@@ -69,5 +69,8 @@ public record Move(
   ///
   /// @param atOnce how many run at the same time
   /// @param bytesPerSecond of each node that sends; 0 = no limit
-  public record Limits(@Nullable Integer atOnce, @Nullable Long bytesPerSecond) {}
+  public record Limits(@Nullable Integer atOnce, @Nullable Long bytesPerSecond) {
+    /// As `atOnce`, this lets the number of moves grow with the number of nodes.
+    public static final int AUTOMATIC = Integer.MAX_VALUE;
+  }
 }

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -65,6 +66,7 @@ public final class Shard implements AutoCloseable {
   private volatile View view;
   private volatile LogPosition durable;
   private volatile Bytes attachment;
+  private volatile Consumer<WriteBatch> beforeWrite = _ -> {};
 
   // Written by the one writer only.
   /// As many bytes has the memtable when its budget is looked at again.
@@ -87,6 +89,12 @@ public final class Shard implements AutoCloseable {
     upkeep.compactSoon();
   }
 
+  /// Sets the one listener that sees each batch on the writer's thread, while the shard still has
+  /// the values that the batch replaces. The listener must not throw.
+  public void beforeEachWrite(Consumer<WriteBatch> listener) {
+    beforeWrite = listener;
+  }
+
   /// Applies a batch: each operation takes one sequence, the first shard's first is 1. Readers see
   /// all of it or nothing.
   ///
@@ -101,6 +109,7 @@ public final class Shard implements AutoCloseable {
   /// @param notes their keys must differ from each other and from those of the batch
   public long write(WriteBatch batch, WriteBatch notes) {
     checkWritable();
+    beforeWrite.accept(batch);
     long first = visible + 1;
     var memtable = view.active();
     for (int i = 0; i < batch.size(); i++) {

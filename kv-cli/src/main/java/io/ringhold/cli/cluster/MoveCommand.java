@@ -70,6 +70,11 @@ public final class MoveCommand {
     private @Nullable Integer concurrent;
 
     @Option(
+        names = "--auto",
+        description = "Lets the number of moves grow with the number of nodes.")
+    private boolean auto;
+
+    @Option(
         names = "--rate",
         paramLabel = "SIZE",
         description = "Bytes per second that each node sends: 32MiB, 500KiB; 0 = no limit.")
@@ -86,6 +91,12 @@ public final class MoveCommand {
 
     @Override
     public Integer call() {
+      if (auto && concurrent != null) {
+        throw Failure.usage("give --auto or --concurrent, not both");
+      }
+      if (auto) {
+        concurrent = Move.Limits.AUTOMATIC;
+      }
       if (concurrent == null && rate == null) {
         throw Failure.usage("nothing to limit; give --concurrent, --rate or both");
       }

@@ -117,7 +117,8 @@ public final class Actuator {
           admin.call(stub ->
               stub.limitMoves(
                   LimitMovesRequest.newBuilder()
-                      .setAtOnce(atOnce)
+                      // The resource says "automatic" with 0, and the API with its largest number.
+                      .setAtOnce(atOnce == 0 ? Integer.MAX_VALUE : atOnce)
                       .setBytesPerSecond(bytesPerSecond)
                       .setEpoch(epoch)
                       .build()));

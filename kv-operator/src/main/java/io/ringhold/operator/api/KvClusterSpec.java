@@ -332,9 +332,10 @@ public final class KvClusterSpec {
     @Default("Auto")
     public Mode mode = Mode.Auto;
 
-    /// Number of shards that can move at the same time in the whole cluster.
+    /// Number of shards that can move at the same time in the whole cluster. 0 lets it grow with
+    /// the number of members.
     @Default("2")
-    @Min(1)
+    @Min(0)
     @Max(64)
     public int movesAtOnce = 2;
 

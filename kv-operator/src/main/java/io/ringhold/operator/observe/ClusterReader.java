@@ -91,7 +91,7 @@ final class ClusterReader {
         open(cluster),
         imbalance,
         cluster.getMovesPaused(),
-        cluster.getMovesAtOnce(),
+        cluster.getMovesAtOnceAutomatic() ? 0 : cluster.getMovesAtOnce(),
         cluster.getBytesPerSecond(),
         List.copyOf(health.getAdviceList()));
   }

@@ -94,7 +94,12 @@ public final class ClusterStateCodec {
     }
     lines.addAll(access(state.access()));
     Moves moves = state.moves();
-    lines.add(line("moves", moves.paused(), moves.atOnce(), moves.bytesPerSecond()));
+    // Older builds ignore the last field, and go by a number that overloads no node.
+    lines.add(
+        moves.isAutomatic()
+            ? line(
+                "moves", moves.paused(), MoveLimits.PER_NODE, moves.bytesPerSecond(), "automatic")
+            : line("moves", moves.paused(), moves.atOnce(), moves.bytesPerSecond()));
     moves.open().forEach(move -> lines.add(line(move, stores)));
     moves.ended().forEach(move -> lines.add(line(move, stores)));
     return String.join("\n", lines) + "\n";
@@ -210,7 +215,7 @@ public final class ClusterStateCodec {
             moves.stream().filter(Move::isOpen).toList(),
             moves.stream().filter(move -> !move.isOpen()).toList(),
             Boolean.parseBoolean(limits[1]),
-            Integer.parseInt(limits[2]),
+            limits.length > 4 ? Moves.AUTOMATIC : Integer.parseInt(limits[2]),
             Long.parseLong(limits[3])),
         all(lines, "split").stream()
             .findFirst()

@@ -38,6 +38,9 @@ public enum Feature {
   /// Older builds would refuse a cursor that names its cluster as damaged.
   CURSOR_TAGS(12),
 
+  /// Older builds would go back to two moves at once when they write the document.
+  AUTOMATIC_MOVE_LIMIT(12),
+
   /// Older builds neither keep the marks by which a disk that was set back is found, nor heed the
   /// note that it must not vote.
   DISK_MARKS(12),

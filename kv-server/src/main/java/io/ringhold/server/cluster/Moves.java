@@ -9,16 +9,25 @@ import java.util.stream.Stream;
 /// @param open in the order in which they begin
 /// @param ended the last ones, newest first
 /// @param paused none begins, and none goes further than copying
-/// @param atOnce how many may run at the same time
+/// @param atOnce how many may run at the same time, or [#AUTOMATIC]
 /// @param bytesPerSecond that each node sends to others; 0 = no limit
 public record Moves(
     List<Move> open, List<Move> ended, boolean paused, int atOnce, long bytesPerSecond) {
   private static final int ENDED_KEPT = 64;
-  public static final Moves NONE = new Moves(List.of(), List.of(), false, 2, 64 << 20);
+
+  /// The number of moves grows with the cluster: see [MoveLimits]. The admin API has the same
+  /// value.
+  public static final int AUTOMATIC = Integer.MAX_VALUE;
+
+  public static final Moves NONE = new Moves(List.of(), List.of(), false, AUTOMATIC, 64 << 20);
 
   public Moves {
     open = List.copyOf(open);
     ended = List.copyOf(ended);
+  }
+
+  public boolean isAutomatic() {
+    return atOnce == AUTOMATIC;
   }
 
   /// The open moves of a shard.

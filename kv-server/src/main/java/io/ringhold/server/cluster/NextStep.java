@@ -107,9 +107,10 @@ public sealed interface NextStep {
       return new Wait("a damaged replica of the shard is rebuilt first");
     }
     // A move to a silent node loads nobody, and must not hold up those that could go on.
-    long busy = running.stream().filter(other -> !isTo(silent, other)).count();
-    if (busy >= state.moves().atOnce() && !Rebuilding.isRebuild(move)) {
-      return new Wait("%d moves run at once".formatted(busy));
+    List<Move> busy = running.stream().filter(other -> !isTo(silent, other)).toList();
+    if (!Rebuilding.isRebuild(move)
+        && MoveLimits.obstacle(state, move, busy) instanceof String why) {
+      return new Wait(why);
     }
     if (yields(state, move) && !goesFirst(state, move)) {
       return new Wait("another move brings a replica first");

@@ -108,7 +108,9 @@ public record Split(int shard, long border, boolean spreads) {
     placement.add(state.storesOf(shard));
     ClusterState done = state.withShards(placement, state.sharding().split(shard, border));
     if (!spreads) {
-      return Leaders.spread(done).asOneChangeOf(state);
+      return BusyLeaders.withOwnLeader(done, child(state))
+          .orElseGet(() -> Leaders.spread(done))
+          .asOneChangeOf(state);
     }
     ClusterState more = missing(done) > 0 ? next(done) : Plans.planned(done, "rebalance", nowMs);
     return more.asOneChangeOf(state);

@@ -381,7 +381,12 @@ public record Verbs(ClusterState state, long nowMs) {
   /// @param atOnce 0 = as it was
   /// @param bytesPerSecond null = as it was
   public Decision limit(int atOnce, @Nullable Long bytesPerSecond) {
-    if (atOnce < 0 || atOnce > 64) {
+    if (atOnce == Moves.AUTOMATIC && !state.allows(Feature.AUTOMATIC_MOVE_LIMIT)) {
+      return refused(
+          "BUILD_TOO_OLD",
+          "some nodes run a version that needs a fixed number of moves; upgrade them first");
+    }
+    if (atOnce < 0 || (atOnce > MoveLimits.MAX && atOnce != Moves.AUTOMATIC)) {
       return refused("LIMIT_EXCEEDED", "moves at once: %d; 1 to 64 are possible", atOnce);
     }
     if (bytesPerSecond != null && bytesPerSecond < 0) {

@@ -1,29 +1,32 @@
 package io.ringhold.server.membership;
 
-import io.ringhold.bytes.KeyRange;
+import io.ringhold.bytes.Bytes;
 import io.ringhold.ring.Arc;
 import io.ringhold.server.cluster.ClusterState;
+import io.ringhold.server.cluster.Feature;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.cluster.KeyspaceSize;
 import io.ringhold.server.cluster.KeyspaceVerbs;
 import io.ringhold.server.cluster.Member;
 import io.ringhold.server.cluster.NextStep;
+import io.ringhold.server.raft.replica.KeyspaceCounter;
+import io.ringhold.server.raft.replica.RangeCount;
 import io.ringhold.server.raft.replica.Replica;
-import io.ringhold.server.shard.Answer;
-import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.StorageKeys;
 import io.ringhold.server.time.Deadline;
-import io.ringhold.storage.Direction;
+import io.ringhold.server.time.Time;
+import io.ringhold.storage.StorageException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 
 /// Counts the keyspaces that have a quota, and notes in the cluster's document which are full. The
 /// leader of the meta group asks, and the leader of each shard counts. Writes only look at the
@@ -31,21 +34,24 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class KeyspaceQuotas {
   private static final Logger LOG = System.getLogger(KeyspaceQuotas.class.getName());
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
-  private static final int PAGE_ROWS = 4_096;
-  private static final int PAGE_BYTES = 1 << 20;
 
-  /// After a count, a keyspace is left alone for so many times as long as the count took.
+  /// Old nodes read all keys for each count. They then rest this many times as long as that took.
   private static final int PAUSE_FACTOR = 20;
 
   private final MetaGroup meta;
   private final PeerCalls peerCalls;
+  private final Time time;
   private final Map<Integer, Count> counts = new ConcurrentHashMap<>();
+  private Deadline pause;
 
-  private record Count(KeyspaceSize quota, KeyspaceSize size, boolean full, Deadline pause) {}
+  /// @param sinceNanos when this node first asked under this quota
+  private record Count(KeyspaceSize quota, KeyspaceSize size, long sinceNanos) {}
 
-  KeyspaceQuotas(MetaGroup meta, PeerCalls peerCalls) {
+  KeyspaceQuotas(MetaGroup meta, PeerCalls peerCalls, Time time) {
     this.meta = meta;
     this.peerCalls = peerCalls;
+    this.time = time;
+    this.pause = time.after(Duration.ZERO);
   }
 
   static boolean areSet(ClusterState state) {
@@ -64,50 +70,89 @@ public final class KeyspaceQuotas {
   }
 
   void check(ClusterState state) throws InterruptedException {
-    List<Keyspace> due =
-        state.keyspaces().stream()
-            .filter(Keyspace::hasQuota)
-            .filter(keyspace ->
-                lastCount(keyspace)
-                    .map(count -> count.pause().isOver() || count.full() != keyspace.full())
-                    .orElse(true))
-            .toList();
-    if (due.isEmpty()) {
+    List<Keyspace> limited = state.keyspaces().stream().filter(Keyspace::hasQuota).toList();
+    // Nodes report their counts since the release that brought transactions.
+    boolean hasOldNodes = !state.allows(Feature.TRANSACTIONS);
+    boolean rests =
+        hasOldNodes
+            && time.until(pause) > 0
+            && limited.stream().allMatch(one -> lastCount(one).isPresent());
+    if (limited.isEmpty() || rests) {
       return;
     }
-    Map<Integer, Member> leaders = new HashMap<>();
-    for (int shard = 0; shard < state.shards(); shard++) {
-      if (ShardLeader.of(state, shard, peerCalls) instanceof NextStep.Group.Led led) {
-        leaders.put(shard, state.store(led.leader()).orElseThrow());
-      }
-    }
-    for (Keyspace keyspace : due) {
-      check(state, keyspace, leaders);
+    List<Integer> ids = limited.stream().map(Keyspace::id).toList();
+    long beganNanos = time.nanos();
+    List<PeerCalls.Count> parts = hasOldNodes ? askEachShard(state, ids) : askEachNode(state, ids);
+    var byKeyspace = parts.stream().collect(Collectors.groupingBy(PeerCalls.Count::keyspaceId));
+    for (Keyspace keyspace : limited) {
+      long sinceNanos = lastCount(keyspace).map(Count::sinceNanos).orElse(beganNanos);
+      Sum sum =
+          Sum.of(
+              state,
+              byKeyspace.getOrDefault(keyspace.id(), List.of()),
+              Duration.ofNanos(time.nanos() - sinceNanos));
+      counts.put(keyspace.id(), new Count(keyspace.quota(), sum.size(), sinceNanos));
+      note(keyspace, sum);
     }
   }
 
-  private void check(ClusterState state, Keyspace keyspace, Map<Integer, Member> leaders)
+  /// @param whole whether every shard has been counted to its end
+  record Sum(KeyspaceSize size, boolean whole) {
+    /// Leaves out counts from before a split, and takes one of two that both claim a shard.
+    ///
+    /// @param ageMax an older count may be left from long before the quota was set
+    static Sum of(ClusterState state, List<PeerCalls.Count> parts, Duration ageMax) {
+      var usable =
+          parts.stream()
+              .filter(part ->
+                  part.shard() < state.shards()
+                      && part.arc().equals(state.sharding().arcOf(part.shard())))
+              .filter(part -> part.age().compareTo(ageMax) <= 0)
+              .collect(
+                  Collectors.toMap(
+                      PeerCalls.Count::shard,
+                      part -> part,
+                      (one, other) -> one.whole() ? one : other))
+              .values();
+      return new Sum(
+          usable.stream().map(PeerCalls.Count::size).reduce(KeyspaceSize.NONE, KeyspaceSize::plus),
+          usable.stream().filter(PeerCalls.Count::whole).count() == state.shards());
+    }
+  }
+
+  private List<PeerCalls.Count> askEachNode(ClusterState state, List<Integer> ids)
       throws InterruptedException {
-    List<KeyspaceSize> parts = new ArrayList<>();
+    return Parallel.ask(state.belonging().toList(), at -> peerCalls.counts(at, ids))
+        .values()
+        .stream()
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  private List<PeerCalls.Count> askEachShard(ClusterState state, List<Integer> ids) {
+    List<PeerCalls.Count> parts = new ArrayList<>();
     long nanos = 0;
-    for (var leader : leaders.entrySet()) {
-      int shard = leader.getKey();
-      long began = System.nanoTime();
-      Optional<KeyspaceSize> part =
-          peerCalls.count(leader.getValue(), shard, state.sharding().arcOf(shard), keyspace.id());
-      if (part.isPresent()) {
-        parts.add(part.get());
-        nanos += System.nanoTime() - began;
+    for (int shard = 0; shard < state.shards(); shard++) {
+      if (ShardLeader.of(state, shard, peerCalls) instanceof NextStep.Group.Led led) {
+        Member leader = state.store(led.leader()).orElseThrow();
+        Arc arc = state.sharding().arcOf(shard);
+        for (int id : ids) {
+          long began = time.nanos();
+          if (peerCalls.count(leader, shard, arc, id).orElse(null) instanceof KeyspaceSize size) {
+            parts.add(new PeerCalls.Count(id, shard, arc, size, true, Duration.ZERO));
+            nanos += time.nanos() - began;
+          }
+        }
       }
     }
-    KeyspaceSize size = parts.stream().reduce(KeyspaceSize.NONE, KeyspaceSize::plus);
+    pause = time.after(Duration.ofNanos(PAUSE_FACTOR * nanos));
+    return parts;
+  }
+
+  private void note(Keyspace keyspace, Sum sum) throws InterruptedException {
+    KeyspaceSize size = sum.size();
     // Only a count of all shards shows that there is room again.
-    boolean full =
-        size.reaches(keyspace.quota()) || (keyspace.full() && parts.size() < state.shards());
-    counts.put(
-        keyspace.id(),
-        new Count(
-            keyspace.quota(), size, full, Deadline.in(Duration.ofNanos(PAUSE_FACTOR * nanos))));
+    boolean full = size.reaches(keyspace.quota()) || (keyspace.full() && !sum.whole());
     if (full != keyspace.full()
         && meta.change(
                 Optional.empty(),
@@ -125,29 +170,27 @@ public final class KeyspaceQuotas {
     }
   }
 
-  /// Reads all keys that a keyspace has in one shard.
+  /// Counts the keys that a keyspace has in one shard, for a node that asks shard by shard.
   ///
   /// @return empty when the replica cannot answer, or no longer holds the whole arc
   public static Optional<KeyspaceSize> count(
-      Replica replica, Arc arc, int keyspaceId, Deadline deadline) throws InterruptedException {
-    KeyRange rest = KeyRange.prefix(StorageKeys.prefix(keyspaceId));
+      Replica replica, Arc arc, int keyspaceId, LongSupplier nowMs, Deadline deadline)
+      throws InterruptedException {
+    Bytes from = StorageKeys.prefix(keyspaceId);
     KeyspaceSize size = KeyspaceSize.NONE;
-    while (!deadline.isOver()) {
-      Query.Scan query = new Query.Scan(rest, Direction.FORWARD, PAGE_ROWS, PAGE_BYTES, arc);
-      // Linearizable, so that values expire even if nobody writes.
-      if (!(replica.read(query, new ReadLevel.Linearizable(), Deadline.in(TIMEOUT))
-          instanceof Answer.Page page)) {
-        break;
+    try {
+      while (!deadline.isOver()
+          && replica.awaitFresh(new ReadLevel.Linearizable(), Deadline.in(TIMEOUT)) == null) {
+        KeyspaceCounter counter = replica.counts().of(keyspaceId, arc);
+        RangeCount page = counter.page(from, nowMs.getAsLong());
+        size = size.plus(page.size());
+        if (counter.isLast(page)) {
+          return replica.arc().covers(arc) ? Optional.of(size) : Optional.empty();
+        }
+        from = page.to();
       }
-      for (Answer.Row row : page.rows()) {
-        size =
-            size.plus(
-                new KeyspaceSize(Keyspace.userKey(row.key()).length() + row.value().length(), 1));
-      }
-      if (!page.more()) {
-        return Optional.of(size);
-      }
-      rest = new KeyRange(page.rows().getLast().key().next(), rest.to());
+    } catch (StorageException _) {
+      // The replica was closed meanwhile, or has damage that the scrub reports.
     }
     return Optional.empty();
   }

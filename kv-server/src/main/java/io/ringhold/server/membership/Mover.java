@@ -1,5 +1,6 @@
 package io.ringhold.server.membership;
 
+import io.ringhold.server.cluster.BusyLeaders;
 import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Decision;
 import io.ringhold.server.cluster.Drains;
@@ -12,6 +13,7 @@ import io.ringhold.server.cluster.Sizes;
 import io.ringhold.server.cluster.Split;
 import io.ringhold.server.failure.Causes;
 import io.ringhold.server.time.Deadline;
+import io.ringhold.server.time.Time;
 import io.ringhold.server.time.Timing;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -25,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -61,6 +64,7 @@ public final class Mover implements AutoCloseable {
   private final InstantSource clock;
   private final Seam seam;
   private final KeyspaceQuotas quotas;
+  private final BusyLeaders busyLeaders;
   private final Laggards laggards;
   private final Silences silences;
   private final Duration patience;
@@ -85,10 +89,11 @@ public final class Mover implements AutoCloseable {
     this.peerCalls = peerCalls;
     this.clock = clock;
     this.seam = seam;
+    this.busyLeaders = new BusyLeaders(timing.loadPeriod());
     this.laggards = new Laggards(timing.mendPeriod());
     this.silences = new Silences(peerCalls, Thread::startVirtualThread, System::nanoTime);
     this.patience = timing.mendPeriod();
-    this.quotas = new KeyspaceQuotas(meta, peerCalls);
+    this.quotas = new KeyspaceQuotas(meta, peerCalls, Time.SYSTEM);
     this.threads =
         List.of(
             thread("quotas", quotas::check, timing.quotaPeriod(), KeyspaceQuotas::areSet),
@@ -164,6 +169,13 @@ public final class Mover implements AutoCloseable {
       }
     }
     for (Move move : due) {
+      // One free slot makes all planned moves due. Once it is taken, the others need no call.
+      if (!move.isRunning()
+          && NextStep.of(meta.own().orElse(state), move, observe(state, move), silent, 0)
+              instanceof NextStep.Wait(var note)) {
+        waits.note(nameOf(move), note);
+        continue;
+      }
       if (meta.confirmed(Deadline.in(TIMEOUT)) instanceof MetaGroup.Result.Done(var now)) {
         now.moves().open().stream()
             .filter(m -> m.id() == move.id())
@@ -250,7 +262,7 @@ public final class Mover implements AutoCloseable {
         instanceof MetaGroup.Result.Done;
   }
 
-  private void mend(ClusterState state) throws InterruptedException {
+  void mend(ClusterState state) throws InterruptedException {
     forgetEndedWaits(state);
     draining(state)
         .forEach(member -> waits.note("node=" + member.name(), Drains.waitsFor(state, member)));
@@ -259,33 +271,40 @@ public final class Mover implements AutoCloseable {
       LOG.log(Level.INFO, "no move was open for a node that has to be emptied: planned anew");
       return;
     }
+    GroupSurvey survey = GroupSurvey.of(state, peerCalls);
+    busyLeaders.observe(state, survey.loads(), System.nanoTime());
     List<NextStep.Group> groups = new ArrayList<>();
     for (int shard = ClusterState.META; shard < state.shards(); shard++) {
       int at = shard;
       groups.add(
           orders.stream().anyMatch(order -> order.shard() == at)
               ? new NextStep.Group.Unknown("its voters are being changed")
-              : mend(state, shard));
+              : survey.withoutRepair(state, at).orElseGet(() -> mend(state, at)));
     }
-    splitTooLarge(state, groups.subList(1, groups.size()));
+    splitLargeOrBusy(state, groups.subList(1, groups.size()));
   }
 
-  private void splitTooLarge(ClusterState state, List<NextStep.Group> groups)
+  private void splitLargeOrBusy(ClusterState state, List<NextStep.Group> groups)
       throws InterruptedException {
     Sizes sizes = Sizes.of(groups, seam.shardBytesMax());
+    IntPredicate isFit =
+        at ->
+            groups.get(at) instanceof NextStep.Group.Led led
+                && led.isWhole()
+                && led.voters().stream().allMatch(store -> hasRoom(state, store, sizes, at));
+    Optional<ClusterState> large = sizes.split(state, isFit);
     ClusterState next =
-        sizes
-            .split(
-                state,
-                at ->
-                    groups.get(at) instanceof NextStep.Group.Led led
-                        && led.isWhole()
-                        && led.voters().stream()
-                            .allMatch(store -> hasRoom(state, store, sizes, at)))
+        large
+            .or(() ->
+                busyLeaders.split(state, at -> sizes.bytes().get(at).isPresent() && isFit.test(at)))
             .orElse(null);
     if (next != null && write(state, next)) {
       int shard = Objects.requireNonNull(next.split()).shard();
-      LOG.log(Level.INFO, "shard={0} {1}", shard, sizes.why(state, shard));
+      String why =
+          large.isPresent()
+              ? sizes.why(state, shard)
+              : "will be split, because its leader lacks processor time and another node leads nothing";
+      LOG.log(Level.INFO, "shard={0} {1}", shard, why);
     }
   }
 

@@ -8,6 +8,7 @@ import io.ringhold.server.cluster.NextStep;
 import io.ringhold.server.raft.group.GroupReport;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.shard.Command;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,20 @@ public interface PeerCalls {
 
   /// The group of a shard, as the node that leads it knows it.
   GroupReport group(Member at, int shard);
+
+  /// Asks a node for the groups of all shards that it leads.
+  LeaderReport groups(Member at);
+
+  /// What a node has counted of one keyspace in one shard.
+  ///
+  /// @param whole false while the first count has not ended
+  /// @param age the count includes all writes that are older than this
+  record Count(
+      int keyspaceId, int shard, Arc arc, KeyspaceSize size, boolean whole, Duration age) {}
+
+  /// Asks a node for its counts of these keyspaces in all shards that it leads. The list is empty
+  /// when it does not answer. An older node adds the counts of other keyspaces.
+  List<Count> counts(Member at, List<Integer> keyspaceIds);
 
   /// Free space on a node's disk; 0 when it does not answer.
   long freeBytes(Member at);

@@ -27,7 +27,7 @@ public final class ShardLeader {
     List<Future<NextStep.Group>> asked =
         stores.stream()
             .flatMap(store -> state.member(store).stream())
-            .map(at -> answers.submit(() -> ask(at, shard, peerCalls)))
+            .map(at -> answers.submit(() -> reportedBy(at, peerCalls.group(at, shard))))
             .toList();
     try {
       for (int left = asked.size(); left > 0; left--) {
@@ -47,8 +47,8 @@ public final class ShardLeader {
         : asked.getLast().resultNow();
   }
 
-  private static NextStep.Group ask(Member at, int shard, PeerCalls peerCalls) {
-    return switch (peerCalls.group(at, shard)) {
+  static NextStep.Group reportedBy(Member at, GroupReport report) {
+    return switch (report) {
       case GroupReport.Unconfirmed(var reason) -> new NextStep.Group.Unknown(reason);
       case GroupReport.Confirmed(var voters, var changing, var inReach, var bytes) ->
           new NextStep.Group.Led(

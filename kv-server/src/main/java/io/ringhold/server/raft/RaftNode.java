@@ -228,6 +228,9 @@ public final class RaftNode implements AutoCloseable {
     supervising.every(timing().replicaPeriod(), () -> replicas().forEach(supervisor::look));
     supervising.every(timing().replicaPeriod(), () -> replicas().forEach(this.transfers::look));
     supervising.every(timing().mendPeriod(), () -> replicas().forEach(this::flushDeletes));
+    supervising.every(
+        timing().mendPeriod(),
+        () -> replicas().forEach(replica -> replica.counts().forgetUnused()));
   }
 
   private static Periodic periodic(String thread) {

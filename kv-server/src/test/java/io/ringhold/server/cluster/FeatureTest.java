@@ -25,6 +25,7 @@ class FeatureTest {
             "10 LARGE_DATA",
             "11 TRANSACTIONS",
             "12 CURSOR_TAGS",
+            "12 AUTOMATIC_MOVE_LIMIT",
             "12 DISK_MARKS",
             "12 COUNTED_CHECKS",
             "12 SINGLE_SHARD_READS",

@@ -1,8 +1,12 @@
 package io.ringhold.server.cluster;
 
+import io.ringhold.ring.Node;
+import io.ringhold.ring.PlacementPlanner;
 import io.ringhold.ring.Sharding;
 import io.ringhold.server.access.Access;
+import io.ringhold.server.node.Build;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /// Documents for tests: node `a` has the disk `disk-a`, and so on.
 public final class States {
@@ -25,6 +29,21 @@ public final class States {
         Moves.NONE,
         null,
         2);
+  }
+
+  /// Nodes `n0`, `n1` and so on of the newest build, with three replicas of each shard spread
+  /// evenly.
+  public static ClusterState even(int nodes, int shards) {
+    List<String> names = IntStream.range(0, nodes).mapToObj(at -> "n" + at).toList();
+    List<Node> all = names.stream().map(name -> new Node(name, "")).toList();
+    return of(3, names, PlacementPlanner.plan(all, shards, 3).replicas())
+        .withFeatureLevel(Build.current().featureLevel());
+  }
+
+  /// With a quota on the default keyspace.
+  public static ClusterState withQuota(ClusterState state, KeyspaceSize quota) {
+    return state.withKeyspacesInPlace(
+        List.of(new Keyspace(Keyspace.DEFAULT, 1, 4096, 1 << 20, false, quota, false, null)));
   }
 
   public static String disk(String node) {

@@ -41,6 +41,7 @@ import io.ringhold.storage.Engine;
 import io.ringhold.storage.EngineListener;
 import io.ringhold.storage.EngineOptions;
 import io.ringhold.storage.io.DiskFileSystem;
+import io.ringhold.storage.io.FileSystem;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -59,13 +60,18 @@ public final class NodeWithoutShards implements AutoCloseable {
   }
 
   public NodeWithoutShards(Path root, int raftPort, NodeEdge edge) throws IOException {
+    this(root, raftPort, edge, new DiskFileSystem());
+  }
+
+  public NodeWithoutShards(Path root, FileSystem files) throws IOException {
+    this(root, 0, PlainEdge.SERVING, files);
+  }
+
+  private NodeWithoutShards(Path root, int raftPort, NodeEdge edge, FileSystem files)
+      throws IOException {
     this.root = root;
     this.engine =
-        Engine.open(
-            new DiskFileSystem(),
-            root.resolve("shards"),
-            EngineOptions.defaults(),
-            EngineListener.NONE);
+        Engine.open(files, root.resolve("shards"), EngineOptions.defaults(), EngineListener.NONE);
     this.raft =
         new RaftNode(
             new RaftNode.Options(

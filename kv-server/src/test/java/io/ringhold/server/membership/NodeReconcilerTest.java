@@ -179,7 +179,7 @@ class NodeReconcilerTest {
         refused);
   }
 
-  static final class Asked implements PeerCalls {
+  static class Asked implements PeerCalls {
     final Set<String> names = ConcurrentHashMap.newKeySet();
     final Set<Integer> damaged = ConcurrentHashMap.newKeySet();
     volatile Function<Member, GroupReport> group =
@@ -222,6 +222,16 @@ class NodeReconcilerTest {
     @Override
     public Optional<KeyspaceSize> count(Member at, int shard, Arc arc, int keyspaceId) {
       return Optional.empty();
+    }
+
+    @Override
+    public LeaderReport groups(Member at) {
+      return new LeaderReport.Silent();
+    }
+
+    @Override
+    public List<PeerCalls.Count> counts(Member at, List<Integer> keyspaceIds) {
+      return List.of();
     }
 
     @Override

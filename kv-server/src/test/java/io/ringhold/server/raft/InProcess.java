@@ -6,6 +6,7 @@ import io.ringhold.server.cluster.KeyspaceSize;
 import io.ringhold.server.cluster.Member;
 import io.ringhold.server.cluster.NextStep;
 import io.ringhold.server.cluster.Rebuilding;
+import io.ringhold.server.membership.LeaderReport;
 import io.ringhold.server.membership.PeerCalls;
 import io.ringhold.server.raft.group.Candidate;
 import io.ringhold.server.raft.group.GroupReport;
@@ -88,6 +89,23 @@ final class InProcess {
     @Override
     public Optional<KeyspaceSize> count(Member at, int shard, Arc arc, int keyspaceId) {
       return Optional.empty();
+    }
+
+    @Override
+    public LeaderReport groups(Member at) {
+      ElasticCluster.Node node = cluster.withDisk(at.storeId());
+      try {
+        return node == null
+            ? new LeaderReport.Silent()
+            : LeaderReport.of(node.raft(), Deadline.in(SHORT));
+      } catch (InterruptedException e) {
+        throw interrupted(e);
+      }
+    }
+
+    @Override
+    public List<PeerCalls.Count> counts(Member at, List<Integer> keyspaceIds) {
+      return List.of();
     }
 
     @Override

@@ -33,7 +33,6 @@ import io.ringhold.server.request.Limits;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Refusal;
-import io.ringhold.server.time.Time;
 import io.ringhold.server.wire.HistoryPages;
 import io.ringhold.server.wire.Responses;
 import java.util.List;
@@ -46,20 +45,17 @@ public class AdminService implements BindableService {
   private final NodeHolder nodes;
   private final OperationTimes times;
   private final Events events;
-  private final Census census;
+  private final NodeCounts counts;
   private final BackupCalls backups = new BackupCalls();
   private final Map<Integer, Long> backupBeganAtMs = new ConcurrentHashMap<>();
 
   AdminService(NodeHolder nodes, OperationTimes times, Events events) {
     this.events = events;
-    this.census =
-        new Census(
-            Time.SYSTEM,
-            () ->
-                nodes.servingOrNull() instanceof ServingNode node
-                    ? node.requests().nowMs().getAsLong()
-                    : 0,
-            Thread.ofPlatform().daemon().name("census")::start);
+    this.counts =
+        new NodeCounts(() ->
+            nodes.servingOrNull() instanceof ServingNode node
+                ? node.requests().nowMs().getAsLong()
+                : 0);
     this.times = times;
     this.nodes = nodes;
   }
@@ -119,6 +115,11 @@ public class AdminService implements BindableService {
   }
 
   private StatusResponse status(StatusRequest request) throws InterruptedException {
+    if (request.getQuotaKeyspaceIdsCount() > 0) {
+      return StatusResponse.newBuilder()
+          .addAllCounts(counts.ofQuotas(nodes.serving(), request.getQuotaKeyspaceIdsList()))
+          .build();
+    }
     var status =
         Statuses.of(nodes, request)
             .setTraffic(times.traffic(request.getSubjects() && isCalledByAdministrator()))
@@ -130,7 +131,7 @@ public class AdminService implements BindableService {
       status.addAllEvents(events.all());
     }
     if (request.getCounts() && nodes.servingOrNull() instanceof ServingNode node) {
-      status.addAllCounts(census.of(CensusSources.of(node)));
+      status.addAllCounts(counts.all(node));
     }
     return status.build();
   }

@@ -21,8 +21,8 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Counts keys by reading them, since an LSM tree does not know whether a put adds one. It counts
-/// only when asked, and only what has changed.
+/// Adds up the pages of its sources in the background, with a bounded share of a processor. It
+/// counts only when asked, and only the sources that have changed.
 final class Census {
   /// How long counting may run without a pause, and how long a caller waits.
   private static final Duration BURST = Duration.ofSeconds(1);

@@ -17,12 +17,10 @@ import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.cluster.KeyspaceSize;
 import io.ringhold.server.failure.Failure;
 import io.ringhold.server.node.ServingNode;
+import io.ringhold.server.raft.replica.KeyspaceCounter;
+import io.ringhold.server.raft.replica.RangeCount;
 import io.ringhold.server.raft.replica.Replica;
-import io.ringhold.server.shard.StorageKeys;
 import io.ringhold.server.time.Deadline;
-import io.ringhold.storage.Cursor;
-import io.ringhold.storage.Direction;
-import io.ringhold.storage.Snapshot;
 import io.ringhold.storage.StorageException;
 import io.ringhold.storage.Versioned;
 import java.time.Duration;
@@ -36,17 +34,16 @@ import java.util.stream.IntStream;
 /// first replica that is up.
 final class CensusSources {
   private static final int PAGE_ROWS = 1_000;
-  private static final int PAGE_BYTES = 4 << 20;
   private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(1);
 
   private CensusSources() {}
 
-  static List<Census.Source> of(ServingNode node) {
+  static List<Census.Source> of(ServingNode node, List<Keyspace> keyspaces) {
     List<Census.Source> sources = new ArrayList<>();
     ClusterState state = node.view().state();
     // A split makes its new shard before the document has it.
     var led = node.ledShards().stream().filter(one -> one.shard() < state.shards()).toList();
-    for (Keyspace keyspace : state.keyspaces()) {
+    for (Keyspace keyspace : keyspaces) {
       if (keyspace.available() instanceof Available available) {
         IntStream.range(0, available.shards().size())
             .mapToObj(shard -> new Leaderless(node.available(), keyspace, available, shard))
@@ -56,6 +53,8 @@ final class CensusSources {
         for (Replica replica : led) {
           Arc arc = state.sharding().arcOf(replica.shard());
           var part = new Census.Part(keyspace.id(), replica.shard(), arc);
+          // Asking keeps the counter alive while the census is busy with other shards.
+          var _ = replica.counts().of(keyspace.id(), arc);
           sources.add(new Led(part, keyspace, replica));
         }
       }
@@ -78,31 +77,16 @@ final class CensusSources {
     /// Past the log and without a copy of any value: a look at the console must not write.
     @Override
     public Optional<Census.Page> page(Bytes from, long nowMs) {
-      var rest = keyspace.range(from, Bytes.EMPTY);
-      try (Snapshot snapshot = replica.snapshot();
-          Cursor cursor = snapshot.scan(rest, Direction.FORWARD, nowMs)) {
-        return replica.arc().covers(part.arc()) ? Optional.of(count(cursor)) : Optional.empty();
+      try {
+        KeyspaceCounter counter = replica.counts().of(keyspace.id(), part.arc());
+        RangeCount page = counter.page(keyspace.storageKey(from), nowMs);
+        Bytes next = counter.isLast(page) ? null : Keyspace.userKey(page.to());
+        return replica.arc().covers(part.arc())
+            ? Optional.of(new Census.Page(page.size(), page.expiresAtMs(), next))
+            : Optional.empty();
       } catch (StorageException _) {
         return Optional.empty(); // it was closed meanwhile, or has damage that the scrub reports
       }
-    }
-
-    private Census.Page count(Cursor cursor) {
-      KeyspaceSize size = KeyspaceSize.NONE;
-      long expiresAtMs = Versioned.NEVER;
-      for (int rows = 0; cursor.next(); rows++) {
-        Bytes stored = cursor.key();
-        Bytes key = Keyspace.userKey(stored);
-        if (rows == PAGE_ROWS || size.bytes() >= PAGE_BYTES) {
-          return new Census.Page(size, expiresAtMs, key);
-        }
-        if (StorageKeys.isIn(part.arc(), stored)) {
-          size =
-              size.plus(new KeyspaceSize((long) key.length() + cursor.current().valueLength(), 1));
-          expiresAtMs = Math.min(expiresAtMs, cursor.expiresAtMs());
-        }
-      }
-      return new Census.Page(size, expiresAtMs, null);
     }
   }
 

@@ -8,6 +8,7 @@ import io.ringhold.api.admin.v1.Member;
 import io.ringhold.api.admin.v1.Move;
 import io.ringhold.server.cluster.Available;
 import io.ringhold.server.cluster.ClusterState;
+import io.ringhold.server.cluster.MoveLimits;
 import io.ringhold.server.cluster.NextStep;
 import io.ringhold.server.cluster.Split;
 import io.ringhold.server.edge.calls.Calls;
@@ -41,7 +42,8 @@ public final class ClusterAnswers {
             .addAllMetaVoters(state.nodesOf(ClusterState.META))
             .setMetaLeader(node.name())
             .setMovesPaused(state.moves().paused())
-            .setMovesAtOnce(state.moves().atOnce())
+            .setMovesAtOnce(MoveLimits.atOnce(state))
+            .setMovesAtOnceAutomatic(state.moves().isAutomatic())
             .setBytesPerSecond(state.moves().bytesPerSecond())
             .setSplits(splits(state));
     state.members().forEach(member -> answer.addMembers(member(state, member)));

@@ -1,11 +1,14 @@
 package io.ringhold.server.edge.peer;
 
 import io.grpc.StatusRuntimeException;
+import io.ringhold.api.admin.v1.Amount;
+import io.ringhold.api.admin.v1.ShardCount;
+import io.ringhold.api.admin.v1.StatusRequest;
 import io.ringhold.api.peer.v1.ChangeVotersRequest;
 import io.ringhold.api.peer.v1.CountKeyspaceRequest;
 import io.ringhold.api.peer.v1.DescribeDiskRequest;
 import io.ringhold.api.peer.v1.DescribeGroupRequest;
-import io.ringhold.api.peer.v1.DescribeGroupResponse;
+import io.ringhold.api.peer.v1.DescribeGroupsRequest;
 import io.ringhold.api.peer.v1.DescribeReplicaRequest;
 import io.ringhold.api.peer.v1.DescribeReplicaResponse;
 import io.ringhold.api.peer.v1.IntroduceRequest;
@@ -21,6 +24,7 @@ import io.ringhold.server.cluster.ClusterStateCodec;
 import io.ringhold.server.cluster.KeyspaceSize;
 import io.ringhold.server.cluster.Member;
 import io.ringhold.server.cluster.NextStep;
+import io.ringhold.server.membership.LeaderReport;
 import io.ringhold.server.membership.PeerCalls;
 import io.ringhold.server.raft.group.GroupReport;
 import io.ringhold.server.raft.group.ShardGroup;
@@ -31,7 +35,6 @@ import io.ringhold.server.wire.ErrorReader;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -115,17 +118,52 @@ public record GrpcPeerCalls(String cluster, PeerClients peers) implements PeerCa
   public GroupReport group(Member at, int shard) {
     var request = DescribeGroupRequest.newBuilder().setShard(shard).build();
     try {
-      DescribeGroupResponse answer = peer(at, SHORT).describeGroup(request);
-      return answer.getUnconfirmed().isEmpty()
-          ? new GroupReport.Confirmed(
-              List.copyOf(answer.getVotersList()),
-              answer.getChanging(),
-              List.copyOf(answer.getInReachList()),
-              answer.hasBytes() ? OptionalLong.of(answer.getBytes()) : OptionalLong.empty())
-          : new GroupReport.Unconfirmed(answer.getUnconfirmed());
+      return GroupMessages.report(peer(at, SHORT).describeGroup(request));
     } catch (StatusRuntimeException e) {
       return new GroupReport.Unconfirmed(problem(at, e));
     }
+  }
+
+  @Override
+  public LeaderReport groups(Member at) {
+    try {
+      return GroupMessages.report(
+          peer(at, SHORT).describeGroups(DescribeGroupsRequest.getDefaultInstance()));
+    } catch (StatusRuntimeException e) {
+      return switch (e.getStatus().getCode()) {
+        case UNAVAILABLE, DEADLINE_EXCEEDED -> new LeaderReport.Silent();
+        // Whatever else kept the node from reporting, it may still answer for single shards.
+        default -> new LeaderReport.Unsupported();
+      };
+    }
+  }
+
+  @Override
+  public List<PeerCalls.Count> counts(Member at, List<Integer> keyspaceIds) {
+    var request = StatusRequest.newBuilder().setCounts(true).addAllQuotaKeyspaceIds(keyspaceIds);
+    try {
+      return peers
+          .admin(at.storeId(), Deadline.in(SHORT))
+          .status(request.build())
+          .getCountsList()
+          .stream()
+          .map(GrpcPeerCalls::counted)
+          .toList();
+    } catch (StatusRuntimeException _) {
+      return List.of();
+    }
+  }
+
+  private static PeerCalls.Count counted(ShardCount count) {
+    var arc = count.getArc();
+    Amount amount = count.getAmount();
+    return new PeerCalls.Count(
+        count.getKeyspaceId(),
+        arc.getShard(),
+        new Arc(arc.getStart(), arc.getEnd()),
+        new KeyspaceSize(amount.getBytes(), amount.getKeys()),
+        amount.getAccuracy() != Amount.Accuracy.PARTIAL,
+        Duration.ofMillis(amount.getAgeMs()));
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.ringhold.api.peer.v1.ChangeVotersResponse;
 import io.ringhold.api.peer.v1.DescribeDiskResponse;
 import io.ringhold.api.peer.v1.DescribeGroupRequest;
 import io.ringhold.api.peer.v1.DescribeGroupResponse;
+import io.ringhold.api.peer.v1.DescribeGroupsResponse;
 import io.ringhold.api.peer.v1.DescribeReplicaRequest;
 import io.ringhold.api.peer.v1.DescribeReplicaResponse;
 import io.ringhold.api.peer.v1.PassLeadershipRequest;
@@ -14,11 +15,13 @@ import io.ringhold.api.peer.v1.SplitShardResponse;
 import io.ringhold.server.cluster.NextStep;
 import io.ringhold.server.edge.calls.Calls;
 import io.ringhold.server.failure.Errors;
+import io.ringhold.server.membership.LeaderReport;
 import io.ringhold.server.node.ServingNode;
-import io.ringhold.server.raft.group.GroupReport;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.shard.Command;
+import io.ringhold.server.time.Deadline;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.UUID;
 
@@ -46,19 +49,14 @@ final class MoveCalls {
 
   static DescribeGroupResponse describeGroup(ServingNode node, DescribeGroupRequest request)
       throws InterruptedException {
-    return switch (node.raft().group(request.getShard(), Calls.deadline())) {
-      case GroupReport.Unconfirmed(var why) ->
-          DescribeGroupResponse.newBuilder().setUnconfirmed(why).build();
-      case GroupReport.Confirmed(var voters, var changing, var inReach, var bytes) -> {
-        DescribeGroupResponse.Builder response =
-            DescribeGroupResponse.newBuilder()
-                .addAllVoters(voters)
-                .setChanging(changing)
-                .addAllInReach(inReach);
-        bytes.ifPresent(response::setBytes);
-        yield response.build();
-      }
-    };
+    return GroupMessages.response(node.raft().group(request.getShard(), Calls.deadline()));
+  }
+
+  /// Waits for only half of the caller's time, so that a shard without a majority does not keep the
+  /// others from being reported.
+  static DescribeGroupsResponse describeGroups(ServingNode node) throws InterruptedException {
+    Duration half = Duration.ofNanos(Calls.deadline().remainingNanos() / 2);
+    return GroupMessages.response(LeaderReport.of(node.raft(), Deadline.in(half)));
   }
 
   static DescribeDiskResponse describeDisk(ServingNode node) {

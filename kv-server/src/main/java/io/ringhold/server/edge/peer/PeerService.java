@@ -52,6 +52,7 @@ public class PeerService implements BindableService {
             .unary(PeerGrpc.getReadStateMethod(), DocumentCalls::readState)
             .unary(PeerGrpc.getDescribeReplicaMethod(), MoveCalls::describeReplica)
             .unary(PeerGrpc.getDescribeGroupMethod(), MoveCalls::describeGroup)
+            .unary(PeerGrpc.getDescribeGroupsMethod(), (node, _) -> MoveCalls.describeGroups(node))
             .unary(PeerGrpc.getDescribeDiskMethod(), (node, _) -> MoveCalls.describeDisk(node))
             .unary(PeerGrpc.getChangeVotersMethod(), MoveCalls::changeVoters)
             .unary(PeerGrpc.getSplitShardMethod(), MoveCalls::splitShard)

@@ -31,7 +31,8 @@ final class ShardReads {
     Optional<KeyspaceSize> counted =
         replica == null
             ? Optional.empty()
-            : KeyspaceQuotas.count(replica, arc, request.getKeyspaceId(), Calls.deadline());
+            : KeyspaceQuotas.count(
+                replica, arc, request.getKeyspaceId(), node.requests().nowMs(), Calls.deadline());
     KeyspaceSize size =
         counted.orElseThrow(
             () -> Errors.notReady("this node cannot read shard " + request.getShard()));

@@ -66,6 +66,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
   private final LocalReplica.Incarnation incarnation;
   private final Shard store;
   private final ShardMachine machine;
+  private final KeyCounts counts;
   private final ShardStateMachine stateMachine;
   private final AppliedIndex applied = new AppliedIndex();
   private final Digests digests = new Digests();
@@ -90,6 +91,8 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     this.incarnation = incarnation;
     this.store = store;
     this.machine = new ShardMachine(group.shard(), store);
+    this.counts = new KeyCounts(store, () -> machine.view(null).snapshot(), System::nanoTime);
+    store.beforeEachWrite(counts::beforeWrite);
     var keeping =
         new LogKeeping(
             common.logs(),
@@ -422,6 +425,10 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
   /// From 1 on, the store is written faster than it flushes.
   public double pressure() {
     return store.pressure();
+  }
+
+  public KeyCounts counts() {
+    return counts;
   }
 
   public Demand demand() {

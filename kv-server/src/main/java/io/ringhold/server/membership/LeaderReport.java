@@ -1,0 +1,46 @@
+package io.ringhold.server.membership;
+
+import io.ringhold.server.cluster.ClusterState;
+import io.ringhold.server.cluster.Demand;
+import io.ringhold.server.cluster.NodeLoad;
+import io.ringhold.server.raft.RaftNode;
+import io.ringhold.server.raft.group.GroupReport;
+import io.ringhold.server.raft.replica.Replica;
+import io.ringhold.server.time.Deadline;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/// What one node says of all groups that it leads.
+public sealed interface LeaderReport {
+  record Answered(Map<Integer, GroupReport> groups, NodeLoad load) implements LeaderReport {}
+
+  record Silent() implements LeaderReport {}
+
+  /// The node runs an older build, which has to be asked for each shard.
+  record Unsupported() implements LeaderReport {}
+
+  /// Makes the report of this node.
+  ///
+  /// @param deadline a group whose majority has not answered by then is reported as unconfirmed
+  static Answered of(RaftNode raft, Deadline deadline) throws InterruptedException {
+    List<Replica> led = raft.replicas().stream().filter(Replica::leads).toList();
+    Duration used = ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
+    return new Answered(
+        Parallel.ask(
+            led.stream().map(Replica::shard).toList(), shard -> raft.group(shard, deadline)),
+        new NodeLoad(
+            used.toNanos() / Runtime.getRuntime().availableProcessors(),
+            led.stream()
+                .filter(replica -> replica.shard() != ClusterState.META)
+                .collect(Collectors.toMap(Replica::shard, LeaderReport::load))));
+  }
+
+  private static NodeLoad.Shard load(Replica replica) {
+    Demand demand = replica.demand();
+    long reads = demand.minutes().isEmpty() ? 0 : demand.minutes().getFirst().reads();
+    return new NodeLoad.Shard(
+        replica.appliedIndex(), replica.lastVersion(), reads, demand.border());
+  }
+}

@@ -1,0 +1,155 @@
+package io.ringhold.server.raft.replica;
+
+import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
+import io.ringhold.ring.Arc;
+import io.ringhold.server.cluster.KeyspaceSize;
+import io.ringhold.server.shard.StorageKeys;
+import io.ringhold.storage.Cursor;
+import io.ringhold.storage.Direction;
+import io.ringhold.storage.Snapshot;
+import io.ringhold.storage.Versioned;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Remembers the counts of ranges of one keyspace in one replica, and reads only the gaps between
+/// them. A write either corrects the count of its range or removes it, so each count is exact.
+public final class KeyspaceCounter {
+  private static final int PAGE_ROWS = 1_000;
+  private static final int PAGE_BYTES = 4 << 20;
+
+  /// Bounds the memory. Small neighbours are joined when there are this many ranges.
+  private static final int RANGES_MAX = 512;
+
+  private final Arc arc;
+  private final Bytes end;
+  private final Supplier<Snapshot> snapshots;
+
+  /// Lets one thread read at a time. The writer never takes it, so it never waits for a scan.
+  private final Object reading = new Object();
+
+  /// By first key. This object guards it, and the two fields below.
+  private final NavigableMap<Bytes, RangeCount> ranges = new TreeMap<>();
+
+  // No key between these two has been written since the last scan began.
+  private Bytes scanFrom = Bytes.EMPTY;
+  private Bytes unchangedTo = Bytes.EMPTY;
+
+  KeyspaceCounter(int keyspaceId, Arc arc, Supplier<Snapshot> snapshots) {
+    this.arc = arc;
+    this.end = Objects.requireNonNull(StorageKeys.prefix(keyspaceId).successorOfPrefix());
+    this.snapshots = snapshots;
+  }
+
+  Arc arc() {
+    return arc;
+  }
+
+  /// Whether a page reaches the end of the keyspace.
+  public boolean isLast(RangeCount page) {
+    return page.to().equals(end);
+  }
+
+  /// Counts from a stored key on, as far as it gets in a few milliseconds.
+  ///
+  /// @throws io.ringhold.storage.StorageException if the store is closed or damaged
+  public RangeCount page(Bytes from, long nowMs) {
+    synchronized (reading) {
+      if (remembered(from, nowMs) instanceof RangeCount known) {
+        return known;
+      }
+      RangeCount scanned = scan(from, beginScan(from), nowMs);
+      endScan(scanned);
+      return scanned;
+    }
+  }
+
+  private synchronized @Nullable RangeCount remembered(Bytes from, long nowMs) {
+    RangeCount sum = null;
+    for (RangeCount next = ranges.get(from);
+        next != null && next.holdsAt(nowMs);
+        next = ranges.get(next.to())) {
+      sum = sum == null ? next : sum.then(next);
+    }
+    return sum;
+  }
+
+  /// Returns the end of the gap that begins at this key.
+  private synchronized Bytes beginScan(Bytes from) {
+    if (rangeOf(from) instanceof RangeCount outdated) {
+      ranges.remove(outdated.from());
+    }
+    scanFrom = from;
+    unchangedTo = Objects.requireNonNullElse(ranges.higherKey(from), end);
+    return unchangedTo;
+  }
+
+  private RangeCount scan(Bytes from, Bytes to, long nowMs) {
+    var count = new RangeCount(from, to, KeyspaceSize.NONE, nowMs, Versioned.NEVER);
+    try (Snapshot snapshot = snapshots.get();
+        Cursor cursor = snapshot.scan(new KeyRange(from, to), Direction.FORWARD, nowMs)) {
+      for (int rows = 0; cursor.next(); rows++) {
+        Bytes key = cursor.key();
+        if (rows == PAGE_ROWS || count.size().bytes() >= PAGE_BYTES) {
+          return count.endingAt(key);
+        }
+        if (StorageKeys.isIn(arc, key)) {
+          count = count.with(key, cursor.current().valueLength(), cursor.expiresAtMs());
+        }
+      }
+    }
+    return count;
+  }
+
+  private synchronized void endScan(RangeCount scanned) {
+    if (ranges.size() == RANGES_MAX) {
+      joinSmallRanges();
+    }
+    if (scanned.to().compareTo(unchangedTo) <= 0 && ranges.size() < RANGES_MAX) {
+      ranges.put(scanned.from(), scanned);
+    }
+  }
+
+  private void joinSmallRanges() {
+    long bytes = ranges.values().stream().mapToLong(range -> range.size().bytes()).sum();
+    RangeCount left = null;
+    for (RangeCount right : List.copyOf(ranges.values())) {
+      if (left != null
+          && left.to().equals(right.from())
+          && left.size().bytes() + right.size().bytes() <= 3 * bytes / RANGES_MAX) {
+        left = left.then(right);
+        ranges.remove(right.from());
+        ranges.put(left.from(), left);
+      } else {
+        left = right;
+      }
+    }
+  }
+
+  /// Must be called before a key is written.
+  ///
+  /// @param correction gives the count of the key's range after the write, or nothing if that is
+  ///   unknown
+  synchronized void beforeWrite(Bytes key, Function<RangeCount, Optional<RangeCount>> correction) {
+    if (key.compareTo(scanFrom) >= 0 && key.compareTo(unchangedTo) < 0) {
+      unchangedTo = key;
+    }
+    if (rangeOf(key) instanceof RangeCount range && StorageKeys.isIn(arc, key)) {
+      correction
+          .apply(range)
+          .ifPresentOrElse(
+              next -> ranges.put(range.from(), next), () -> ranges.remove(range.from()));
+    }
+  }
+
+  private @Nullable RangeCount rangeOf(Bytes key) {
+    var floor = ranges.floorEntry(key);
+    return floor != null && key.compareTo(floor.getValue().to()) < 0 ? floor.getValue() : null;
+  }
+}
