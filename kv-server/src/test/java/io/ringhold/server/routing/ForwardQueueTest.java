@@ -76,6 +76,18 @@ class ForwardQueueTest {
   }
 
   @Test
+  void nobodyWaitsForABatchThatIsAnswered() {
+    makeBusy();
+    now += 1_000 * MS;
+    PointRequest blocked = add();
+    now += 1_000 * MS;
+    answer(add());
+    answer(blocked);
+    PointRequest next = add();
+    assertThat(sent.getLast()).containsExactly(next);
+  }
+
+  @Test
   void aLateAnswerDoesNotMakeOthersWaitLong() {
     PointRequest last = makeBusy();
     now += 5_000 * MS;
