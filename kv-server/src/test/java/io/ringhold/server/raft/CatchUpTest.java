@@ -1,5 +1,7 @@
 package io.ringhold.server.raft;
 
+import java.util.SplittableRandom;
+import java.util.Base64;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -32,6 +34,9 @@ import org.junit.jupiter.api.io.TempDir;
 public class CatchUpTest {
   private static final List<String> NODES = List.of("node-0", "node-1", "node-2");
   private static final int VALUE_BYTES = 256 * 1024;
+
+  /// The state that a replica lacks after [#fallBehind] is sent in more than so many pieces.
+  private static final int PIECES = 60;
 
   @TempDir Path root;
 
@@ -77,12 +82,13 @@ public class CatchUpTest {
       AtomicLong pieces = new AtomicLong();
       cluster.sabotage =
           (_, _, _) -> {
-            if (pieces.incrementAndGet() % 90 == 0) {
+            if (pieces.incrementAndGet() == PIECES - 5) {
               throw new IOException("broken on purpose");
             }
           };
       cluster.start(away);
       awaitCaughtUp(cluster, away);
+      assertThat(pieces).hasValueGreaterThan(PIECES);
       assertEqualReplicas(cluster);
       assertNothingLeft(cluster);
     }
@@ -101,10 +107,10 @@ public class CatchUpTest {
       cluster.sabotage =
           (_, _, _) -> {
             long piece = pieces.incrementAndGet();
-            if (piece == 70) {
+            if (piece == PIECES / 2) {
               firstHalf.countDown();
               never.await();
-            } else if (piece == 100) {
+            } else if (piece == PIECES - 5) {
               secondHalf.countDown();
               never.await();
             }
@@ -257,7 +263,10 @@ public class CatchUpTest {
 
   private static void put(TestCluster cluster, String leader, String key, int i)
       throws InterruptedException {
-    String value = (key + i).repeat(VALUE_BYTES / 8);
+    // A merge would compress a repetitive value, and leave the tests hardly a transfer to disturb.
+    byte[] noise = new byte[(key + i).length() * VALUE_BYTES / 8 * 3 / 4];
+    new SplittableRandom((key + i).hashCode()).nextBytes(noise);
+    String value = Base64.getEncoder().encodeToString(noise);
     assertThat(cluster.put(leader, key + "-" + i, value, TestCluster.TIMEOUT))
         .isInstanceOf(Outcome.Written.class);
   }
