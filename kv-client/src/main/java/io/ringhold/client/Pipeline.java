@@ -19,11 +19,9 @@ import io.ringhold.api.v1.PutRequest;
 import io.ringhold.api.v1.TxnRequest;
 import io.ringhold.api.v1.UpdateRequest;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -39,6 +37,9 @@ final class Pipeline {
   private static final int REQUESTS_MAX = 256;
   private static final int REQUEST_BYTES_MAX = 16 * 1024;
 
+  /// The longest time that a request waits for earlier calls to be answered.
+  private static final long TURN_NANOS_MAX = 5_000_000;
+
   /// With more open calls than this the node is behind, and each further call waits longer for
   /// requests to join it. Otherwise requests that come one by one, as retries do, cost the node so
   /// much that it never catches up.
@@ -52,10 +53,11 @@ final class Pipeline {
   private final Channel channel;
   private final Duration timeout;
   private final AtomicInteger underWay = new AtomicInteger();
-  private final Queue<Waiting> usual = new ArrayDeque<>();
+  private final RequestBatcher<Waiting> reads = new RequestBatcher<>();
+  private final RequestBatcher<Waiting> writes = new RequestBatcher<>();
 
   /// Those that wait longer than usual share calls of their own, which would hold up the others.
-  private final Queue<Waiting> patient = new ArrayDeque<>();
+  private final RequestBatcher<Waiting> patient = new RequestBatcher<>();
 
   /// Older nodes do not know shared calls.
   private volatile boolean isUnknown;
@@ -143,16 +145,20 @@ final class Pipeline {
   private @Nullable Object together(PipelineRequest.One request, Duration timeout)
       throws FailedException {
     var waiting = new Waiting(request, timeout, new CompletableFuture<>());
-    Queue<Waiting> queue = timeout.compareTo(this.timeout) > 0 ? patient : usual;
-    if (isFirst(queue, waiting)) {
+    RequestBatcher<Waiting> batcher = batcherOf(waiting);
+    if (batcher.add(waiting)) {
+      batcher.awaitTurn(Math.min(TURN_NANOS_MAX, timeout.toNanos() / 8));
       // Lets those come that are about to make a request, too.
       Thread.yield();
       LockSupport.parkNanos(
           Math.min(
               LINGER_NANOS_MAX, (openCalls.get() - CALLS_WITHOUT_LINGER) * LINGER_NANOS_PER_CALL));
-      var all = all(queue);
+      var batch = batcher.take();
+      var all = batch.requests();
       for (int i = 0; i < all.size(); i += REQUESTS_MAX) {
-        send(all.subList(i, Math.min(i + REQUESTS_MAX, all.size())));
+        send(
+            all.subList(i, Math.min(i + REQUESTS_MAX, all.size())),
+            () -> batcher.answered(batch.number()));
       }
     }
     try {
@@ -173,30 +179,19 @@ final class Pipeline {
     }
   }
 
-  /// Whoever comes first sends for all that come meanwhile.
-  private static boolean isFirst(Queue<Waiting> queue, Waiting waiting) {
-    synchronized (queue) {
-      queue.add(waiting);
-      return queue.size() == 1;
+  private RequestBatcher<Waiting> batcherOf(Waiting waiting) {
+    if (waiting.timeout().compareTo(timeout) > 0) {
+      return patient;
     }
+    return waiting.request().hasGet() || waiting.request().hasGetSiblings() ? reads : writes;
   }
 
-  /// Leaves nothing behind: whoever comes next is the first again, so nobody sends for others for
-  /// long.
-  private static List<Waiting> all(Queue<Waiting> queue) {
-    synchronized (queue) {
-      var all = List.copyOf(queue);
-      queue.clear();
-      return all;
-    }
-  }
-
-  private void send(List<Waiting> group) {
+  private void send(List<Waiting> group, Runnable onAnswer) {
     var request = PipelineRequest.newBuilder();
     group.forEach(waiting -> request.addRequests(waiting.request()));
     Duration longest = Collections.max(group, Comparator.comparing(Waiting::timeout)).timeout();
     var mark = new SendTracker();
-    var answers = new Answers(group, mark);
+    var answers = new Answers(group, mark, onAnswer);
     openCalls.incrementAndGet();
     try {
       ClientCalls.asyncServerStreamingCall(
@@ -218,8 +213,10 @@ final class Pipeline {
   private final class Answers implements StreamObserver<PipelineResponse> {
     private final List<Waiting> group;
     private final SendTracker mark;
+    private final Runnable onAnswer;
 
-    Answers(List<Waiting> group, SendTracker mark) {
+    Answers(List<Waiting> group, SendTracker mark, Runnable onAnswer) {
+      this.onAnswer = onAnswer;
       this.group = group;
       this.mark = mark;
     }
@@ -238,6 +235,7 @@ final class Pipeline {
           case ERROR, RESPONSE_NOT_SET -> answer.completeExceptionally(failed(error(one), true));
         }
       }
+      onAnswer.run();
     }
 
     private static StatusRuntimeException error(PipelineResponse.One answer) {
@@ -251,6 +249,7 @@ final class Pipeline {
 
     @Override
     public void onError(Throwable error) {
+      onAnswer.run();
       openCalls.decrementAndGet();
       var status = Status.fromThrowable(error);
       if (status.getCode() == Status.Code.UNIMPLEMENTED) {

@@ -8,6 +8,7 @@ import io.quarkus.grpc.GlobalInterceptor;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.node.ServingNode;
 import jakarta.enterprise.context.ApplicationScoped;
+import java.util.regex.Pattern;
 
 /// Compares the epoch of the map that a request was sent by with this node's: whoever goes by the
 /// older one hears of the newer, the node at once and the sender with its answer.
@@ -21,6 +22,8 @@ public class Epochs implements ServerInterceptor {
   public static final Metadata.Key<String> EPOCH =
       Metadata.Key.of("ringhold-epoch", Metadata.ASCII_STRING_MARSHALLER);
 
+  private static final Pattern NUMBER = Pattern.compile("\\d{1,18}");
+
   private final NodeHolder nodes;
 
   Epochs(NodeHolder nodes) {
@@ -32,7 +35,7 @@ public class Epochs implements ServerInterceptor {
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
     String senders = headers.get(EPOCH);
     ServingNode node = nodes.servingOrNull();
-    if (senders == null || node == null || !senders.matches("\\d{1,18}")) {
+    if (senders == null || node == null || !NUMBER.matcher(senders).matches()) {
       return next.startCall(call, headers);
     }
     long theirs = Long.parseLong(senders);

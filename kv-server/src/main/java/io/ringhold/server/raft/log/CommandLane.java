@@ -28,18 +28,12 @@ import org.jspecify.annotations.Nullable;
 /// commands, so one fsync and one round to the followers serve them all. An entry costs the same
 /// processor time whatever it carries: a second one under way would only leave both emptier. For
 /// the same reason the next entry waits a moment for those whose writes were in the last one, as
-/// most of them write again at once.
+/// most of them write again at once ([BatchDelay]).
 public final class CommandLane implements AutoCloseable {
   private static final int COMMANDS_PER_ENTRY_MAX = 256;
   private static final int ENTRY_BYTES_TARGET = 512 * 1024;
   private static final int WAITING_COMMANDS_MAX = 4_096;
   private static final long WAITING_BYTES_MAX = 16 * 1024 * 1024;
-
-  /// How long the next entry waits for commands that are expected: in all, and since the last one
-  /// came.
-  private static final long GATHERING_NANOS_MAX = TimeUnit.MICROSECONDS.toNanos(3_000);
-
-  private static final long GAP_NANOS_MAX = TimeUnit.MICROSECONDS.toNanos(600);
 
   /// How exactly deadlines are kept. A timer for each command would cost as much as its way through
   /// the lane.
@@ -78,10 +72,7 @@ public final class CommandLane implements AutoCloseable {
 
   private List<Waiting> underWay = List.of();
 
-  /// Commands that were there when the last entry was applied: its own, whose clients go on, and
-  /// those that waited.
-  private int expected;
-
+  private final BatchDelay delay = new BatchDelay();
   private long appliedAtNanos = System.nanoTime();
   private long lookedAtNanos = System.nanoTime();
   private boolean closed;
@@ -143,12 +134,13 @@ public final class CommandLane implements AutoCloseable {
             "shard %d has more writes waiting than it can commit before the deadline of this one; not applied, try again later");
       }
       queue.add(waiting);
-      if (waiting.command() instanceof Command.Renew) {
+      boolean isRenewal = waiting.command() instanceof Command.Renew;
+      if (isRenewal) {
         renewal = waiting;
       }
       queuedBytes += waiting.bytes();
       arrivedAtNanos = waiting.sinceNanos();
-      if (!isBusy && (queue.size() == 1 || queue.size() >= expected)) {
+      if (!isBusy && (queue.size() == 1 || isRenewal || delay.isFull(queue.size()))) {
         changed.signal();
       }
       return null;
@@ -221,19 +213,12 @@ public final class CommandLane implements AutoCloseable {
     if (hold.left(now) > 0) {
       return Math.min(LOOK_NANOS, hold.left(now));
     }
-    if (pausedUntilNanos - now > 0 && (renewal == null || renewal.outcome().isDone())) {
-      return Math.min(LOOK_NANOS, pausedUntilNanos - now);
-    }
-    if (queue.size() >= expected) {
+    if (renewal != null && !renewal.outcome().isDone()) {
       return 0;
     }
-    long sinceApplied = now - appliedAtNanos;
-    long sinceArrived = now - arrivedAtNanos;
-    return Math.max(
-        0,
-        Math.min(
-            GATHERING_NANOS_MAX - sinceApplied,
-            GAP_NANOS_MAX - Math.min(sinceApplied, sinceArrived)));
+    return pausedUntilNanos - now > 0
+        ? Math.min(LOOK_NANOS, pausedUntilNanos - now)
+        : delay.remainingNanos(queue.size(), arrivedAtNanos, now);
   }
 
   /// Tells those whose deadline has passed.
@@ -291,10 +276,11 @@ public final class CommandLane implements AutoCloseable {
 
   private void propose(List<Waiting> group) {
     RaftMeters.ENTRY_COMMANDS.record(group.size());
+    long proposedAtNanos = System.nanoTime();
     var _ =
         outcomes(group.stream().map(Waiting::command).toList())
             .whenComplete((outcomes, error) -> {
-              applied(group.size());
+              applied(group.size(), proposedAtNanos);
               Burst.of(() -> {
                 for (int i = 0; i < group.size(); i++) {
                   group.get(i).answer(error == null ? outcomes.get(i) : unknown(error));
@@ -318,13 +304,14 @@ public final class CommandLane implements AutoCloseable {
             .formatted(shard, RatisFailures.message(error)));
   }
 
-  private void applied(int commands) {
+  private void applied(int commands, long proposedAtNanos) {
     lock.lock();
     try {
       isBusy = false;
       underWay = List.of();
-      expected = Math.min(COMMANDS_PER_ENTRY_MAX, commands + queue.size());
       appliedAtNanos = System.nanoTime();
+      int expected = Math.min(COMMANDS_PER_ENTRY_MAX, commands + queue.size());
+      delay.applied(expected, proposedAtNanos, appliedAtNanos);
       idle.signalAll();
       if (!queue.isEmpty()) { // else the next command wakes the lane
         changed.signal();

@@ -1,0 +1,49 @@
+package io.ringhold.server.raft.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class BatchDelayTest {
+  private static final long MS = 1_000_000;
+
+  private final BatchDelay delay = new BatchDelay();
+  private long now;
+
+  @Test
+  void aLoneWriterNeverWaitsHoweverSlowCommitsAre() {
+    assertThat(delay.remainingNanos(1, now, now)).isZero();
+    commit(50, 1, 100 * MS);
+    assertThat(delay.remainingNanos(1, now, now)).isZero();
+  }
+
+  @Test
+  void withQuickCommitsAShortSilenceEndsTheWait() {
+    commit(50, 20, MS);
+    assertThat(delay.remainingNanos(5, now, now)).isEqualTo(600_000);
+    assertThat(delay.remainingNanos(5, now, now + MS)).isZero();
+    assertThat(delay.remainingNanos(19, now + 3 * MS, now + 3 * MS)).isZero();
+  }
+
+  @Test
+  void withSlowCommitsItWaitsLongerButOnlyUntilAllAreBack() {
+    commit(50, 20, 100 * MS);
+    assertThat(delay.remainingNanos(5, now, now + 5 * MS)).isPositive();
+    assertThat(delay.remainingNanos(20, now, now)).isZero();
+    assertThat(delay.remainingNanos(19, now + 10 * MS, now + 10 * MS)).isZero();
+  }
+
+  @Test
+  void oneStalledCommitHardlyCounts() {
+    commit(50, 20, MS);
+    commit(1, 20, 5_000 * MS);
+    assertThat(delay.remainingNanos(5, now, now + MS)).isZero();
+  }
+
+  private void commit(int entries, int commands, long nanos) {
+    for (int i = 0; i < entries; i++) {
+      now += nanos;
+      delay.applied(commands, now - nanos, now);
+    }
+  }
+}
