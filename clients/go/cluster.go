@@ -3,6 +3,7 @@ package ringhold
 import (
 	"context"
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -12,6 +13,8 @@ import (
 )
 
 const clusterHeader = "ringhold-cluster-id"
+
+const endpointCheckInterval = 10 * time.Second
 
 // A cluster knows which cluster the endpoints lead to, and which nodes belong to it. docs/clients.md
 // has the rules.
@@ -104,7 +107,7 @@ func (c *cluster) ask(ctx context.Context, from *node) (*api.ClusterMapResponse,
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	c.note(from, answer)
-	c.nodes.heardFrom(from)
+	c.nodes.heardFrom(from, answer)
 	return answer, nil
 }
 
@@ -117,8 +120,9 @@ func (c *cluster) isDirect(n *node) bool {
 // note needs the mutex.
 func (c *cluster) note(from *node, answer *api.ClusterMapResponse) {
 	isEndpoint := c.nodes.isEndpoint(from)
-	if isEndpoint && c.id() == "" {
+	if isEndpoint && c.id() == "" && answer.ClusterId != "" {
 		c.known.Store(answer.ClusterId)
+		go c.checkEndpoints()
 	}
 	id := c.id()
 	// Without two ids to compare, the client calls only addresses that no tunnel can have confused.
@@ -132,8 +136,7 @@ func (c *cluster) note(from *node, answer *api.ClusterMapResponse) {
 	if isEndpoint && hasIDs {
 		c.witnesses[from.address] = true
 	}
-	atOwnAddress := (isEndpoint || c.direct[from.address]) && c.nodes.connectTo[from.address] == "" &&
-		slices.ContainsFunc(answer.Nodes, func(member *api.ClusterMapResponse_Node) bool { return member.Address == from.address })
+	atOwnAddress := (isEndpoint || c.direct[from.address]) && c.nodes.connectTo[from.address] == "" && listsAddress(answer, from.address)
 	var members []string
 	c.direct = map[string]bool{}
 	for _, member := range answer.Nodes {
@@ -146,6 +149,37 @@ func (c *cluster) note(from *node, answer *api.ClusterMapResponse) {
 		from.askAt.Store(time.Now().Add(time.Minute).UnixMilli())
 	}
 	c.router.learn(newShardMap(id, answer))
+}
+
+// checkEndpoints asks an endpoint for its cluster now and then, until the client is closed. Requests
+// go to the leaders, so they would not show that the endpoints lead to another cluster.
+func (c *cluster) checkEndpoints() {
+	for life := c.nodes.life; ; {
+		if sleep(life, endpointCheckInterval); life.Err() != nil {
+			return
+		}
+		ctx, cancel := context.WithTimeout(life, usualPatience)
+		if witness := c.anyWitness(); witness != nil {
+			if _, failed := c.ask(ctx, witness); failed == nil && witness.foreign.Load() {
+				c.pollEndpoints()
+			}
+		}
+		cancel()
+	}
+}
+
+// anyWitness returns an endpoint that has answered for this cluster, if possible a connected one.
+func (c *cluster) anyWitness() *node {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	witnesses := c.nodes.where(func(n *node) bool { return c.witnesses[n.address] && n.isResponsive() })
+	if len(witnesses) == 0 {
+		witnesses = c.nodes.where(func(n *node) bool { return c.witnesses[n.address] })
+	}
+	if len(witnesses) == 0 {
+		return nil
+	}
+	return witnesses[rand.N(len(witnesses))]
 }
 
 // pollEndpoints runs apart from the call, whose short deadline could make a healthy endpoint look silent.

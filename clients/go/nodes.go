@@ -118,13 +118,18 @@ func (n *nodes) at(address string) *node {
 
 // heardFrom notes that a node has told its map. The first map is asked of the endpoints in their
 // order, so that chance does not choose the cluster if one of them is mistaken.
-func (n *nodes) heardFrom(from *node) {
+func (n *nodes) heardFrom(from *node, answer *api.ClusterMapResponse) {
 	from.suspect.Store(false)
-	if !n.reached.Swap(true) {
+	// Without an id, only the map can show that another endpoint belongs to the same cluster.
+	if !n.reached.Swap(true) && (answer.ClusterId != "" || listsAddress(answer, n.start)) {
 		if start := n.at(n.start); !start.suspect.Load() {
 			n.current.Store(start)
 		}
 	}
+}
+
+func listsAddress(answer *api.ClusterMapResponse, address string) bool {
+	return slices.ContainsFunc(answer.Nodes, func(member *api.ClusterMapResponse_Node) bool { return member.Address == address })
 }
 
 // keep makes the endpoints and these members the nodes that the client knows.

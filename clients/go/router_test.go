@@ -143,3 +143,38 @@ func TestClientsBegin(t *testing.T) {
 		is(t, errorOf(f.store.Put(ctx, "k", "v")), nil)
 	})
 }
+
+func TestAGuessStandsInForAnUnknownLeader(t *testing.T) {
+	known := newShardMap("", &api.ClusterMapResponse{
+		Nodes:  []*api.ClusterMapResponse_Node{{Name: "a", Address: "a:1"}},
+		Shards: []*api.ClusterMapResponse_Shard{{GuessedLeader: "a"}},
+	})
+	same(t, known.shards, []shard{{leader: "a:1"}})
+}
+
+func TestALeaderThatStaysReachable(t *testing.T) {
+	for id, want := range map[string]int{"new": 0, "ours": 1} {
+		onFake(t, "is used only while the endpoint leads to its cluster: "+id, func(t *testing.T, ctx context.Context, f *fake) {
+			f.lead("b:1")
+			f.connect(t, Config{Endpoints: []string{"tunnel:1"}})
+			forwardedPuts(t, ctx, f)
+			f.locked(func() { f.clusters["a:1"], f.served["b:1"] = id, 0 })
+			time.Sleep(11 * time.Second)
+			Must(f.store.Put(ctx, "k", "v"))
+			same(t, f.requestsAt("b:1"), want)
+		})
+	}
+}
+
+func TestInAnOlderClusterAClientTurns(t *testing.T) {
+	for second, want := range map[string]int{"mistaken:1": 0, "b:1": 1} {
+		onFake(t, "only to an endpoint on the map: "+second, func(t *testing.T, ctx context.Context, f *fake) {
+			clear(f.clusters)
+			f.listeners[second], f.delays["a:1"] = f.listeners["b:1"], time.Second
+			f.connect(t, Config{Endpoints: []string{"a:1", second}})
+			f.client.nodes.start = second
+			Must(f.store.Count(ctx))
+			same(t, f.requestsAt("b:1"), want)
+		})
+	}
+}

@@ -17,7 +17,7 @@ type shardMap struct {
 	arcs      []arc   // They are sorted by start. Without any, all arcs are equally long.
 }
 
-// A shard names its nodes by their addresses. The leader is empty if it is unknown.
+// A shard names its nodes by their addresses. The leader is empty if it is unknown, and a guess if the term is 0.
 type shard struct {
 	replicas []string
 	leader   string
@@ -41,7 +41,7 @@ func newShardMap(clusterID string, answer *api.ClusterMapResponse) *shardMap {
 	}
 	m := &shardMap{clusterID: clusterID, epoch: answer.Epoch}
 	for _, each := range answer.Shards {
-		s := shard{leader: addresses[each.Leader], term: each.Term}
+		s := shard{leader: addresses[cmp.Or(each.Leader, each.GuessedLeader)], term: each.Term}
 		for _, name := range each.Replicas {
 			s.replicas = append(s.replicas, addresses[name])
 		}

@@ -7,6 +7,12 @@ from fake_node import FakeCluster
 import ringhold
 
 
+@pytest.fixture(autouse=True)
+def stay_with_the_first_endpoint(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Turning to a random endpoint asks for a map at an unknown time, which would use up a scripted fault."""
+    monkeypatch.setattr("random.getrandbits", lambda _: 0)
+
+
 @pytest.fixture
 def cluster() -> Iterator[FakeCluster]:
     cluster = FakeCluster()

@@ -110,12 +110,35 @@ def test_requests_find_their_leaders_and_then_need_no_map(network: Network) -> N
     assert all(connection.closed for connection in network.connections)
 
 
-def test_clients_begin_at_different_endpoints(network: Network, monkeypatch: pytest.MonkeyPatch) -> None:
-    draws = iter(range(3))
+def default_nodes(network: Network, monkeypatch: pytest.MonkeyPatch, endpoints: str) -> str:
+    """The node that a client stays with, for each of three random draws."""
+    draws, nodes, network.shards = iter(range(3)), "", ["d"]
+    network.states["d"] = ChannelConnectivity.CONNECTING
     monkeypatch.setattr("random.getrandbits", lambda _: next(draws))
     for _ in range(3):
-        ringhold.connect("a:1,b:1,c:1").keyspace("").strings().get(LOW)
-    assert [connection.node for connection in network.connections] == list("abc")
+        with ringhold.connect([f"{node}:1" for node in endpoints]) as client:
+            nodes += network.settled(client.keyspace("").strings())[-1]
+    assert all(connection.closed for connection in network.connections)
+    return nodes
+
+
+@pytest.mark.parametrize(
+    ("ours", "theirs", "nodes"), [("x", "x", "abz"), ("x", "y", "aba"), ("x", "", "aba"), ("", "", "aba")]
+)
+def test_clients_spread_over_the_endpoints_of_the_first_ones_cluster(
+    network: Network, monkeypatch: pytest.MonkeyPatch, ours: str, theirs: str, nodes: str
+) -> None:
+    network.clusters = {"a": ours, "b": ours, "z": theirs}
+    assert (default_nodes(network, monkeypatch, "abz"), network.time) == (nodes, 0)
+
+
+@pytest.mark.parametrize(("dead", "nodes", "attempts"), [("a", "bcb", 3), ("b", "aac", 0)])
+def test_spreading_never_waits_for_a_dead_endpoint(
+    network: Network, monkeypatch: pytest.MonkeyPatch, dead: str, nodes: str, attempts: int
+) -> None:
+    network.states[dead] = ChannelConnectivity.CONNECTING
+    assert default_nodes(network, monkeypatch, "abc") == nodes
+    assert network.time <= attempts * 3.1
 
 
 @pytest.mark.parametrize(("shards", "leaders"), [(["ab"], "aa"), (["dc"], "dd"), (["ba", "ab"], "ba")])
@@ -156,6 +179,18 @@ def test_a_frozen_leader_costs_one_attempt(network: Network, store: Store[str]) 
     network.settled(store)
     network.frozen, network.shards[0], network.term = "b", "ab", 2
     assert network.settled(store) == "ad" and network.time < 3.1
+
+
+def test_requests_without_a_receipt_leave_an_isolated_leader(
+    network: Network, store: Store[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("ringhold._nodes.receipt_of", lambda *_: None)
+    assert network.settled(store) == "bd"
+    network.frozen, network.shards[0], network.term = "b", "ab", 2
+    network.pass_time(11)
+    assert network.settled(store) == "ad"
+    network.frozen, network.time = "", 60
+    assert network.settled(store) == "ad"
 
 
 def test_routes_do_not_keep_the_client_in_a_cluster_that_the_endpoints_have_left(

@@ -43,18 +43,29 @@ def candidates(key: str, *answers: wire.ClusterMapResponse) -> list[str]:
     return known.candidates(key.encode())
 
 
+def led_by(leader: int) -> list[str]:
+    return [f"n{leader}:1"] + [f"n{other}:1" for other in range(3) if other != leader]
+
+
 @pytest.mark.parametrize(("key", "hashed", "equal", "split"), VECTORS)
 def test_hashes_and_shards_are_those_of_java(key: str, hashed: int, equal: int, split: int) -> None:
     assert key_hash(key.encode()) == hashed
-    assert candidates(key, told("012")) == [f"n{equal}:1"]
-    assert candidates(key, told("012", starts=(0, 1 << 63, 1 << 62))) == [f"n{split}:1"]
+    assert candidates(key, told("012")) == led_by(equal)
+    assert candidates(key, told("012", starts=(0, 1 << 63, 1 << 62))) == led_by(split)
 
 
 def test_one_shard_needs_no_hash(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.delattr("ringhold._shard_map.key_hash")
-    assert candidates("a", told("2")) == ["n2:1"]
+    assert candidates("a", told("2")) == led_by(2)
 
 
 @pytest.mark.parametrize("later", [told("00", term=0), told("0", epoch=0), told("   ", epoch=2)])
 def test_a_node_that_knows_less_takes_no_leader_back(later: wire.ClusterMapResponse) -> None:
-    assert candidates("a", told("01"), later) == ["n1:1"]
+    assert candidates("a", told("01"), later) == led_by(1)
+
+
+def test_a_guess_counts_only_while_no_leader_is_known() -> None:
+    guess = told(" ", term=0)
+    guess.shards[0].guessed_leader = "2"
+    assert candidates("a", guess) == led_by(2)
+    assert candidates("a", told("1"), guess) == led_by(1)

@@ -4378,10 +4378,12 @@ type ClusterMapResponse_Shard struct {
 	Shard uint32                 `protobuf:"varint,1,opt,name=shard,proto3" json:"shard,omitempty"`
 	// Names of the nodes that hold a replica.
 	Replicas []string `protobuf:"bytes,2,rep,name=replicas,proto3" json:"replicas,omitempty"`
-	// Empty only from an older node that knows no leader.
+	// Empty if the answering node knows no leader.
 	Leader string `protobuf:"bytes,3,opt,name=leader,proto3" json:"leader,omitempty"`
-	// The Raft term of the leader. With 0 the leader is a guess, which should not replace one that the client has learned.
-	Term          uint64 `protobuf:"varint,4,opt,name=term,proto3" json:"term,omitempty"`
+	// The Raft term of the leader.
+	Term uint64 `protobuf:"varint,4,opt,name=term,proto3" json:"term,omitempty"`
+	// The node to try if `leader` is empty. It should not replace a leader that the client has learned. Empty from an older node.
+	GuessedLeader string `protobuf:"bytes,5,opt,name=guessed_leader,json=guessedLeader,proto3" json:"guessed_leader,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4442,6 +4444,13 @@ func (x *ClusterMapResponse_Shard) GetTerm() uint64 {
 		return x.Term
 	}
 	return 0
+}
+
+func (x *ClusterMapResponse_Shard) GetGuessedLeader() string {
+	if x != nil {
+		return x.GuessedLeader
+	}
+	return ""
 }
 
 type MapResponse_Node struct {
@@ -4805,7 +4814,7 @@ const file_ringhold_v1_kv_proto_rawDesc = "" +
 	"\x04json\x18\x06 \x01(\tH\x00R\x04json\x12\x18\n" +
 	"\adecimal\x18\a \x01(\tR\adecimalB\x06\n" +
 	"\x04kind\"\x13\n" +
-	"\x11ClusterMapRequest\"\x9a\x03\n" +
+	"\x11ClusterMapRequest\"\xc2\x03\n" +
 	"\x12ClusterMapResponse\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\x04R\x05epoch\x12:\n" +
@@ -4817,12 +4826,13 @@ const file_ringhold_v1_kv_proto_rawDesc = "" +
 	"cluster_id\x18\x06 \x01(\tR\tclusterId\x1a4\n" +
 	"\x04Node\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
-	"\aaddress\x18\x02 \x01(\tR\aaddress\x1ae\n" +
+	"\aaddress\x18\x02 \x01(\tR\aaddress\x1a\x8c\x01\n" +
 	"\x05Shard\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x1a\n" +
 	"\breplicas\x18\x02 \x03(\tR\breplicas\x12\x16\n" +
 	"\x06leader\x18\x03 \x01(\tR\x06leader\x12\x12\n" +
-	"\x04term\x18\x04 \x01(\x04R\x04term\"\f\n" +
+	"\x04term\x18\x04 \x01(\x04R\x04term\x12%\n" +
+	"\x0eguessed_leader\x18\x05 \x01(\tR\rguessedLeader\"\f\n" +
 	"\n" +
 	"MapRequest\"\xe6\x02\n" +
 	"\vMapResponse\x12\x18\n" +

@@ -15,11 +15,10 @@ class Directory:
     """The user has named the endpoints. The members are the other addresses in the map of their cluster."""
 
     def __init__(self, endpoints: Sequence[str], first: int) -> None:
-        """`first` chooses the address to begin with, so that clients spread over the nodes."""
+        """`first` chooses the address to turn to once the cluster is known, so that clients spread over the nodes."""
         self.cluster = ""
         self._first = first
         self._endpoints = deque(dict.fromkeys(endpoints))
-        self._endpoints.rotate(-first)
         self._members: deque[str] = deque()
         # These endpoints have answered for our cluster at some time.
         self._confirmed: set[str] = set()
@@ -43,6 +42,20 @@ class Directory:
         )
         addresses.rotate(-1)
         return addresses[-1]
+
+    def preferred(self, address: str, answer: wire.ClusterMapResponse) -> str:
+        """The endpoint to stay with, given a map that is about to be admitted. Only the first map can change it."""
+        if self._confirmed:
+            return address
+        # Without an id, only the map can show that another endpoint belongs to the same cluster.
+        eligible = set(self._endpoints if answer.cluster_id else (node.address for node in answer.nodes))
+        eligible -= self._silent | {address}
+        choices = [address, *(endpoint for endpoint in self._endpoints if endpoint in eligible)]
+        return choices[self._first % len(choices)]
+
+    def turned_to(self, endpoint: str) -> None:
+        """If that endpoint fails, all the others are tried before it."""
+        self._endpoints.rotate(-1 - self._endpoints.index(endpoint))
 
     def succeeded(self) -> None:
         self._endpoint_failures, self._seconds_for_members = 0, 0

@@ -4,6 +4,8 @@ import sys
 import threading
 from collections.abc import Callable
 
+from grpc import ChannelConnectivity
+
 from ._directory import Directory
 from ._link import Link
 from ._routes import Routes
@@ -28,6 +30,8 @@ class Links:
         self._connect = connect
         self._guard = threading.RLock()  # the garbage collector may end a forgotten watch while we hold it
         self._current: Link | None = None
+        # This link to a random endpoint connects in the background, and then replaces the first default link.
+        self._preferred: Link | None = None
         # These links have only run out of time. They go on connecting while the client tries other addresses.
         self._waiting: dict[str, Link] = {}
         self._open: set[Link] = set()
@@ -59,6 +63,25 @@ class Links:
             link.users += 1
             return link
 
+    def take_preferred(self) -> Link | None:
+        """Gives the preferred link to one caller when it has connected. That caller must ask it for its map."""
+        with self._guard:
+            if self.closed or not (link := self._preferred):
+                return None
+            state = self._runtime.connectivity(link.channel)
+            if state in (ChannelConnectivity.READY, ChannelConnectivity.TRANSIENT_FAILURE):
+                self._preferred = None
+            if state is not ChannelConnectivity.READY:
+                return None
+            link.users += 1
+            return link
+
+    def admit_preferred(self, link: Link, answer: wire.ClusterMapResponse) -> None:
+        with self._guard:
+            if answer.cluster_id == self.directory.cluster and self.admit(link, answer):
+                self._current = link
+                self.directory.turned_to(link.address)
+
     def _open_link(self, address: str) -> Link:
         link = Link(address, self._connect(address), self._runtime.now())
         self._open.add(link)
@@ -74,8 +97,12 @@ class Links:
 
     def admit(self, link: Link, answer: wire.ClusterMapResponse) -> bool:
         with self._guard:
+            preferred = self.directory.preferred(link.address, answer)
             if not self.directory.admit(link.address, answer):
                 return False
+            if preferred != link.address and not self.closed:
+                self._preferred = self._open_link(preferred)
+                self._runtime.connectivity(self._preferred.channel)  # Asking makes gRPC connect.
             link.cluster, link.greeted_at = self.directory.cluster, self._runtime.now()
             self._connect_seconds.pop(link.address, None)
             self._routes.learn(answer)
@@ -112,7 +139,7 @@ class Links:
         with self._guard:
             self._routes.failed(link)
             if link is self._current:
-                self._current, now = None, self._runtime.now()
+                self._current, self._preferred, now = None, None, self._runtime.now()
                 self.directory.failed(link.address, now - since, has_answered=link.greeted_at is not None)
                 if timed_out and self._gets_more_time(link, since, now):
                     self._waiting[link.address] = link
@@ -139,12 +166,12 @@ class Links:
     def _pop_unused(self) -> Link | None:
         with self._guard:
             if self.closed:
-                self._current = None
+                self._current = self._preferred = None
                 self._waiting.clear()
                 self._routes.reset()
             for link in list(self._open):
-                is_kept = link is self._current or self._routes.keeps(link) or link is self._waiting.get(link.address)
-                if not link.users and not is_kept:
+                is_kept = link in (self._current, self._preferred, self._waiting.get(link.address))
+                if not link.users and not is_kept and not self._routes.keeps(link):
                     self._open.remove(link)
                     return link
             return None

@@ -138,7 +138,10 @@ class Nodes:
             message = f"the request has {size} bytes, and a node takes {REQUEST_BYTES_MAX}; send less"
             raise Failure(Verdict.REFUSED, "LIMIT_EXCEEDED", message)
         self._require_usable(operation)
-        direct = await self._direct(request, operation, until)
+        urgent = operation.releases or isinstance(request, wire.RenewLeaseRequest)
+        if not urgent and (preferred := self._links.take_preferred()):
+            await self._turn_to(preferred, until)
+        direct = await self._direct(request, operation, until, urgent=urgent)
         link = direct or self._links.take()
         try:
             self._require_usable(operation)
@@ -156,9 +159,20 @@ class Nodes:
                 if self.closed or not operation.releases:
                     await self._links.close_unused()
 
-    async def _direct(self, request: Message, operation: Operation, until: float) -> Link | None:
+    async def _turn_to(self, link: Link, until: float) -> None:
+        """Makes the link the default one if it soon shows that it is in our cluster. Otherwise nothing changes."""
+        now = self.runtime.now()
+        seconds = min(until - now, ATTEMPT_SECONDS) / 10
+        try:
+            with suppress(Failure):
+                self._links.admit_preferred(link, await self._map(link, self.cluster, now + seconds))
+        finally:
+            if not self.forked:
+                self._links.let_go(link)
+
+    async def _direct(self, request: Message, operation: Operation, until: float, *, urgent: bool) -> Link | None:
         """Takes a link to the leader for the request, if one is connected and has shown that it is in our cluster."""
-        key, urgent = routing_key(request), operation.releases or isinstance(request, wire.RenewLeaseRequest)
+        key = routing_key(request)
         link = None if key is None else self._links.take_direct(key, operation.cluster, urgent=urgent)
         if not link or urgent or (link.greeted_at is not None and not link.map_is_old):
             return link

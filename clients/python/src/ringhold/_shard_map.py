@@ -63,12 +63,12 @@ class ShardMap:
         self._arcs: list[tuple[int, int]] = []
 
     def candidates(self, key: bytes) -> list[str]:
-        """The leader of the key's shard if it is known. Otherwise the replicas, which can tell who leads."""
+        """The leader of the key's shard if it is known, and then the other replicas, which can tell who leads."""
         if len(self.addresses) < 2 or not self._arcs:
             return []
         arc = bisect_right(self._arcs, (key_hash(key), RING)) - 1 if len(self._arcs) > 1 else 0
         shard = self._shards[self._arcs[arc][1]]
-        return [shard.leader] if shard.has_leader else shard.replicas
+        return sorted(shard.replicas, key=lambda replica: replica != shard.leader)
 
     def learn(self, answer: wire.ClusterMapResponse) -> None:
         addresses = {node.name: node.address for node in answer.nodes if ENDPOINT.fullmatch(node.address)}
@@ -81,8 +81,10 @@ class ShardMap:
             for shard, told in zip(self._shards, answer.shards):
                 shard.replicas = [addresses[name] for name in told.replicas if name in addresses]
         for shard, told in zip(self._shards, answer.shards):
-            if told.leader in addresses and told.term >= shard.term:
-                shard.leader, shard.term = addresses[told.leader], told.term
+            # A guess has the term 0, so it replaces no leader that a replica has named.
+            leader = told.leader or told.guessed_leader
+            if leader in addresses and told.term >= shard.term:
+                shard.leader, shard.term = addresses[leader], told.term
 
     def observe(self, receipt: wire.Receipt, address: str) -> bool:
         """Notices an election or a split in a receipt, and tells whether the map at that address would say more."""

@@ -508,16 +508,18 @@ class ClusterMapResponse(_message.Message):
         address: str
         def __init__(self, name: _Optional[str] = ..., address: _Optional[str] = ...) -> None: ...
     class Shard(_message.Message):
-        __slots__ = ("shard", "replicas", "leader", "term")
+        __slots__ = ("shard", "replicas", "leader", "term", "guessed_leader")
         SHARD_FIELD_NUMBER: _ClassVar[int]
         REPLICAS_FIELD_NUMBER: _ClassVar[int]
         LEADER_FIELD_NUMBER: _ClassVar[int]
         TERM_FIELD_NUMBER: _ClassVar[int]
+        GUESSED_LEADER_FIELD_NUMBER: _ClassVar[int]
         shard: int
         replicas: _containers.RepeatedScalarFieldContainer[str]
         leader: str
         term: int
-        def __init__(self, shard: _Optional[int] = ..., replicas: _Optional[_Iterable[str]] = ..., leader: _Optional[str] = ..., term: _Optional[int] = ...) -> None: ...
+        guessed_leader: str
+        def __init__(self, shard: _Optional[int] = ..., replicas: _Optional[_Iterable[str]] = ..., leader: _Optional[str] = ..., term: _Optional[int] = ..., guessed_leader: _Optional[str] = ...) -> None: ...
     CLUSTER_FIELD_NUMBER: _ClassVar[int]
     EPOCH_FIELD_NUMBER: _ClassVar[int]
     NODES_FIELD_NUMBER: _ClassVar[int]

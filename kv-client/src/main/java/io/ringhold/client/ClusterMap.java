@@ -53,12 +53,13 @@ public record ClusterMap(
     return Optional.ofNullable(shards.get(shard).leader()).flatMap(this::node);
   }
 
-  /// The preferred leader, as long as no replica has said who leads the shard.
-  Optional<Node> guessedLeaderOf(int shard) {
+  /// The guess of a node, or else the preferred leader, until a replica says who leads the shard.
+  Optional<Node> guessedLeaderOf(int shard, String guess) {
     Shard known = shards.get(shard);
-    return known.term() == 0
-        ? known.replicas().stream().findFirst().flatMap(this::node)
-        : Optional.empty();
+    if (known.term() != 0 || known.replicas().isEmpty()) {
+      return Optional.empty();
+    }
+    return node(known.replicas().contains(guess) ? guess : known.replicas().get(0));
   }
 
   ClusterMap withLeader(int shard, @Nullable String leader) {

@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -29,6 +30,7 @@ final class MapCache {
   private final Set<String> asked = ConcurrentHashMap.newKeySet();
   private final AtomicLong nextRefresh = new AtomicLong(System.nanoTime());
   private final Set<String> deserted = ConcurrentHashMap.newKeySet();
+  private final Map<Integer, String> guessedLeaders = new ConcurrentHashMap<>();
   private volatile boolean reached;
   private volatile @Nullable String favourite;
   private volatile @Nullable ClusterMap known;
@@ -102,6 +104,9 @@ final class MapCache {
   private ClusterMap ask(String address, Duration timeout) throws FailedException {
     var answer = channels.mapAt(address, Deadline.in(timeout));
     answered(address);
+    for (var shard : answer.getShardsList()) {
+      guessedLeaders.put(shard.getShard(), shard.getGuessedLeader());
+    }
     return adopt(Wire.clusterMap(answer));
   }
 
@@ -210,7 +215,9 @@ final class MapCache {
     if (leader.isPresent() && useOrProbe(leader.get())) {
       return new Target(leader.get(), true);
     }
-    var guess = map.guessedLeaderOf(shard).map(ClusterMap.Node::address);
+    var guess =
+        map.guessedLeaderOf(shard, guessedLeaders.getOrDefault(shard, ""))
+            .map(ClusterMap.Node::address);
     if (guess.isPresent() && !guess.get().equals(avoid) && useOrProbe(guess.get())) {
       return new Target(guess.get(), false);
     }

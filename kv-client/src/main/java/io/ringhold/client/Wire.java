@@ -161,8 +161,7 @@ final class Wire {
   }
 
   private static ClusterMap.Shard shard(ClusterMapResponse.Shard wire) {
-    // A leader without a term is a guess, which applications must not take for a fact.
-    String leader = wire.getLeader().isEmpty() || wire.getTerm() == 0 ? null : wire.getLeader();
+    String leader = wire.getLeader().isEmpty() ? null : wire.getLeader();
     return new ClusterMap.Shard(
         wire.getShard(), List.copyOf(wire.getReplicasList()), leader, wire.getTerm());
   }

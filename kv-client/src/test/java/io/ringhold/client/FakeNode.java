@@ -91,6 +91,9 @@ final class FakeNode extends KvGrpc.KvImplBase {
   /// False for a node whose map only guesses who leads.
   volatile boolean knowsLeaders = true;
 
+  /// Whom it guesses then. An older node names nobody.
+  volatile String guess = "";
+
   private final FakeCluster cluster;
   private final String address = UUID.randomUUID() + ":1";
   private final Queue<Fault> faults = new ConcurrentLinkedQueue<>();
@@ -461,7 +464,8 @@ final class FakeNode extends KvGrpc.KvImplBase {
   public void clusterMap(ClusterMapRequest request, StreamObserver<ClusterMapResponse> observer) {
     var map = cluster.map().toBuilder();
     if (!knowsLeaders) {
-      map.getShardsBuilderList().forEach(shard -> shard.setLeader(shard.getReplicas(0)).setTerm(0));
+      map.getShardsBuilderList()
+          .forEach(shard -> shard.clearLeader().clearTerm().setGuessedLeader(guess));
     }
     observer.onNext(map.build());
     observer.onCompleted();

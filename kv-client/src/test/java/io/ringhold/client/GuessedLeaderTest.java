@@ -9,7 +9,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// Node `b` leads, but all nodes guess that `a` does, which is the preferred leader.
+/// Node `b` leads, but no node knows that. The preferred leader is `a`.
 class GuessedLeaderTest {
   private final FakeCluster cluster = new FakeCluster();
   private final KvClient client = cluster.client();
@@ -39,12 +39,21 @@ class GuessedLeaderTest {
   }
 
   @Test
+  void theGuessOfANodeIsAskedButNotShownAsTheLeader() {
+    cluster.nodes.forEach(node -> node.guess = "b");
+    await().atMost(Duration.ofSeconds(60)).until(() -> put().node().equals("b"));
+    assertThat(put()).matches(seen -> seen.node().equals("b") && !seen.direct());
+    assertThat(client.clusterMap().leaderOf(0)).isEmpty();
+  }
+
+  @Test
   void theNodeThatForwardedNamesTheLeaderAndNoGuessTakesThatBack() {
     var _ = client.clusterMap();
     cluster.node("a").knowsLeaders = true;
     await().atMost(Duration.ofSeconds(60)).until(() -> put().direct());
 
     cluster.node("a").knowsLeaders = false;
+    cluster.nodes.forEach(node -> node.guess = "a");
     assertThat(client.clusterMap().shards().getFirst().leader()).isEqualTo("b");
     assertThat(put().node()).isEqualTo("b");
   }

@@ -30,14 +30,13 @@ final class Maps {
       if (here != null && leader != null) {
         entry.setLeader(leader).setTerm(Math.max(0, here.term()));
       } else {
-        entry.setLeader(guess(node, shard, entry.getReplicasList()));
+        entry.setGuessedLeader(guess(node, shard, entry.getReplicasList()));
       }
     }
     return map.build();
   }
 
-  /// Returns the node that this one would forward to, or else the preferred leader. A guess has the
-  /// term 0, so clients rank it below the word of any replica.
+  /// Returns the node that this one would forward to, or else the preferred leader.
   private static String guess(ServingNode node, int shard, List<String> replicas) {
     return node.requests().forwardsTo(shard).or(() -> replicas.stream().findFirst()).orElse("");
   }

@@ -13,11 +13,12 @@ class MapsTest {
   void aNodeGuessesTheLeaderOfAShardThatItDoesNotHold(@TempDir Path root) throws Exception {
     try (var fixture = new NodeWithoutShards(root)) {
       ServingNode node = fixture.serving();
-      assertThat(Maps.of(node).getShards(0).getLeader()).isEqualTo("b");
+      assertThat(Maps.of(node).getShards(0).getGuessedLeader()).isEqualTo("b");
 
       node.requests().strong().shards().routes().leaderIs(0, "d");
-      assertThat(Maps.of(node).getShards(0).getLeader()).isEqualTo("d");
+      assertThat(Maps.of(node).getShards(0).getGuessedLeader()).isEqualTo("d");
       assertThat(Maps.of(node).getShards(0).getTerm()).isZero();
+      assertThat(Maps.of(node).getShards(0).getLeader()).isEmpty();
     }
   }
 }
