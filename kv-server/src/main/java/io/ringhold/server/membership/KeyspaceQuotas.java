@@ -35,6 +35,9 @@ public final class KeyspaceQuotas {
   private static final Logger LOG = System.getLogger(KeyspaceQuotas.class.getName());
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
+  /// Nodes count only when they are asked, so what they remember is outdated after a longer gap.
+  private static final Duration GAP_MAX = Duration.ofMinutes(1);
+
   /// Old nodes read all keys for each count. They then rest this many times as long as that took.
   private static final int PAUSE_FACTOR = 20;
 
@@ -44,8 +47,8 @@ public final class KeyspaceQuotas {
   private final Map<Integer, Count> counts = new ConcurrentHashMap<>();
   private Deadline pause;
 
-  /// @param sinceNanos when this node first asked under this quota
-  private record Count(KeyspaceSize quota, KeyspaceSize size, long sinceNanos) {}
+  /// @param sinceNanos since when this node has asked under this quota without a long gap
+  private record Count(KeyspaceSize quota, KeyspaceSize size, long sinceNanos, long atNanos) {}
 
   KeyspaceQuotas(MetaGroup meta, PeerCalls peerCalls, Time time) {
     this.meta = meta;
@@ -85,13 +88,17 @@ public final class KeyspaceQuotas {
     List<PeerCalls.Count> parts = hasOldNodes ? askEachShard(state, ids) : askEachNode(state, ids);
     var byKeyspace = parts.stream().collect(Collectors.groupingBy(PeerCalls.Count::keyspaceId));
     for (Keyspace keyspace : limited) {
-      long sinceNanos = lastCount(keyspace).map(Count::sinceNanos).orElse(beganNanos);
+      long sinceNanos =
+          lastCount(keyspace)
+              .filter(last -> beganNanos - last.atNanos() < GAP_MAX.toNanos())
+              .map(Count::sinceNanos)
+              .orElse(beganNanos);
       Sum sum =
           Sum.of(
               state,
               byKeyspace.getOrDefault(keyspace.id(), List.of()),
               Duration.ofNanos(time.nanos() - sinceNanos));
-      counts.put(keyspace.id(), new Count(keyspace.quota(), sum.size(), sinceNanos));
+      counts.put(keyspace.id(), new Count(keyspace.quota(), sum.size(), sinceNanos, time.nanos()));
       note(keyspace, sum);
     }
   }

@@ -13,6 +13,7 @@ import io.ringhold.server.cluster.States;
 import io.ringhold.server.edge.NodeWithoutShards;
 import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.raft.group.GroupReport;
+import io.ringhold.server.time.Time;
 import io.ringhold.server.time.Timing;
 import io.ringhold.storage.io.DiskFileSystem;
 import io.ringhold.storage.io.FileSystem;
@@ -134,6 +135,21 @@ class LargeClusterTest {
             assertThat(KeyspaceQuotas.Sum.of(two, List.of(first, second), age)).isEqualTo(sum));
   }
 
+  @Test
+  void aCountFromBeforeALongGapIsNotBelieved() throws Exception {
+    var time = new ManualTime();
+    try (var fixture = new NodeWithoutShards(root)) {
+      var quotas = new KeyspaceQuotas(fixture.serving().meta(), nodes, time);
+      quotas.check(STATE);
+      time.pass(Duration.ofMinutes(11));
+      nodes.age = Duration.ofMinutes(10);
+
+      quotas.check(STATE);
+
+      assertThat(quotas.lastSize(STATE.keyspaces().getFirst())).hasValue(KeyspaceSize.NONE);
+    }
+  }
+
   private void mend() throws Exception {
     try (var fixture = new NodeWithoutShards(root)) {
       mover(fixture).mend(STATE);
@@ -180,10 +196,25 @@ class LargeClusterTest {
     return STATE.storesOf(shard).getFirst().equals(node.storeId());
   }
 
+  private static final class ManualTime implements Time {
+    private long nanos;
+
+    @Override
+    public long nanos() {
+      return nanos;
+    }
+
+    @Override
+    public void pass(Duration duration) {
+      nanos += duration.toNanos();
+    }
+  }
+
   private static final class Nodes extends NodeReconcilerTest.Asked {
     final AtomicInteger calls = new AtomicInteger();
     final Set<Integer> askedShards = ConcurrentHashMap.newKeySet();
     Map<String, LeaderReport> exceptions = Map.of();
+    Duration age = Duration.ZERO;
     Set<Integer> lacksAVoter = Set.of();
 
     private GroupReport confirmed(int shard) {
@@ -216,8 +247,7 @@ class LargeClusterTest {
       return ledBy(at).stream()
           .filter(shard -> shard != ClusterState.META)
           .map(shard ->
-              new PeerCalls.Count(
-                  1, shard, STATE.sharding().arcOf(shard), ONE_KEY, true, Duration.ZERO))
+              new PeerCalls.Count(1, shard, STATE.sharding().arcOf(shard), ONE_KEY, true, age))
           .toList();
     }
 

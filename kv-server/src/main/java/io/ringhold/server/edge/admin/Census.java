@@ -8,7 +8,6 @@ import io.ringhold.server.cluster.KeyspaceSize;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Time;
 import io.ringhold.storage.Versioned;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,12 +23,6 @@ import org.jspecify.annotations.Nullable;
 /// Adds up the pages of its sources in the background, with a bounded share of a processor. It
 /// counts only when asked, and only the sources that have changed.
 final class Census {
-  /// How long counting may run without a pause, and how long a caller waits.
-  private static final Duration BURST = Duration.ofSeconds(1);
-
-  /// After the burst, counting runs for 1/SHARE of the time.
-  private static final int SHARE = 20;
-
   /// One keyspace in one shard. After a split it is another part.
   record Part(int keyspaceId, int shard, Arc arc) {}
 
@@ -63,19 +56,17 @@ final class Census {
   private record Round(CountDownLatch running, Deadline patience) {}
 
   private final Time time;
+  private final CountPacer pacer;
   private final LongSupplier nowMs;
   private final Executor background;
   private final Map<Part, Count> counts = new ConcurrentHashMap<>();
   private @Nullable Round round;
 
-  /// When the work so far will have been made up for by rest. Only the running round uses it.
-  private long restedAtNanos;
-
-  Census(Time time, LongSupplier nowMs, Executor background) {
+  Census(Time time, CountPacer pacer, LongSupplier nowMs, Executor background) {
     this.time = time;
     this.nowMs = nowMs;
     this.background = background;
-    this.restedAtNanos = time.nanos();
+    this.pacer = pacer;
   }
 
   List<ShardCount> of(List<Source> sources) throws InterruptedException {
@@ -95,7 +86,7 @@ final class Census {
       return round;
     }
     counts.keySet().retainAll(sources.stream().map(Source::part).collect(Collectors.toSet()));
-    var next = new Round(new CountDownLatch(1), time.after(BURST));
+    var next = new Round(new CountDownLatch(1), time.after(CountPacer.BURST));
     background.execute(() -> {
       try {
         for (Source source : sources) {
@@ -124,24 +115,14 @@ final class Census {
     long beganAtNanos = time.nanos();
     var sum = new Page(KeyspaceSize.NONE, Versioned.NEVER, Bytes.EMPTY);
     while (sum.next() instanceof Bytes from
-        && paced(source, from).orElse(null) instanceof Page page) {
+        && pacer.run(() -> source.page(from, nowMs.getAsLong())).orElse(null)
+            instanceof Page page) {
       sum = sum.then(page);
       counts.merge(
           source.part(),
           new Count(sum, version, beganAtNanos),
           (old, now) -> old.isWhole() && !now.isWhole() ? old : now);
     }
-  }
-
-  private Optional<Page> paced(Source source, Bytes from) throws InterruptedException {
-    long pauseNanos = restedAtNanos - time.nanos() - SHARE * BURST.toNanos();
-    if (pauseNanos > 0) {
-      time.pass(Duration.ofNanos(pauseNanos));
-    }
-    long began = time.nanos();
-    Optional<Page> page = source.page(from, nowMs.getAsLong());
-    restedAtNanos = Math.max(restedAtNanos, began) + SHARE * (time.nanos() - began);
-    return page;
   }
 
   private ShardCount describe(Source source, Count count) {

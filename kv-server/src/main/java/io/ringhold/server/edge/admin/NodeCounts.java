@@ -24,8 +24,9 @@ final class NodeCounts {
   NodeCounts(LongSupplier nowMs) {
     Executor threads =
         Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("census").factory());
-    this.newCensus = () -> new Census(Time.SYSTEM, nowMs, threads);
-    this.ofAll = newCensus.get();
+    var ofQuotas = new CountPacer(Time.SYSTEM);
+    this.newCensus = () -> new Census(Time.SYSTEM, ofQuotas, nowMs, threads);
+    this.ofAll = new Census(Time.SYSTEM, new CountPacer(Time.SYSTEM), nowMs, threads);
   }
 
   List<ShardCount> all(ServingNode node) throws InterruptedException {

@@ -21,7 +21,8 @@ class CensusTest implements Time, Census.Source {
   private int pages = 3;
   private int pagesRead;
   private int unreadablePage = -1;
-  private final Census census = new Census(this, () -> nanos / 1_000_000, Runnable::run);
+  private final Census census =
+      new Census(this, new CountPacer(this), () -> nanos / 1_000_000, Runnable::run);
 
   @Override
   public long nanos() {

@@ -1,0 +1,46 @@
+package io.ringhold.server.edge.admin;
+
+import io.ringhold.server.time.Time;
+import java.time.Duration;
+import java.util.concurrent.locks.ReentrantLock;
+
+/// Limits the counts of keys that share it to a share of one processor. They take turns page by
+/// page.
+final class CountPacer {
+  /// How long counting may run without a pause.
+  static final Duration BURST = Duration.ofSeconds(1);
+
+  /// After the burst, counting runs for 1/SHARE of the time.
+  private static final int SHARE = 20;
+
+  interface Step<T> {
+    T run() throws InterruptedException;
+  }
+
+  private final Time time;
+  private final ReentrantLock turn = new ReentrantLock(true);
+
+  /// When the work so far will have been made up for by rest.
+  private long restedAtNanos;
+
+  CountPacer(Time time) {
+    this.time = time;
+    this.restedAtNanos = time.nanos();
+  }
+
+  <T> T run(Step<T> step) throws InterruptedException {
+    turn.lockInterruptibly();
+    try {
+      long pauseNanos = restedAtNanos - time.nanos() - SHARE * BURST.toNanos();
+      if (pauseNanos > 0) {
+        time.pass(Duration.ofNanos(pauseNanos));
+      }
+      long began = time.nanos();
+      T result = step.run();
+      restedAtNanos = Math.max(restedAtNanos, began) + SHARE * (time.nanos() - began);
+      return result;
+    } finally {
+      turn.unlock();
+    }
+  }
+}
