@@ -180,6 +180,7 @@ record Converged(KvCluster cluster) {
         0,
         false,
         cluster.getSpec().rebalance.movesAtOnce,
+        true,
         cluster.getSpec().rebalance.bytesPerSecond,
         List.of());
   }

@@ -26,6 +26,8 @@ final class ClusterReader {
   /// Every released build of this feature level or a later one empties a member in maintenance.
   private static final int LEAVES_MAINTENANCE_LEVEL = 8;
 
+  private static final int AUTOMATIC_MOVES_LEVEL = 12;
+
   private ClusterReader() {}
 
   static KvView read(AdminClient admin) {
@@ -92,6 +94,7 @@ final class ClusterReader {
         imbalance,
         cluster.getMovesPaused(),
         cluster.getMovesAtOnceAutomatic() ? 0 : cluster.getMovesAtOnce(),
+        cluster.getFeatureLevel() >= AUTOMATIC_MOVES_LEVEL,
         cluster.getBytesPerSecond(),
         List.copyOf(health.getAdviceList()));
   }

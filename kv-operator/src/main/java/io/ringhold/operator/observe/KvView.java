@@ -25,6 +25,7 @@ public sealed interface KvView {
       int imbalance,
       boolean movesPaused,
       int movesAtOnce,
+      boolean knowsAutomaticMoves,
       long bytesPerSecond,
       List<String> advice)
       implements KvView {

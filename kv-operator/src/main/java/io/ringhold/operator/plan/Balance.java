@@ -13,11 +13,16 @@ final class Balance {
   static Optional<Plan> limits(Observed seen) {
     KvView.Known kv = Planner.known(seen);
     var wanted = seen.spec().rebalance;
-    return kv.movesAtOnce() == wanted.movesAtOnce && kv.bytesPerSecond() == wanted.bytesPerSecond
+    // Older servers would refuse 0, which means automatic, and no rebalance would ever follow.
+    int atOnce =
+        wanted.movesAtOnce == 0 && !kv.knowsAutomaticMoves()
+            ? kv.movesAtOnce()
+            : wanted.movesAtOnce;
+    return kv.movesAtOnce() == atOnce && kv.bytesPerSecond() == wanted.bytesPerSecond
         ? Optional.empty()
         : Optional.of(
             Plan.act(
-                new Action.LimitMoves(wanted.movesAtOnce, wanted.bytesPerSecond, kv.epoch()),
+                new Action.LimitMoves(atOnce, wanted.bytesPerSecond, kv.epoch()),
                 Operation.Type.Rebalance,
                 "",
                 "Limit",

@@ -1,6 +1,7 @@
 package io.ringhold.operator.e2e;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.utils.Serialization;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +14,7 @@ final class OperatorKills {
 
   private final TestCluster cluster;
   private String leader = "";
-  private String versionAtElection = "";
+  private String statusAtElection = "";
   private @Nullable Instant firstWrite;
   private int count;
 
@@ -33,12 +34,12 @@ final class OperatorKills {
   }
 
   private void follow(Pod pod) {
-    String version = cluster.resource().require().getMetadata().getResourceVersion();
+    String status = Serialization.asJson(cluster.status());
     if (!leader.equals(pod.getMetadata().getName())) {
       leader = pod.getMetadata().getName();
-      versionAtElection = version;
+      statusAtElection = status;
       firstWrite = null;
-    } else if (firstWrite == null && !version.equals(versionAtElection)) {
+    } else if (firstWrite == null && !status.equals(statusAtElection)) {
       firstWrite = Instant.now();
       report(pod, firstWrite);
     } else if (firstWrite != null && firstWrite.plus(TIME_TO_ACT).isBefore(Instant.now())) {

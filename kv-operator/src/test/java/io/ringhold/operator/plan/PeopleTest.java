@@ -89,6 +89,15 @@ final class PeopleTest {
     assertThat(run.world.violations).isEmpty();
   }
 
+  @Test
+  void automaticMovesHoldNothingUpOnServersThatDoNotKnowThem() {
+    Run run = founded(3);
+    run.world.cluster.getSpec().rebalance.movesAtOnce = 0;
+    run.world.cluster.getSpec().replicas = 5;
+    run.converge();
+    assertThat(stores(run)).hasSize(5);
+  }
+
   /// A storage class that cannot let volumes grow.
   @Test
   void aSizeThatCannotBeHadHoldsNothingElseUp() {

@@ -200,7 +200,7 @@ final class World {
         return change(at, () -> moves = imbalance());
       }
       case Action.LimitMoves(var atOnce, _, var at) -> {
-        return change(at, () -> limit = atOnce);
+        return atOnce > 0 && change(at, () -> limit = atOnce);
       }
     }
     return true;
@@ -634,6 +634,7 @@ final class World {
         imbalance(),
         false,
         limit,
+        /* knowsAutomaticMoves= */ false,
         0,
         List.of());
   }
