@@ -194,8 +194,19 @@ public record ClusterState(
     return next(draft -> draft.access = next);
   }
 
+  /// A new cluster gets the automatic limit of moves here, because its first document is at the
+  /// lowest level and may not name that limit. An upgraded cluster keeps its number.
   public ClusterState withFeatureLevel(int next) {
-    return next(draft -> draft.featureLevel = next);
+    boolean becomesAutomatic =
+        featureLevel == Feature.CLUSTER_DOCUMENT.level()
+            && next >= Feature.AUTOMATIC_MOVE_LIMIT.level()
+            && moves.atOnce() == Moves.NONE.atOnce();
+    return next(draft -> {
+      draft.featureLevel = next;
+      if (becomesAutomatic) {
+        draft.moves = moves.limited(Moves.AUTOMATIC, moves.bytesPerSecond());
+      }
+    });
   }
 
   /// What several steps have made of `before` is one change.

@@ -94,7 +94,6 @@ public final class ClusterStateCodec {
     }
     lines.addAll(access(state.access()));
     Moves moves = state.moves();
-    // Older builds ignore the last field, and go by a number that overloads no node.
     lines.add(
         moves.isAutomatic()
             ? line(

@@ -19,7 +19,8 @@ public record Moves(
   /// value.
   public static final int AUTOMATIC = Integer.MAX_VALUE;
 
-  public static final Moves NONE = new Moves(List.of(), List.of(), false, AUTOMATIC, 64 << 20);
+  public static final Moves NONE =
+      new Moves(List.of(), List.of(), false, MoveLimits.PER_NODE, 64 << 20);
 
   public Moves {
     open = List.copyOf(open);

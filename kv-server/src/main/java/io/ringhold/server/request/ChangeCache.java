@@ -25,8 +25,6 @@ import org.jspecify.annotations.Nullable;
 /// The leader sends only the changes in the ranges that it was asked for. So the pages that were
 /// asked for before a range was wanted say nothing about that range.
 final class ChangeCache {
-  private static final int BYTES_MAX = 1 << 20;
-
   /// What a page or a change takes on the heap besides its bytes.
   private static final int OBJECT_BYTES = 160;
 
@@ -50,6 +48,7 @@ final class ChangeCache {
   }
 
   private final Time time;
+  private final ChangeCacheBudget budget;
   private final NavigableMap<Long, History.Page> byVersion = new TreeMap<>();
   private final Map<KeyRange, Subscription> subscriptions = new HashMap<>();
   private long bytes;
@@ -61,8 +60,9 @@ final class ChangeCache {
   private long lastVersion;
 
   /// @param after the version after which the first page will begin, if it is known
-  ChangeCache(Time time, OptionalLong after) {
+  ChangeCache(Time time, ChangeCacheBudget budget, OptionalLong after) {
     this.time = time;
+    this.budget = budget;
     firstVersion = after.orElse(Long.MAX_VALUE);
     lastVersion = after.orElse(0);
   }
@@ -104,19 +104,41 @@ final class ChangeCache {
 
   /// Returns whether all watchers should advance now, before their positions leave the cache.
   private boolean store(History.Page page) {
-    if (page.version() == page.afterVersion()) {
-      return false;
-    }
-    byVersion.put(page.version(), page);
-    bytes += size(page);
-    while (bytes - size(page) > BYTES_MAX) {
+    long added = append(page);
+    account(added);
+    long share = budget.share();
+    // This also runs after an idle poll, so that a quiet feed makes room for new feeds.
+    while (!byVersion.isEmpty() && (bytes - added > share || budget.isExceeded())) {
       History.Page oldest = byVersion.pollFirstEntry().getValue();
-      bytes -= size(oldest);
+      account(-size(oldest));
       firstVersion = oldest.version();
     }
-    boolean wakesAll = bytesSinceAllWoke + size(page) > BYTES_MAX / 2;
-    bytesSinceAllWoke = wakesAll ? 0 : bytesSinceAllWoke + size(page);
+    boolean wakesAll = bytesSinceAllWoke + added > share / 2;
+    bytesSinceAllWoke = wakesAll ? 0 : bytesSinceAllWoke + added;
     return wakesAll;
+  }
+
+  /// Returns by how many bytes the cache has grown. Consecutive empty pages become one, so writes
+  /// to keys that nobody watches do not fill the cache.
+  private long append(History.Page page) {
+    if (page.version() == page.afterVersion()) {
+      return 0;
+    }
+    var last = byVersion.lastEntry();
+    if (page.changes().isEmpty() && last != null && last.getValue().changes().isEmpty()) {
+      long after = byVersion.pollLastEntry().getValue().afterVersion();
+      byVersion.put(
+          page.version(),
+          new History.Page(after, List.of(), page.version(), page.completeAtMs(), page.more()));
+      return 0;
+    }
+    byVersion.put(page.version(), page);
+    return size(page);
+  }
+
+  private void account(long difference) {
+    bytes += difference;
+    budget.add(difference);
   }
 
   static long size(History.Page page) {
@@ -126,7 +148,7 @@ final class ChangeCache {
 
   synchronized void clear() {
     byVersion.clear();
-    bytes = 0;
+    account(-bytes);
     firstVersion = Long.MAX_VALUE;
   }
 

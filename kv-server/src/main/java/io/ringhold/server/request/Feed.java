@@ -20,7 +20,7 @@ record Feed(History.Source source, ChangeCache cache, Histories histories) {
       OptionalLong after,
       Histories histories,
       Runnable onEnd) {
-    var cache = new ChangeCache(histories.time, after);
+    var cache = new ChangeCache(histories.time, histories.cacheBudget, after);
     cache.want(range);
     Thread.ofVirtual()
         .name("feed-" + source.shard())

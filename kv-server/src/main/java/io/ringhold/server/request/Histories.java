@@ -34,6 +34,7 @@ public final class Histories {
   final Set<Watcher> waiting = ConcurrentHashMap.newKeySet();
   final Counter sent;
   final Counter stalled;
+  final ChangeCacheBudget cacheBudget;
   private final Counter gone;
   private final Keyspaces keyspaces;
   private final LeaderCalls leaders;
@@ -55,6 +56,7 @@ public final class Histories {
     this.bounds = bounds;
     this.time = time;
     this.nowMs = nowMs;
+    cacheBudget = ChangeCacheBudget.ofHeap(feeds::size);
     rounds = new PollRounds(time, BETWEEN_PAGES);
     gone =
         Counter.builder("ringhold.history.gone")

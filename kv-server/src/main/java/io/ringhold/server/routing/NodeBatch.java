@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /// Lets tasks that work on different shards of one other node share a call to it (ADR 42).
 ///
 /// Each task runs the ordinary code for one shard. Its first request waits until every other task
-/// has made one too, or has ended. Later requests, such as retries, go alone.
+/// has made one too, has left or has ended. Later requests, such as retries, go alone.
 final class NodeBatch {
   private static final ScopedValue<Member> CURRENT = ScopedValue.newInstance();
 
@@ -56,6 +56,14 @@ final class NodeBatch {
       parts.add(part);
     }
     return --awaited == 0 ? List.copyOf(parts) : List.of();
+  }
+
+  /// Lets the current thread's batch go on without it, if the route leads to no other node. Local
+  /// work, or the wait for an election, would hold up the other requests.
+  static void leaveUnlessRemote(Route route) {
+    if (!(route instanceof Route.Remote) && CURRENT.isBound()) {
+      var _ = CURRENT.get().arrive(null);
+    }
   }
 
   /// Returns whether the current thread's batch will send the request.

@@ -188,6 +188,7 @@ public record ShardCalls(String self, Routes routes, Forwarding others, DiskGuar
   private Answer read(
       Route route, int shard, Query query, ReadLevel level, Trip trip, RemoteRead remote)
       throws InterruptedException {
+    NodeBatch.leaveUnlessRemote(route);
     return switch (route) {
       case Route.Local(var replica) -> replica.read(query, level, trip.cohort(), trip.deadline());
       case Route.Remote(var node) -> readThere(node, shard, level, trip, remote);
@@ -281,7 +282,9 @@ public record ShardCalls(String self, Routes routes, Forwarding others, DiskGuar
   /// One attempt of a call that the leader of a shard carries out as a whole. Its client retries.
   <T> T onLeader(int shard, boolean endsHere, Here<T> here, There<T> there)
       throws InterruptedException {
-    return switch (routes.forWrite(shard, endsHere)) {
+    Route route = routes.forWrite(shard, endsHere);
+    NodeBatch.leaveUnlessRemote(route);
+    return switch (route) {
       case Route.Local(var replica) -> here.on(replica);
       case Route.Refused(var refusal) -> throw Errors.refused(refusal);
       case Route.Remote(var node) -> {

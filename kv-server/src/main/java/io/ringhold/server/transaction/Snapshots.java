@@ -69,16 +69,18 @@ public record Snapshots(PinCalls calls) {
     int shard = calls.shards().sharding().shardAt(hash);
     String pin = UUID.randomUUID().toString();
     String node = calls.ready(pin, shard, deadline);
+    var cut =
+        new Cut(pin, Sharding.equal(1), List.of(node), nextKeyspace, new Cut.OneHash(hash, shard));
     try {
       var _ = calls.step(node, pin, shard, new PinStep.TakeHash(hash), deadline);
     } catch (Failure why) {
       if (why.isRefusal(Refusal.Reason.LOCKED)) {
         return takeAllShards(nextKeyspace, deadline);
       }
+      end(cut); // The node may have pinned the shard although its answer was lost.
       throw why;
     }
-    return new Cut(
-        pin, Sharding.equal(1), List.of(node), nextKeyspace, new Cut.OneHash(hash, shard));
+    return cut;
   }
 
   private Cut takeAllShards(long nextKeyspace, Deadline deadline) throws InterruptedException {

@@ -51,6 +51,19 @@ class MoveLimitsTest {
         .isInstanceOf(Decision.Refused.class);
   }
 
+  @Test
+  void onlyANewClusterBecomesAutomaticAndNotBeforeItsLevel() {
+    ClusterState founded = States.of(1, List.of("a"), List.of(List.of("a")));
+    ClusterState older = founded.withFeatureLevel(11);
+    int level = Feature.AUTOMATIC_MOVE_LIMIT.level();
+
+    assertThat(ClusterStateCodec.encode(founded)).doesNotContain("automatic");
+    assertThat(ClusterStateCodec.encode(older)).doesNotContain("automatic");
+    assertThat(founded.withFeatureLevel(level).moves().isAutomatic()).isTrue();
+    assertThat(older.withFeatureLevel(level).moves().atOnce()).isEqualTo(2);
+    assertThat(limited(founded, 5).withFeatureLevel(level).moves().atOnce()).isEqualTo(5);
+  }
+
   private static ClusterState limited(ClusterState state, int atOnce) {
     return ((Decision.Accepted) Verbs.on(state, 0).limit(atOnce, null)).next();
   }

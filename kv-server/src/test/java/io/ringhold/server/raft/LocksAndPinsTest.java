@@ -169,6 +169,29 @@ class LocksAndPinsTest {
     }
   }
 
+  @Test
+  void aValueThatExpiredUnderAnIntentBlocksOnlyThePinsThatHaveIt() throws Exception {
+    try (var cluster = new TestCluster(root, TestCluster.Weakness.none())) {
+      Replica leader = cluster.replica(cluster.awaitLeader());
+      var expiring = new Operation.Put(KEY, Bytes.utf8("old"), new Condition.None(), 60_000);
+      assertThat(leader.write(new Command.Write(null, List.of(expiring)), soon()))
+          .isInstanceOf(Outcome.Written.class);
+      prepare(leader, "staged");
+      cluster.clockAhead = Duration.ofMinutes(2);
+      long hash = StorageKeys.hash(KEY);
+      await()
+          .atMost(TestCluster.TIMEOUT)
+          .untilAsserted(() -> {
+            var _ = leader.write(Command.Write.NOTHING, soon());
+            assertThatExceptionOfType(Failure.class)
+                .isThrownBy(() -> PinnedShard.take(leader, new Arc(hash, hash + 1), false).close())
+                .matches(why -> why.isRefusal(Refusal.Reason.LOCKED));
+          });
+
+      PinnedShard.takeHash(leader, hash + 1).close();
+    }
+  }
+
   /// Returns when the work waits for its replica to change.
   private static <T> Future<T> awaitingState(Callable<T> work) {
     Caller<T> caller = Caller.of(work);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
+import io.ringhold.server.shard.Change;
 import io.ringhold.server.shard.History;
 import io.ringhold.server.time.Time;
 import java.time.Duration;
@@ -16,21 +17,56 @@ class ChangeCacheTest {
   private static final KeyRange LATE = KeyRange.prefix(Bytes.utf8("b"));
 
   private long nowNanos;
-  private final ChangeCache cache =
-      new ChangeCache(
-          new Time() {
-            @Override
-            public long nanos() {
-              return nowNanos;
-            }
+  private final Time time =
+      new Time() {
+        @Override
+        public long nanos() {
+          return nowNanos;
+        }
 
-            @Override
-            public void pass(Duration time) {}
-          },
-          OptionalLong.of(5));
+        @Override
+        public void pass(Duration time) {}
+      };
+  private int caches = 1;
+  private final ChangeCacheBudget budget = new ChangeCacheBudget(100_000, () -> caches);
+  private final ChangeCache cache = new ChangeCache(time, budget, OptionalLong.of(5));
 
   private static History.Page page(long after, long version) {
     return new History.Page(after, List.of(), version, 0, false);
+  }
+
+  private ChangeCache cacheWithValueOf(int bytes) {
+    var filled = new ChangeCache(time, budget, OptionalLong.of(5));
+    filled.want(EARLY);
+    var _ = filled.rangesOfNextPage();
+    var change =
+        new Change(EARLY.from(), Bytes.wrap(new byte[bytes]), 6, 0, 0, false, false, null, "");
+    var _ = filled.add(new History.Page(5, List.of(change), 6, 0, false));
+    return filled;
+  }
+
+  @Test
+  void emptyPagesDisplaceNoChangeAndWakeNobody() {
+    ChangeCache filled = cacheWithValueOf(1);
+    for (long version = 6; version < 10_000; version++) {
+      assertThat(filled.add(page(version, version + 1)).test(EARLY)).isFalse();
+    }
+
+    assertThat(filled.after(EARLY, 5)).hasSize(2).endsWith(page(6, 10_000));
+  }
+
+  @Test
+  void allCachesShareOneBudget() {
+    ChangeCache idle = cacheWithValueOf(40_000);
+    ChangeCache ending = cacheWithValueOf(40_000);
+    caches = 3;
+    assertThat(cacheWithValueOf(40_000).after(EARLY, 5)).as("the leader must answer").isNull();
+
+    var _ = idle.add(page(6, 6));
+    assertThat(idle.after(EARLY, 5)).isNull();
+    assertThat(idle.after(EARLY, 6)).isEmpty();
+    ending.clear();
+    assertThat(cacheWithValueOf(90_000).after(EARLY, 5)).hasSize(1);
   }
 
   @Test
@@ -46,7 +82,8 @@ class ChangeCacheTest {
 
     assertThat(cache.rangesOfNextPage()).containsOnly(EARLY, LATE);
     var _ = cache.add(page(8, 9));
-    assertThat(cache.after(LATE, 8)).containsExactly(page(8, 9));
+    assertThat(cache.after(LATE, 8)).containsExactly(page(5, 9));
+    assertThat(cache.after(LATE, 7)).isNull();
   }
 
   @Test

@@ -3,12 +3,16 @@ package io.ringhold.server.routing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import io.grpc.netty.NettyChannelBuilder;
+import io.ringhold.api.peer.v1.AskShardsRequest;
+import io.ringhold.api.peer.v1.PeerGrpc;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
 import io.ringhold.ring.Arc;
 import io.ringhold.ring.Sharding;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.disk.DiskGuard;
+import io.ringhold.server.failure.Attempt;
 import io.ringhold.server.raft.reads.Cohort;
 import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
@@ -30,6 +34,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -209,6 +214,35 @@ class ShardCallsTest {
     return calls
         .offer(KEYSPACE, new Command.Write(null, List.of(put)), client(timeout))
         .resultNow();
+  }
+
+  @Test
+  void aTaskThatAsksNoOtherNodeDoesNotHoldUpItsBatch() throws Exception {
+    assertThat(releasesBatch(() -> FOUND)).as("a task that has no route yet").isFalse();
+    assertThat(releasesBatch(() -> scan(new ReadLevel.Stale()))).as("refused").isTrue();
+    routes.next = new Route.Local(here);
+    assertThat(releasesBatch(() -> scan(new ReadLevel.Stale()))).isTrue();
+    assertThat(releasesBatch(() -> calls.onLeader(SHARD, false, _ -> FOUND, (_, _) -> FOUND)))
+        .isTrue();
+  }
+
+  /// Returns whether another request of the batch went on before the task with this work ended.
+  private static boolean releasesBatch(Attempt<Answer> work) throws InterruptedException {
+    var unused =
+        NettyChannelBuilder.forAddress("127.0.0.1", 0).usePlaintext().build().shutdownNow();
+    var waiting =
+        new AskShardsCall.Part(
+            "b",
+            PeerGrpc.newBlockingStub(unused),
+            AskShardsRequest.One.getDefaultInstance(),
+            new CompletableFuture<>());
+    var batch = new NodeBatch("b");
+    NodeBatch.Member task = batch.join();
+    assertThat(batch.join().<Boolean>run(() -> NodeBatch.offer(waiting))).isTrue();
+    return task.run(() -> {
+      var _ = work.make();
+      return waiting.response().isDone();
+    });
   }
 
   @Test

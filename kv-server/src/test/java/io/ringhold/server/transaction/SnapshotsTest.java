@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -67,6 +68,16 @@ class SnapshotsTest {
     assertThat(shards.pins.get(cut.pin())).containsOnlyKeys(0, 1);
   }
 
+  @Test
+  void aPinWhoseAnswerWasLostIsDropped() throws Exception {
+    var shards = new TwoShards(true);
+    shards.losesAnswer = true;
+    Cut cut = take(shards, OptionalLong.of(-1));
+
+    assertThat(shards.dropped).succeedsWithin(Duration.ofSeconds(20));
+    assertThat(shards.pins).hasSize(2).containsOnlyKeys(cut.pin(), shards.dropped.get());
+  }
+
   private List<Long> pinned(boolean confirms) throws Exception {
     var shards = new TwoShards(confirms);
     Cut cut = take(shards, OptionalLong.empty());
@@ -81,6 +92,8 @@ class SnapshotsTest {
 
   private static final class TwoShards implements Routes, KeysOnly.Nodes, PinCalls.Here {
     final Map<String, Map<Integer, Long>> pins = new ConcurrentHashMap<>();
+    final CompletableFuture<String> dropped = new CompletableFuture<>();
+    boolean losesAnswer;
     private final boolean confirms;
     private long number;
 
@@ -97,6 +110,13 @@ class SnapshotsTest {
       if (step instanceof PinStep.Take || step instanceof PinStep.TakeHash) {
         pinned.put(shard, number);
         number = 1;
+        if (losesAnswer) {
+          losesAnswer = false;
+          throw Errors.indeterminate("no answer");
+        }
+      }
+      if (step instanceof PinStep.Drop && pinned.containsKey(shard)) {
+        dropped.complete(pin);
       }
       if (confirms
           && step instanceof PinStep.Confirm

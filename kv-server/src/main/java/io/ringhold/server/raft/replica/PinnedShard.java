@@ -100,7 +100,9 @@ public final class PinnedShard implements AutoCloseable {
   private void requireWhole() {
     replica.requireOwner(arc);
     long nowMs = view.snapshot().position().timestampMs();
-    if (open.intents().stream().anyMatch(intent -> intent.expiresAtMs() <= nowMs)) {
+    if (open.intents().stream()
+        .anyMatch(intent ->
+            intent.expiresAtMs() <= nowMs && arc.contains(StorageKeys.hash(intent.key())))) {
       throw Errors.refused(Refusal.locked(replica.shard()));
     }
   }
