@@ -1,4 +1,4 @@
-"""Three real nodes."""
+"""Three real nodes, and room for a fourth."""
 
 import json
 import os
@@ -8,18 +8,20 @@ import socket
 from contextlib import ExitStack, closing, suppress
 from http.client import HTTPConnection
 from pathlib import Path
+from typing import Any
 
 from processes import ROOT, run, until
 
 KV = Path(os.environ.get("KV") or ROOT / "kv").resolve()
 NODES = range(3)
+ADDED_NODE = 3
 
 
 def free_base_port() -> int:
     while True:
         base = random.randrange(20_000, 30_000)
         with suppress(OSError), ExitStack() as held:
-            for port in (base + kind + node for kind in (0, 100, 200, 300) for node in NODES):
+            for port in (base + kind + node for kind in (0, 100, 200, 300) for node in (*NODES, ADDED_NODE)):
                 held.enter_context(socket.create_server(("127.0.0.1", port)))
             return base
 
@@ -33,19 +35,18 @@ class Kv:
     def __call__(self, command: str, *more: str | Path) -> str:
         return run(KV, *command.split(), *more, variables=self.variables).strip()
 
-    def once_ready(self, command: str) -> None:
+    def once_ready(self, command: str) -> str:
         """New nodes refuse much until they have agreed on their feature level."""
 
-        def accepted() -> bool:
+        def accepted() -> list[str]:
             try:
-                self(command, "--json")
+                return [self(command, "--json")]
             except AssertionError as error:
                 if any(reason in str(error) for reason in ("BUILD_TOO_OLD", "NOT_READY", "UNAVAILABLE", "UNREACHABLE")):
-                    return False
+                    return []
                 raise
-            return True
 
-        until(accepted, f"kv {command} is accepted")
+        return until(accepted, f"kv {command} is accepted")[0]
 
 
 class Cluster:
@@ -60,18 +61,41 @@ class Cluster:
         return ",".join(self.addresses[first:] + self.addresses[:first])
 
     def local(self, command: str) -> None:
-        self.kv(f"local {command} --data", self.data)
-
-    def start(self) -> None:
         # The nodes end before the full compiler pays.
         kv = Kv(**self.kv.variables, JAVA_TOOL_OPTIONS="-XX:TieredStopAtLevel=1")
-        kv(f"local up --nodes {len(NODES)} --detach --base-port {self.port} --data", self.data)
+        kv(f"local {command} --data", self.data)
+
+    def start(self) -> None:
+        self.local(f"up --nodes {len(NODES)} --detach --base-port {self.port}")
         for keyspace in ("carts", "likes --policy counter", "tags --policy add_wins_set"):
             self.kv.once_ready(f"keyspace create {keyspace} --mode available")
 
+    def stop(self) -> None:
+        self.local(f"stop --kill {' '.join(map(str, range(len(self.addresses))))}")
+
+    def add_node(self) -> None:
+        self.local("add --no-rebalance")
+        self.alive.append(ADDED_NODE)
+        self.addresses.append(f"127.0.0.1:{self.port + ADDED_NODE}")
+
+    def where(self, key: str) -> Any:
+        return json.loads(self.kv.once_ready(f"where {key}"))
+
+    def split(self, shard: int) -> None:
+        self.kv.once_ready(f"shard split {shard}")
+        self.kv.once_ready("moves --watch")
+
+    def move_leader(self, key: str) -> None:
+        """Moves the leading replica of the key's shard to the added node."""
+        shard, leader = self.where(key)["shard"], self.leader(key)
+        self.kv.once_ready(f"shard move {shard} --from node-{leader} --to node-{ADDED_NODE}")
+        self.kv.once_ready("moves --watch")
+        # Only a node with a replica knows the leader for certain.
+        self.kv.variables["RINGHOLD_ENDPOINTS"] = self.endpoints(first=ADDED_NODE)
+
     def leader(self, key: str) -> int:
         def name() -> str:
-            return json.loads(self.kv("where --json", key))["leader"] or ""
+            return self.where(key)["leader"] or ""
 
         return int(until(name, f"{key} has a leader").removeprefix("node-"))
 

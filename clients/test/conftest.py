@@ -51,6 +51,6 @@ def cluster(tmp_path_factory: pytest.TempPathFactory, request: pytest.FixtureReq
         cluster.start()
         yield cluster
     finally:
-        cluster.local("stop --kill 0 1 2")
+        cluster.stop()
     if not request.session.testsfailed:
         shutil.rmtree(cluster.data)

@@ -81,6 +81,8 @@ class Driver:
                 return self.store.update(key, lambda old: old + suffix)
             case ["increment", key, by]:
                 return self.store.increment(key, int(by))
+            case ["increment-each", *keys]:
+                return map(str, await asyncio.gather(*map(self.increment, keys)))
             case ["ttl", key]:
                 left = await done(self.store.ttl(key))
                 return left and left // timedelta(milliseconds=1)
@@ -125,6 +127,11 @@ class Driver:
             case _:
                 raise ValueError(f"unknown command: {words}")
         return "ok"
+
+    async def increment(self, key: str) -> object:
+        if isinstance(self.client, ringhold.Client):
+            return await asyncio.to_thread(self.store.increment, key, 1)
+        return await self.store.increment(key, 1)
 
     async def batch(self, steps: list[str]) -> None:
         parts = (step.partition("=") for step in steps)

@@ -1,4 +1,4 @@
-"""One kill, while all drivers and all session stores write to the shard of the killed leader."""
+"""A shard is split and moved. Then its leader is killed, while all drivers and all session stores write to it."""
 
 import signal
 import time
@@ -10,7 +10,8 @@ from threading import Event
 
 import pytest
 
-from cluster import Cluster
+from cluster import ADDED_NODE, Cluster
+from counters import KEYS, Counters, counting
 from drivers import Driver, connect
 from processes import until
 from session_store import LANGUAGES, VISITS, SessionStore
@@ -18,6 +19,8 @@ from session_store import LANGUAGES, VISITS, SessionStore
 COUNTER = "session/visits"
 TAG = f"{{{COUNTER}}}"
 LOCK_SECONDS = 15
+# `kv verify` takes the Java client through splits and moves.
+COUNTING_CLIENTS = ("go", "python", "asyncio")
 
 
 @dataclass(frozen=True)
@@ -33,6 +36,21 @@ def stores(chosen: list[str], tmp_path_factory: pytest.TempPathFactory) -> dict[
     with ThreadPoolExecutor() as pool:
         list(pool.map(SessionStore.install, stores.values()))
     return stores
+
+
+@pytest.fixture(scope="module")
+def counters(cluster: Cluster, chosen: list[str]) -> Iterator[dict[str, Counters]]:
+    """These clients have counted through a split and a move."""
+    with ExitStack() as stack:
+        clients = [client for client in chosen if client in COUNTING_CLIENTS]
+        counters = {client: Counters(stack.enter_context(connect(client, cluster.endpoints()))) for client in clients}
+        cluster.add_node()
+        shard = cluster.where(COUNTER)["shard"]
+        with counting(counters.values()):
+            cluster.split(shard)
+            cluster.move_leader(COUNTER)
+        assert f"node-{ADDED_NODE}" in cluster.where(COUNTER)["replicas"], "the shard was not moved"
+        yield counters
 
 
 def pause_once_counting(store: SessionStore, paused: list[SessionStore], cluster: Cluster) -> None:
@@ -66,11 +84,14 @@ def count(driver: Driver, killed: Event) -> list[str]:
 
 
 @pytest.fixture(scope="module")
-def outcome(cluster: Cluster, chosen: list[str], stores: dict[str, SessionStore]) -> Iterator[Outcome]:
+def outcome(
+    cluster: Cluster, chosen: list[str], stores: dict[str, SessionStore], counters: dict[str, Counters]
+) -> Iterator[Outcome]:
     with ExitStack() as connections:
-        # A client that leaves routing to the nodes shall lose its connection too.
-        endpoints = cluster.endpoints(first=cluster.leader(COUNTER))
-        drivers = {client: connections.enter_context(connect(client, endpoints)) for client in chosen}
+        first = cluster.leader(COUNTER)
+        endpoints = cluster.endpoints(first)
+        # With only this endpoint, a client's watch loses its connection too.
+        drivers = {client: connections.enter_context(connect(client, cluster.addresses[first])) for client in chosen}
         for driver in drivers.values():
             driver.check(f"lock {TAG}lock {LOCK_SECONDS * 1000} -> $token", "watch -> ok")
             driver.check(f"increment {TAG}n 0 -> 0", f"next -> put {TAG}n 0")
@@ -83,12 +104,13 @@ def outcome(cluster: Cluster, chosen: list[str], stores: dict[str, SessionStore]
             programs.callback(killed.set)
             sums = {client: pool.submit(count, driver, killed) for client, driver in drivers.items()}
             leader = cluster.leader(COUNTER)
-            for store in paused:
-                store.send(signal.SIGCONT)
-            time.sleep(0.05)
-            visits_at_kill = cluster.number(COUNTER)
-            cluster.kill(leader)
-            killed.set()
+            with counting(counters.values()):
+                for store in paused:
+                    store.send(signal.SIGCONT)
+                time.sleep(0.05)
+                visits_at_kill = cluster.number(COUNTER)
+                cluster.kill(leader)
+                killed.set()
             # Only a lock that was renewed after the kill outlasts this.
             time.sleep(LOCK_SECONDS)
         yield Outcome(drivers, sums, visits_at_kill)
@@ -98,6 +120,17 @@ def test_each_write_is_applied_once(client: str, outcome: Outcome) -> None:
     sums = outcome.sums[client].result()
     assert sums == [str(n + 1) for n in range(len(sums))]
     outcome.drivers[client].check(f"get {TAG}n -> {len(sums)}")
+
+
+@pytest.mark.usefixtures("outcome")
+@pytest.mark.parametrize("name", COUNTING_CLIENTS)
+def test_concurrent_writes_count_once_through_split_move_and_kill(name: str, counters: dict[str, Counters]) -> None:
+    own = counters[name]
+    own.increment()
+    assert own.wrong_rounds() == {}
+    own.driver.check(f"increment {KEYS[0]} 1 -> *")
+    own.increment()
+    assert own.wrong_rounds(), "the control, a write that is applied twice, must be caught"
 
 
 def test_watch_has_no_gap_and_no_repeat(client: str, outcome: Outcome) -> None:

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"ringhold.io/ringhold"
@@ -74,6 +75,14 @@ func (d *driver) run(ctx context.Context, command string, words []string) (answe
 		return d.store.Update(ctx, words[0], func(old string) string { return old + words[1] })
 	case "increment":
 		return d.store.Increment(ctx, words[0], integer(words[1]))
+	case "increment-each":
+		sums, failures := make([]int64, len(words)), make([]error, len(words))
+		var calls sync.WaitGroup
+		for i, key := range words {
+			calls.Go(func() { sums[i], failures[i] = d.store.Increment(ctx, key, 1) })
+		}
+		calls.Wait()
+		return sums, errors.Join(failures...)
 	case "ttl":
 		left, expires, err := d.store.TTL(ctx, words[0])
 		return orNone(left.Milliseconds(), expires, err)
