@@ -126,7 +126,7 @@ final class FakeCluster implements AutoCloseable {
   }
 
   static ManagedChannelBuilder<?> connecting(String address) {
-    return InProcessChannelBuilder.forName(address);
+    return InProcessChannelBuilder.forName(address).intercept(new InProcessShutdownRace());
   }
 
   /// The position of a watch that has these versions in equal arcs.
