@@ -120,8 +120,8 @@ func (n *nodes) at(address string) *node {
 // order, so that chance does not choose the cluster if one of them is mistaken.
 func (n *nodes) heardFrom(from *node, answer *api.ClusterMapResponse) {
 	from.suspect.Store(false)
-	// Without an id, only the map can show that another endpoint belongs to the same cluster.
-	if !n.reached.Swap(true) && (answer.ClusterId != "" || listsAddress(answer, n.start)) {
+	// An endpoint that is not on the map may belong to another cluster, which is too old to tell its id.
+	if !n.reached.Swap(true) && listsAddress(answer, n.start) {
 		if start := n.at(n.start); !start.suspect.Load() {
 			n.current.Store(start)
 		}
