@@ -53,6 +53,17 @@ def counters(cluster: Cluster, chosen: list[str]) -> Iterator[dict[str, Counters
         yield counters
 
 
+def begin_new_calls(paused: list[SessionStore], cluster: Cluster) -> None:
+    """A deadline runs on while its program is paused, so each program runs until it has finished a call."""
+    for store in paused:
+        # Each program can have one increment on its way already.
+        wanted = cluster.number(COUNTER) + len(LANGUAGES) + 1
+        store.send(signal.SIGCONT)
+        while cluster.number(COUNTER) < wanted and store.process.poll() is None:
+            time.sleep(0.005)
+        store.send(signal.SIGSTOP)
+
+
 def pause_once_counting(store: SessionStore, paused: list[SessionStore], cluster: Cluster) -> None:
     """Otherwise one program could be done before the next one is compiled."""
 
@@ -64,16 +75,15 @@ def pause_once_counting(store: SessionStore, paused: list[SessionStore], cluster
             if cluster.number(COUNTER) > theirs or store.process.poll() is not None:
                 return True
             time.sleep(0.02)
-        # A short turn for each, so that its call does not reach its deadline.
-        for other in paused:
-            other.send(signal.SIGCONT)
-            time.sleep(0.02)
-            other.send(signal.SIGSTOP)
+        store.send(signal.SIGSTOP)
+        begin_new_calls(paused, cluster)
+        store.send(signal.SIGCONT)
         return False
 
     until(counts, f"the session store in {store.language} counts")
     store.send(signal.SIGSTOP)
     paused.append(store)
+    begin_new_calls(paused, cluster)
 
 
 def count(driver: Driver, killed: Event) -> list[str]:
@@ -104,7 +114,9 @@ def outcome(
             programs.callback(killed.set)
             sums = {client: pool.submit(count, driver, killed) for client, driver in drivers.items()}
             leader = cluster.leader(COUNTER)
+            begin_new_calls(paused, cluster)
             with counting(counters.values()):
+                begin_new_calls(paused, cluster)
                 for store in paused:
                     store.send(signal.SIGCONT)
                 time.sleep(0.05)

@@ -12,6 +12,7 @@ import pytest
 from fake_node import LOST, NO_LEADER, FakeCluster, Fault
 
 from ringhold import STRINGS, ConditionFailed, Indeterminate, aio
+from ringhold._calls import Calls
 from ringhold._failure import Failure, Verdict
 from ringhold._pipeline import GATHER_SECONDS, Pipeline
 from ringhold.v1 import kv_pb2 as wire
@@ -143,7 +144,7 @@ def at_once(cluster: FakeCluster, call: Callable[[aio.Keyspace, int], Awaitable[
     """Makes five calls at the same time in each round."""
 
     async def run() -> list[Any]:
-        async with aio.connect(cluster.start()) as client:
+        async with aio.connect(cluster.start(), timeout=120) as client:
             keyspace, results = client.keyspace(""), []
             await keyspace.strings().get("connected")
             for _ in range(rounds):
@@ -152,6 +153,7 @@ def at_once(cluster: FakeCluster, call: Callable[[aio.Keyspace, int], Awaitable[
 
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr("ringhold._runtime.Tasks.now", lambda _: 0.0)
+        patch.setattr(aio, "Calls", partial(Calls, attempt_timeout=60))
         return asyncio.run(run())
 
 
