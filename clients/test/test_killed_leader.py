@@ -3,7 +3,7 @@
 import signal
 import time
 from collections.abc import Iterator
-from concurrent.futures import Future, ThreadPoolExecutor
+from concurrent.futures import Future, ThreadPoolExecutor, wait
 from contextlib import ExitStack
 from dataclasses import dataclass
 from threading import Event
@@ -105,7 +105,7 @@ def outcome(
         for driver in drivers.values():
             driver.check(f"lock {TAG}lock {LOCK_SECONDS * 1000} -> $token", "watch -> ok")
             driver.check(f"increment {TAG}n 0 -> 0", f"next -> put {TAG}n 0")
-        with ThreadPoolExecutor(len(drivers)) as pool, ExitStack() as programs:
+        with ThreadPoolExecutor(len(drivers) + 1) as pool, ExitStack() as programs:
             paused: list[SessionStore] = []
             for store in stores.values():
                 programs.enter_context(store.running(endpoints))
@@ -113,15 +113,17 @@ def outcome(
             killed = Event()
             programs.callback(killed.set)
             sums = {client: pool.submit(count, driver, killed) for client, driver in drivers.items()}
-            leader = cluster.leader(COUNTER)
-            begin_new_calls(paused, cluster)
+            # On a busy machine, `kv` takes longer to start than a paused call may last.
+            leader = pool.submit(cluster.leader, COUNTER)
+            while wait([leader], timeout=2).not_done:
+                begin_new_calls(paused, cluster)
             with counting(counters.values()):
                 begin_new_calls(paused, cluster)
                 for store in paused:
                     store.send(signal.SIGCONT)
                 time.sleep(0.05)
                 visits_at_kill = cluster.number(COUNTER)
-                cluster.kill(leader)
+                cluster.kill(leader.result())
                 killed.set()
             # Only a lock that was renewed after the kill outlasts this.
             time.sleep(LOCK_SECONDS)
