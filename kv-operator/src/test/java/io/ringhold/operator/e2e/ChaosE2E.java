@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -85,6 +86,12 @@ final class ChaosE2E {
     requireTaken(file, experiment);
     if (List.of("Schedule", "Workflow").contains(experiment.getKind())) {
       abort(file + ": taken; it repeats what the others do and is not run here");
+    }
+    if (file.equals(MAJORITY)) {
+      // A duration counts from the creation, and on a busy machine the injection can take most of
+      // it. Without one, the partition lasts until this test deletes it.
+      Map<String, Object> spec = experiment.get("spec");
+      spec.remove("duration");
     }
     Set<String> volumes = volumes();
     cluster.beginChecking(SEED);

@@ -53,7 +53,7 @@ class MovesSimulationTest {
 
   @Test
   void aNodeThatDoesNotLookAgainBeforeItDeletesIsCaught() {
-    assertCaught(new FakeCluster.Protection(true, false, true), "voters without data", 26);
+    assertCaught(new FakeCluster.Protection(true, false, true), "voters without data", 65);
   }
 
   /// @param firstSeed one that shows the fault saves time; a change of the rules may need later
