@@ -25,6 +25,8 @@ const (
 	connectingPatience = time.Second
 	// A call that waits for a connection looks this often whether another node can take it.
 	connectingPoll = 10 * time.Millisecond
+	// A node may send this much of a stream before the client has read it.
+	streamWindowBytes = 4 << 20
 )
 
 type node struct {
@@ -79,6 +81,9 @@ func newNodes(life context.Context, config Config, network network) (*nodes, err
 	}
 	n := &nodes{life: life, endpoints: endpoints, connectTo: config.ConnectTo, dialer: dialer{network: network}, options: append(credentials,
 		grpc.WithDisableRetry(),
+		// To size the windows by itself, gRPC would send the node a ping after almost every answer.
+		grpc.WithStaticStreamWindowSize(streamWindowBytes),
+		grpc.WithStaticConnWindowSize(4*streamWindowBytes),
 		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(16<<20)),
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 10 * time.Second, Timeout: 3 * time.Second}),
 		// By default gRPC would shun a restarted node for up to two minutes.

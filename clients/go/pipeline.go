@@ -5,6 +5,7 @@ import (
 	"runtime"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/grpc"
@@ -17,22 +18,29 @@ import (
 const (
 	sharedRequestsMax     = 256
 	sharedRequestBytesMax = 16 << 10
-	// Requests gather behind an open call for a time between these two.
+	// No attempt loses more than one part in so many of its time to the deadline of its call.
+	deadlineShare = 4
+	// Requests gather behind an unanswered batch for a time between these two.
 	gatherMin = time.Millisecond
-	gatherMax = 50 * time.Millisecond
+	gatherMax = 200 * time.Millisecond
+	// Reads wait at most this long for the answers of other nodes.
+	barrierMax = 50 * time.Millisecond
 )
 
 // A pipeline lets small requests to one node share calls, because a call costs the node more than
-// such a request does. While one call is open, the requests for the next one gather.
+// such a request does. While one batch is unanswered, the requests for the next one gather.
 type pipeline struct {
 	life       context.Context // It ends with the client, and has the headers of the calls.
 	connection *grpc.ClientConn
+	calls      []*sharedCall // Only the goroutine in run uses them.
+	barrier    *readBarrier  // It is nil for writes.
+	busy       atomic.Bool   // The node has said in its last answer that it is busy.
 
 	mutex         sync.Mutex
 	queue         []*sharedRequest
 	running       bool
-	fastest       time.Duration // No call has had its first answer sooner.
-	delay         time.Duration // Recent calls have taken this much longer than the fastest.
+	fastest       time.Duration // No batch has had its first answer sooner.
+	delay         time.Duration // Recent batches have taken this much longer than the fastest.
 	unsupportedAt time.Time
 }
 
@@ -65,7 +73,11 @@ func (c *Client) share(ctx context.Context, to *node, effect effect, one *api.Pi
 	}
 	p, exists := to.pipelines.Load(key)
 	if !exists {
-		p, _ = to.pipelines.LoadOrStore(key, &pipeline{life: metadata.NewOutgoingContext(c.life, headers), connection: to.connection})
+		fresh := &pipeline{life: metadata.NewOutgoingContext(c.life, headers), connection: to.connection}
+		if key.reads {
+			fresh.barrier = &c.readBarrier
+		}
+		p, _ = to.pipelines.LoadOrStore(key, fresh)
 	}
 	deadline, _ := ctx.Deadline()
 	request := &sharedRequest{encoded: encoded, deadline: deadline, outcome: make(chan outcome, 1), left: make(chan struct{})}
@@ -93,28 +105,61 @@ func (p *pipeline) offer(request *sharedRequest) bool {
 // gatherTime grows with the load of the node, but not with its distance. It needs the mutex.
 func (p *pipeline) gatherTime() time.Duration { return min(gatherMin+3*p.delay, gatherMax) }
 
-// run sends what has gathered until nothing is left. It does not wait long for a call, in which a
-// write may be blocked by a lock.
+// run sends what has gathered until nothing is left.
 func (p *pipeline) run() {
 	for {
+		if p.barrier != nil && p.busy.Load() {
+			p.barrier.await(p.barrierTime())
+		}
 		runtime.Gosched() // Callers that have just been answered are about to make their next requests.
 		requests, limit := p.take()
 		if len(requests) == 0 {
 			return
 		}
-		groups := groupByDeadline(requests, time.Now())
-		ended := make(chan struct{}, len(groups))
-		for _, group := range groups {
-			go func() {
-				p.call(group)
-				ended <- struct{}{}
-			}()
-		}
-		select {
-		case <-ended:
-		case <-time.After(limit):
+		p.send(requests, limit)
+	}
+}
+
+func (p *pipeline) barrierTime() time.Duration {
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	return min(p.gatherTime()/2, barrierMax)
+}
+
+// send waits for the answers only up to the limit, because a write may be blocked by a lock.
+func (p *pipeline) send(requests []*sharedRequest, limit time.Duration) {
+	if p.barrier != nil {
+		p.barrier.enter()
+		defer p.barrier.leave()
+	}
+	now := time.Now()
+	batches := groupByDeadline(requests, now)
+	ended := make(chan struct{}, len(batches))
+	for _, batch := range batches {
+		call := p.callFor(batch, now)
+		go func() {
+			call.carry(batch)
+			ended <- struct{}{}
+		}()
+	}
+	select {
+	case <-ended:
+	case <-time.After(limit):
+	}
+}
+
+// callFor reserves room for a batch in an open call, or else in a new one.
+func (p *pipeline) callFor(batch []*sharedRequest, now time.Time) *sharedCall {
+	p.calls = slices.DeleteFunc(p.calls, (*sharedCall).isClosed)
+	for _, call := range slices.Backward(p.calls) {
+		if call.reserve(batch, now) {
+			return call
 		}
 	}
+	call := newSharedCall(p, batch[0].deadline)
+	call.reserve(batch, now)
+	p.calls = append(p.calls, call)
+	return call
 }
 
 func (p *pipeline) take() (requests []*sharedRequest, limit time.Duration) {
@@ -124,13 +169,19 @@ func (p *pipeline) take() (requests []*sharedRequest, limit time.Duration) {
 	return requests, p.gatherTime()
 }
 
-// groupByDeadline puts the earliest deadline first in each group. The call gets that deadline, so the
-// node can tell every caller in time that nothing was applied. No attempt loses more than an eighth of its time.
+// deadlineServes reports whether a request may go in a call with this deadline. The call must not
+// end later than the request, so that the node can tell the caller in time that nothing was applied.
+func deadlineServes(deadline time.Time, request *sharedRequest, now time.Time) bool {
+	lost := request.deadline.Sub(deadline)
+	return lost >= 0 && lost <= max(request.deadline.Sub(now), 0)/deadlineShare
+}
+
+// groupByDeadline makes batches in which the first deadline serves for all requests.
 func groupByDeadline(requests []*sharedRequest, now time.Time) (groups [][]*sharedRequest) {
 	slices.SortFunc(requests, func(a, b *sharedRequest) int { return a.deadline.Compare(b.deadline) })
 	for len(requests) > 0 {
-		latest, size := requests[0].deadline.Add(requests[0].deadline.Sub(now)/8), 1
-		for size < min(len(requests), sharedRequestsMax) && !requests[size].deadline.After(latest) {
+		size := 1
+		for size < min(len(requests), sharedRequestsMax) && deadlineServes(requests[0].deadline, requests[size], now) {
 			size++
 		}
 		groups, requests = append(groups, requests[:size]), requests[size:]
@@ -144,7 +195,7 @@ func (p *pipeline) noteFirstAnswer(after time.Duration) {
 	if p.fastest == 0 || after < p.fastest {
 		p.fastest = after
 	}
-	// One call that has waited for a lock must not make the node look busy.
+	// One batch that has waited for a lock must not make the node look busy.
 	p.delay += (min(after-p.fastest, 2*p.gatherTime()) - p.delay) / 8
 }
 

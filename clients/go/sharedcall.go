@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"io"
+	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -14,6 +16,12 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"ringhold.io/ringhold/internal/api"
+)
+
+// A node takes 1,000 requests and 8 MiB in a call, and one batch can have 4 MiB.
+const (
+	callRequestsMax = 1000
+	callBytesEnough = 1 << 20
 )
 
 var (
@@ -31,6 +39,13 @@ type sharedRequest struct {
 	// The caller closes left when it stops waiting, after it has set abandoned.
 	left      chan struct{}
 	abandoned bool
+	batch     *batchTimes
+}
+
+// batchTimes lets the call measure how long a batch has waited for its first answer.
+type batchTimes struct {
+	sentAt    time.Time
+	hasAnswer bool
 }
 
 type outcome struct {
@@ -50,77 +65,187 @@ func (r *sharedRequest) await(ctx context.Context) outcome {
 	}
 }
 
-// call sends a group in one call, and returns when no caller waits for it any more.
-func (p *pipeline) call(group []*sharedRequest) {
-	ctx, cancel := context.WithDeadline(p.life, group[0].deadline)
-	go func() {
-		defer cancel()
-		p.send(ctx, group)
-	}()
+// A sharedCall is a stream that carries batches of requests, one in each message. It takes batches
+// only for the first quarter of its time, so that its deadline can serve as theirs.
+type sharedCall struct {
+	pipeline *pipeline
+	deadline time.Time
+	ctx      context.Context
+	cancel   context.CancelFunc
+
+	sending sync.Mutex // It guards the stream, and keeps the messages in the order of their numbers.
+	stream  grpc.ClientStream
+
+	mutex           sync.Mutex
+	requests, bytes int // This much of the call's limits is reserved.
+	awaited         int // Callers still wait for this many batches.
+	abandoned       bool
+	closed          bool // Nothing more is sent.
+	next            uint32
+	unanswered      map[uint32]*sharedRequest
+}
+
+func newSharedCall(p *pipeline, deadline time.Time) *sharedCall {
+	c := &sharedCall{pipeline: p, deadline: deadline, unanswered: map[uint32]*sharedRequest{}}
+	c.ctx, c.cancel = context.WithDeadline(p.life, deadline)
+	return c
+}
+
+// reserve makes room for a batch, which is sorted by deadline. If it succeeds, carry must follow.
+func (c *sharedCall) reserve(batch []*sharedRequest, now time.Time) bool {
+	if !deadlineServes(c.deadline, batch[0], now) || !deadlineServes(c.deadline, batch[len(batch)-1], now) {
+		return false
+	}
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	if c.closed || c.requests+len(batch) > callRequestsMax || c.bytes >= callBytesEnough {
+		return false
+	}
+	c.awaited++
+	c.requests += len(batch)
+	for _, request := range batch {
+		c.bytes += len(request.encoded)
+	}
+	return true
+}
+
+// carry sends a batch, and returns when none of its callers waits any more.
+func (c *sharedCall) carry(batch []*sharedRequest) {
+	go c.send(batch)
 	abandoned := false
-	for _, request := range group {
+	for _, request := range batch {
 		<-request.left
 		abandoned = abandoned || request.abandoned
 	}
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	c.awaited--
+	c.abandoned = c.abandoned || abandoned
 	// A call that is fully answered ends by itself, which costs the node less than a reset.
-	if abandoned {
-		cancel()
+	if c.abandoned && c.awaited == 0 {
+		c.closed = true
+		c.cancel()
 	}
 }
 
-// send gives an outcome to each request that has not been withdrawn.
-func (p *pipeline) send(ctx context.Context, group []*sharedRequest) {
-	stream, err := p.connection.NewStream(ctx, &grpc.StreamDesc{ServerStreams: true}, api.Kv_Pipeline_FullMethodName)
+// send sees to it that each request gets an outcome, unless it has been withdrawn.
+func (c *sharedCall) send(batch []*sharedRequest) {
+	c.sending.Lock()
+	defer c.sending.Unlock()
+	var message *api.PipelineRequest
+	err := c.open()
+	if err == nil {
+		message, err = c.claim(batch)
+	}
 	if err != nil {
-		for _, request := range group {
+		for _, request := range batch {
 			request.outcome <- outcome{err: err}
 		}
 		return
 	}
+	c.stream.SendMsg(message) // A failure ends the stream, and receive learns why.
+}
+
+func (c *sharedCall) open() error {
+	if c.stream != nil {
+		return nil
+	}
+	if c.isClosed() {
+		return errUnshared
+	}
+	stream, err := api.NewKvClient(c.pipeline.connection).StreamingPipeline(c.ctx)
+	if err != nil {
+		c.end(err)
+		return err
+	}
+	c.stream = stream
+	time.AfterFunc(time.Until(c.deadline)/deadlineShare, c.closeSend)
+	go func() { c.end(c.receive()) }()
+	return nil
+}
+
+// claim numbers the requests that have not been withdrawn, and makes one message of them.
+func (c *sharedCall) claim(batch []*sharedRequest) (*api.PipelineRequest, error) {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	if c.closed {
+		return nil, errUnshared
+	}
 	var encoded []byte
-	open := make(map[uint32]*sharedRequest, len(group))
-	for _, request := range group {
+	times := &batchTimes{sentAt: time.Now()}
+	for _, request := range batch {
 		if !request.claimed.Swap(true) {
-			open[uint32(len(open))] = request
+			request.batch = times
+			c.unanswered[c.next] = request
+			c.next++
 			encoded = append(encoded, request.encoded...)
 		}
 	}
-	all := new(api.PipelineRequest)
-	all.ProtoReflect().SetUnknown(encoded)
-	if err = stream.SendMsg(all); err == nil {
-		err = p.receive(stream, open)
-	}
-	for _, request := range open {
-		request.outcome <- outcome{sent: true, err: err}
-	}
+	message := new(api.PipelineRequest)
+	message.ProtoReflect().SetUnknown(encoded)
+	return message, nil
 }
 
-// receive removes the requests that are answered from open, and returns the error for the others.
-func (p *pipeline) receive(stream grpc.ClientStream, open map[uint32]*sharedRequest) error {
-	began := time.Now()
+func (c *sharedCall) isClosed() bool {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	return c.closed
+}
+
+func (c *sharedCall) closeSend() {
+	c.sending.Lock()
+	defer c.sending.Unlock()
+	c.mutex.Lock()
+	c.closed = true
+	c.mutex.Unlock()
+	c.stream.CloseSend()
+}
+
+// receive hands out the answers until the stream ends, and returns the error for the other requests.
+func (c *sharedCall) receive() error {
 	for first := true; ; first = false {
 		var some api.PipelineResponse
-		switch err := stream.RecvMsg(&some); {
+		switch err := c.stream.RecvMsg(&some); {
 		case err == nil:
 		case err == io.EOF:
 			return errNoAnswer
 		case first && status.Code(err) == codes.Unimplemented:
-			p.noteUnsupported()
+			c.pipeline.noteUnsupported()
 			return errUnshared
-		case first || diagnose(err, true, "").verdict == inDoubt:
+		case first || slices.Contains([]verdict{inDoubt, notNow}, diagnose(err, true, "").verdict):
 			return err
-		default: // The node has begun the requests, so a refusal of the call does not show that they were not applied.
+		default: // A proxy can end a call with such a refusal after the node has begun its requests.
 			return status.Error(codes.Internal, status.Convert(err).Message())
 		}
-		if first {
-			p.noteFirstAnswer(time.Since(began))
-		}
+		c.pipeline.busy.Store(some.Busy)
 		for _, one := range some.Responses {
-			if request := open[one.Request]; request != nil {
-				delete(open, one.Request)
-				request.outcome <- outcomeOf(one)
-			}
+			c.answer(one)
 		}
+	}
+}
+
+func (c *sharedCall) answer(one *api.PipelineResponse_One) {
+	c.mutex.Lock()
+	request := c.unanswered[one.Request]
+	delete(c.unanswered, one.Request)
+	c.mutex.Unlock()
+	if request == nil {
+		return
+	}
+	if !request.batch.hasAnswer {
+		request.batch.hasAnswer = true
+		c.pipeline.noteFirstAnswer(time.Since(request.batch.sentAt))
+	}
+	request.outcome <- outcomeOf(one)
+}
+
+func (c *sharedCall) end(err error) {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	c.closed = true
+	c.cancel()
+	for _, request := range c.unanswered {
+		request.outcome <- outcome{sent: true, err: err}
 	}
 }
 

@@ -42,7 +42,7 @@ class Proxy(grpc.GenericRpcHandler):
 
     def forward(self, path: str, request: bytes, context: grpc.ServicerContext) -> Iterator[bytes]:
         method = path.rpartition("/")[2]
-        if method == "Pipeline":
+        if method.endswith("Pipeline"):
             # As an older node does. Each request then comes under the name of its own method.
             context.abort(grpc.StatusCode.UNIMPLEMENTED, "the proxy takes no pipelines")
         if self.lost and method in self.methods:

@@ -2153,8 +2153,10 @@ func (x *PipelineRequest) GetRequests() []*PipelineRequest_One {
 }
 
 type PipelineResponse struct {
-	state         protoimpl.MessageState  `protogen:"open.v1"`
-	Responses     []*PipelineResponse_One `protobuf:"bytes,1,rep,name=responses,proto3" json:"responses,omitempty"`
+	state     protoimpl.MessageState  `protogen:"open.v1"`
+	Responses []*PipelineResponse_One `protobuf:"bytes,1,rep,name=responses,proto3" json:"responses,omitempty"`
+	// The node is short of processor time. A client helps it by putting more requests into each message.
+	Busy          bool `protobuf:"varint,2,opt,name=busy,proto3" json:"busy,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2194,6 +2196,13 @@ func (x *PipelineResponse) GetResponses() []*PipelineResponse_One {
 		return x.Responses
 	}
 	return nil
+}
+
+func (x *PipelineResponse) GetBusy() bool {
+	if x != nil {
+		return x.Busy
+	}
+	return false
 }
 
 type SqlRequest struct {
@@ -4772,9 +4781,10 @@ const file_ringhold_v1_kv_proto_rawDesc = "" +
 	"\x06update\x18\x05 \x01(\v2\x1a.ringhold.v1.UpdateRequestH\x00R\x06update\x12.\n" +
 	"\x04edit\x18\x06 \x01(\v2\x18.ringhold.v1.EditRequestH\x00R\x04edit\x12+\n" +
 	"\x03txn\x18\a \x01(\v2\x17.ringhold.v1.TxnRequestH\x00R\x03txnB\t\n" +
-	"\arequest\"\xc0\x03\n" +
+	"\arequest\"\xd4\x03\n" +
 	"\x10PipelineResponse\x12?\n" +
-	"\tresponses\x18\x01 \x03(\v2!.ringhold.v1.PipelineResponse.OneR\tresponses\x1a\xea\x02\n" +
+	"\tresponses\x18\x01 \x03(\v2!.ringhold.v1.PipelineResponse.OneR\tresponses\x12\x12\n" +
+	"\x04busy\x18\x02 \x01(\bR\x04busy\x1a\xea\x02\n" +
 	"\x03One\x12\x18\n" +
 	"\arequest\x18\x01 \x01(\rR\arequest\x12,\n" +
 	"\x03put\x18\x02 \x01(\v2\x18.ringhold.v1.PutResponseH\x00R\x03put\x12,\n" +
@@ -4906,8 +4916,7 @@ const file_ringhold_v1_kv_proto_rawDesc = "" +
 	"\x06change\"<\n" +
 	"\bSiblings\x12\x16\n" +
 	"\x06values\x18\x01 \x03(\fR\x06values\x12\x18\n" +
-	"\acontext\x18\x02 \x01(\tR\acontext2\xae\n" +
-	"\n" +
+	"\acontext\x18\x02 \x01(\tR\acontext2\x84\v\n" +
 	"\x02Kv\x128\n" +
 	"\x03Put\x12\x17.ringhold.v1.PutRequest\x1a\x18.ringhold.v1.PutResponse\x128\n" +
 	"\x03Get\x12\x17.ringhold.v1.GetRequest\x1a\x18.ringhold.v1.GetResponse\x12A\n" +
@@ -4921,7 +4930,8 @@ const file_ringhold_v1_kv_proto_rawDesc = "" +
 	"DeleteMany\x12\x1e.ringhold.v1.DeleteManyRequest\x1a\x1a.ringhold.v1.BatchResponse\x12:\n" +
 	"\x05Count\x12\x19.ringhold.v1.CountRequest\x1a\x16.ringhold.v1.RangeStep\x12F\n" +
 	"\vDeleteRange\x12\x1f.ringhold.v1.DeleteRangeRequest\x1a\x16.ringhold.v1.RangeStep\x12I\n" +
-	"\bPipeline\x12\x1c.ringhold.v1.PipelineRequest\x1a\x1d.ringhold.v1.PipelineResponse0\x01\x128\n" +
+	"\bPipeline\x12\x1c.ringhold.v1.PipelineRequest\x1a\x1d.ringhold.v1.PipelineResponse0\x01\x12T\n" +
+	"\x11StreamingPipeline\x12\x1c.ringhold.v1.PipelineRequest\x1a\x1d.ringhold.v1.PipelineResponse(\x010\x01\x128\n" +
 	"\x03Sql\x12\x17.ringhold.v1.SqlRequest\x1a\x18.ringhold.v1.SqlResponse\x12@\n" +
 	"\x05Watch\x12\x19.ringhold.v1.WatchRequest\x1a\x1a.ringhold.v1.WatchResponse0\x01\x12J\n" +
 	"\fAcquireLease\x12 .ringhold.v1.AcquireLeaseRequest\x1a\x18.ringhold.v1.PutResponse\x12F\n" +
@@ -5082,36 +5092,38 @@ var file_ringhold_v1_kv_proto_depIdxs = []int32{
 	25, // 70: ringhold.v1.Kv.Count:input_type -> ringhold.v1.CountRequest
 	26, // 71: ringhold.v1.Kv.DeleteRange:input_type -> ringhold.v1.DeleteRangeRequest
 	28, // 72: ringhold.v1.Kv.Pipeline:input_type -> ringhold.v1.PipelineRequest
-	30, // 73: ringhold.v1.Kv.Sql:input_type -> ringhold.v1.SqlRequest
-	39, // 74: ringhold.v1.Kv.Watch:input_type -> ringhold.v1.WatchRequest
-	37, // 75: ringhold.v1.Kv.AcquireLease:input_type -> ringhold.v1.AcquireLeaseRequest
-	38, // 76: ringhold.v1.Kv.RenewLease:input_type -> ringhold.v1.RenewLeaseRequest
-	42, // 77: ringhold.v1.Kv.GetSiblings:input_type -> ringhold.v1.GetSiblingsRequest
-	43, // 78: ringhold.v1.Kv.Update:input_type -> ringhold.v1.UpdateRequest
-	33, // 79: ringhold.v1.Kv.ClusterMap:input_type -> ringhold.v1.ClusterMapRequest
-	35, // 80: ringhold.v1.Kv.Map:input_type -> ringhold.v1.MapRequest
-	8,  // 81: ringhold.v1.Kv.Put:output_type -> ringhold.v1.PutResponse
-	10, // 82: ringhold.v1.Kv.Get:output_type -> ringhold.v1.GetResponse
-	12, // 83: ringhold.v1.Kv.Delete:output_type -> ringhold.v1.DeleteResponse
-	15, // 84: ringhold.v1.Kv.Batch:output_type -> ringhold.v1.BatchResponse
-	17, // 85: ringhold.v1.Kv.Txn:output_type -> ringhold.v1.TxnResponse
-	19, // 86: ringhold.v1.Kv.Scan:output_type -> ringhold.v1.ScanPage
-	21, // 87: ringhold.v1.Kv.Edit:output_type -> ringhold.v1.EditResponse
-	23, // 88: ringhold.v1.Kv.GetMany:output_type -> ringhold.v1.GetManyResponse
-	15, // 89: ringhold.v1.Kv.DeleteMany:output_type -> ringhold.v1.BatchResponse
-	27, // 90: ringhold.v1.Kv.Count:output_type -> ringhold.v1.RangeStep
-	27, // 91: ringhold.v1.Kv.DeleteRange:output_type -> ringhold.v1.RangeStep
-	29, // 92: ringhold.v1.Kv.Pipeline:output_type -> ringhold.v1.PipelineResponse
-	31, // 93: ringhold.v1.Kv.Sql:output_type -> ringhold.v1.SqlResponse
-	40, // 94: ringhold.v1.Kv.Watch:output_type -> ringhold.v1.WatchResponse
-	8,  // 95: ringhold.v1.Kv.AcquireLease:output_type -> ringhold.v1.PutResponse
-	8,  // 96: ringhold.v1.Kv.RenewLease:output_type -> ringhold.v1.PutResponse
-	44, // 97: ringhold.v1.Kv.GetSiblings:output_type -> ringhold.v1.Siblings
-	44, // 98: ringhold.v1.Kv.Update:output_type -> ringhold.v1.Siblings
-	34, // 99: ringhold.v1.Kv.ClusterMap:output_type -> ringhold.v1.ClusterMapResponse
-	36, // 100: ringhold.v1.Kv.Map:output_type -> ringhold.v1.MapResponse
-	81, // [81:101] is the sub-list for method output_type
-	61, // [61:81] is the sub-list for method input_type
+	28, // 73: ringhold.v1.Kv.StreamingPipeline:input_type -> ringhold.v1.PipelineRequest
+	30, // 74: ringhold.v1.Kv.Sql:input_type -> ringhold.v1.SqlRequest
+	39, // 75: ringhold.v1.Kv.Watch:input_type -> ringhold.v1.WatchRequest
+	37, // 76: ringhold.v1.Kv.AcquireLease:input_type -> ringhold.v1.AcquireLeaseRequest
+	38, // 77: ringhold.v1.Kv.RenewLease:input_type -> ringhold.v1.RenewLeaseRequest
+	42, // 78: ringhold.v1.Kv.GetSiblings:input_type -> ringhold.v1.GetSiblingsRequest
+	43, // 79: ringhold.v1.Kv.Update:input_type -> ringhold.v1.UpdateRequest
+	33, // 80: ringhold.v1.Kv.ClusterMap:input_type -> ringhold.v1.ClusterMapRequest
+	35, // 81: ringhold.v1.Kv.Map:input_type -> ringhold.v1.MapRequest
+	8,  // 82: ringhold.v1.Kv.Put:output_type -> ringhold.v1.PutResponse
+	10, // 83: ringhold.v1.Kv.Get:output_type -> ringhold.v1.GetResponse
+	12, // 84: ringhold.v1.Kv.Delete:output_type -> ringhold.v1.DeleteResponse
+	15, // 85: ringhold.v1.Kv.Batch:output_type -> ringhold.v1.BatchResponse
+	17, // 86: ringhold.v1.Kv.Txn:output_type -> ringhold.v1.TxnResponse
+	19, // 87: ringhold.v1.Kv.Scan:output_type -> ringhold.v1.ScanPage
+	21, // 88: ringhold.v1.Kv.Edit:output_type -> ringhold.v1.EditResponse
+	23, // 89: ringhold.v1.Kv.GetMany:output_type -> ringhold.v1.GetManyResponse
+	15, // 90: ringhold.v1.Kv.DeleteMany:output_type -> ringhold.v1.BatchResponse
+	27, // 91: ringhold.v1.Kv.Count:output_type -> ringhold.v1.RangeStep
+	27, // 92: ringhold.v1.Kv.DeleteRange:output_type -> ringhold.v1.RangeStep
+	29, // 93: ringhold.v1.Kv.Pipeline:output_type -> ringhold.v1.PipelineResponse
+	29, // 94: ringhold.v1.Kv.StreamingPipeline:output_type -> ringhold.v1.PipelineResponse
+	31, // 95: ringhold.v1.Kv.Sql:output_type -> ringhold.v1.SqlResponse
+	40, // 96: ringhold.v1.Kv.Watch:output_type -> ringhold.v1.WatchResponse
+	8,  // 97: ringhold.v1.Kv.AcquireLease:output_type -> ringhold.v1.PutResponse
+	8,  // 98: ringhold.v1.Kv.RenewLease:output_type -> ringhold.v1.PutResponse
+	44, // 99: ringhold.v1.Kv.GetSiblings:output_type -> ringhold.v1.Siblings
+	44, // 100: ringhold.v1.Kv.Update:output_type -> ringhold.v1.Siblings
+	34, // 101: ringhold.v1.Kv.ClusterMap:output_type -> ringhold.v1.ClusterMapResponse
+	36, // 102: ringhold.v1.Kv.Map:output_type -> ringhold.v1.MapResponse
+	82, // [82:103] is the sub-list for method output_type
+	61, // [61:82] is the sub-list for method input_type
 	61, // [61:61] is the sub-list for extension type_name
 	61, // [61:61] is the sub-list for extension extendee
 	0,  // [0:61] is the sub-list for field type_name

@@ -43,26 +43,27 @@ import (
 const _ = grpc.SupportPackageIsVersion9
 
 const (
-	Kv_Put_FullMethodName          = "/ringhold.v1.Kv/Put"
-	Kv_Get_FullMethodName          = "/ringhold.v1.Kv/Get"
-	Kv_Delete_FullMethodName       = "/ringhold.v1.Kv/Delete"
-	Kv_Batch_FullMethodName        = "/ringhold.v1.Kv/Batch"
-	Kv_Txn_FullMethodName          = "/ringhold.v1.Kv/Txn"
-	Kv_Scan_FullMethodName         = "/ringhold.v1.Kv/Scan"
-	Kv_Edit_FullMethodName         = "/ringhold.v1.Kv/Edit"
-	Kv_GetMany_FullMethodName      = "/ringhold.v1.Kv/GetMany"
-	Kv_DeleteMany_FullMethodName   = "/ringhold.v1.Kv/DeleteMany"
-	Kv_Count_FullMethodName        = "/ringhold.v1.Kv/Count"
-	Kv_DeleteRange_FullMethodName  = "/ringhold.v1.Kv/DeleteRange"
-	Kv_Pipeline_FullMethodName     = "/ringhold.v1.Kv/Pipeline"
-	Kv_Sql_FullMethodName          = "/ringhold.v1.Kv/Sql"
-	Kv_Watch_FullMethodName        = "/ringhold.v1.Kv/Watch"
-	Kv_AcquireLease_FullMethodName = "/ringhold.v1.Kv/AcquireLease"
-	Kv_RenewLease_FullMethodName   = "/ringhold.v1.Kv/RenewLease"
-	Kv_GetSiblings_FullMethodName  = "/ringhold.v1.Kv/GetSiblings"
-	Kv_Update_FullMethodName       = "/ringhold.v1.Kv/Update"
-	Kv_ClusterMap_FullMethodName   = "/ringhold.v1.Kv/ClusterMap"
-	Kv_Map_FullMethodName          = "/ringhold.v1.Kv/Map"
+	Kv_Put_FullMethodName               = "/ringhold.v1.Kv/Put"
+	Kv_Get_FullMethodName               = "/ringhold.v1.Kv/Get"
+	Kv_Delete_FullMethodName            = "/ringhold.v1.Kv/Delete"
+	Kv_Batch_FullMethodName             = "/ringhold.v1.Kv/Batch"
+	Kv_Txn_FullMethodName               = "/ringhold.v1.Kv/Txn"
+	Kv_Scan_FullMethodName              = "/ringhold.v1.Kv/Scan"
+	Kv_Edit_FullMethodName              = "/ringhold.v1.Kv/Edit"
+	Kv_GetMany_FullMethodName           = "/ringhold.v1.Kv/GetMany"
+	Kv_DeleteMany_FullMethodName        = "/ringhold.v1.Kv/DeleteMany"
+	Kv_Count_FullMethodName             = "/ringhold.v1.Kv/Count"
+	Kv_DeleteRange_FullMethodName       = "/ringhold.v1.Kv/DeleteRange"
+	Kv_Pipeline_FullMethodName          = "/ringhold.v1.Kv/Pipeline"
+	Kv_StreamingPipeline_FullMethodName = "/ringhold.v1.Kv/StreamingPipeline"
+	Kv_Sql_FullMethodName               = "/ringhold.v1.Kv/Sql"
+	Kv_Watch_FullMethodName             = "/ringhold.v1.Kv/Watch"
+	Kv_AcquireLease_FullMethodName      = "/ringhold.v1.Kv/AcquireLease"
+	Kv_RenewLease_FullMethodName        = "/ringhold.v1.Kv/RenewLease"
+	Kv_GetSiblings_FullMethodName       = "/ringhold.v1.Kv/GetSiblings"
+	Kv_Update_FullMethodName            = "/ringhold.v1.Kv/Update"
+	Kv_ClusterMap_FullMethodName        = "/ringhold.v1.Kv/ClusterMap"
+	Kv_Map_FullMethodName               = "/ringhold.v1.Kv/Map"
 )
 
 // KvClient is the client API for Kv service.
@@ -96,6 +97,10 @@ type KvClient interface {
 	// Carries out several small requests as if each had come in a call of its own, and answers each as soon as it is done. They are no
 	// batch: some may fail, and nothing keeps their order. A client with many small requests at once saves most of what its calls cost.
 	Pipeline(ctx context.Context, in *PipelineRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[PipelineResponse], error)
+	// Like Pipeline, but the requests may come in several messages, which cost less than calls. The requests are numbered across all
+	// messages, and share the deadline and the limits of the call. The last message must come within 10 s of the start of the call.
+	// If the call ends with an ErrorInfo, the node has begun none of the requests that it has not answered.
+	StreamingPipeline(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[PipelineRequest, PipelineResponse], error)
 	// Runs an SQL statement, or continues one: see docs/sql.md. It has no identity, so do not retry a statement that writes unless the
 	// error has a RetryInfo.
 	Sql(ctx context.Context, in *SqlRequest, opts ...grpc.CallOption) (*SqlResponse, error)
@@ -264,6 +269,19 @@ func (c *kvClient) Pipeline(ctx context.Context, in *PipelineRequest, opts ...gr
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type Kv_PipelineClient = grpc.ServerStreamingClient[PipelineResponse]
 
+func (c *kvClient) StreamingPipeline(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[PipelineRequest, PipelineResponse], error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	stream, err := c.cc.NewStream(ctx, &Kv_ServiceDesc.Streams[2], Kv_StreamingPipeline_FullMethodName, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	x := &grpc.GenericClientStream[PipelineRequest, PipelineResponse]{ClientStream: stream}
+	return x, nil
+}
+
+// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
+type Kv_StreamingPipelineClient = grpc.BidiStreamingClient[PipelineRequest, PipelineResponse]
+
 func (c *kvClient) Sql(ctx context.Context, in *SqlRequest, opts ...grpc.CallOption) (*SqlResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(SqlResponse)
@@ -276,7 +294,7 @@ func (c *kvClient) Sql(ctx context.Context, in *SqlRequest, opts ...grpc.CallOpt
 
 func (c *kvClient) Watch(ctx context.Context, in *WatchRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[WatchResponse], error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	stream, err := c.cc.NewStream(ctx, &Kv_ServiceDesc.Streams[2], Kv_Watch_FullMethodName, cOpts...)
+	stream, err := c.cc.NewStream(ctx, &Kv_ServiceDesc.Streams[3], Kv_Watch_FullMethodName, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -385,6 +403,10 @@ type KvServer interface {
 	// Carries out several small requests as if each had come in a call of its own, and answers each as soon as it is done. They are no
 	// batch: some may fail, and nothing keeps their order. A client with many small requests at once saves most of what its calls cost.
 	Pipeline(*PipelineRequest, grpc.ServerStreamingServer[PipelineResponse]) error
+	// Like Pipeline, but the requests may come in several messages, which cost less than calls. The requests are numbered across all
+	// messages, and share the deadline and the limits of the call. The last message must come within 10 s of the start of the call.
+	// If the call ends with an ErrorInfo, the node has begun none of the requests that it has not answered.
+	StreamingPipeline(grpc.BidiStreamingServer[PipelineRequest, PipelineResponse]) error
 	// Runs an SQL statement, or continues one: see docs/sql.md. It has no identity, so do not retry a statement that writes unless the
 	// error has a RetryInfo.
 	Sql(context.Context, *SqlRequest) (*SqlResponse, error)
@@ -450,6 +472,9 @@ func (UnimplementedKvServer) DeleteRange(context.Context, *DeleteRangeRequest) (
 }
 func (UnimplementedKvServer) Pipeline(*PipelineRequest, grpc.ServerStreamingServer[PipelineResponse]) error {
 	return status.Error(codes.Unimplemented, "method Pipeline not implemented")
+}
+func (UnimplementedKvServer) StreamingPipeline(grpc.BidiStreamingServer[PipelineRequest, PipelineResponse]) error {
+	return status.Error(codes.Unimplemented, "method StreamingPipeline not implemented")
 }
 func (UnimplementedKvServer) Sql(context.Context, *SqlRequest) (*SqlResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Sql not implemented")
@@ -698,6 +723,13 @@ func _Kv_Pipeline_Handler(srv interface{}, stream grpc.ServerStream) error {
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type Kv_PipelineServer = grpc.ServerStreamingServer[PipelineResponse]
 
+func _Kv_StreamingPipeline_Handler(srv interface{}, stream grpc.ServerStream) error {
+	return srv.(KvServer).StreamingPipeline(&grpc.GenericServerStream[PipelineRequest, PipelineResponse]{ServerStream: stream})
+}
+
+// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
+type Kv_StreamingPipelineServer = grpc.BidiStreamingServer[PipelineRequest, PipelineResponse]
+
 func _Kv_Sql_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(SqlRequest)
 	if err := dec(in); err != nil {
@@ -921,6 +953,12 @@ var Kv_ServiceDesc = grpc.ServiceDesc{
 			StreamName:    "Pipeline",
 			Handler:       _Kv_Pipeline_Handler,
 			ServerStreams: true,
+		},
+		{
+			StreamName:    "StreamingPipeline",
+			Handler:       _Kv_StreamingPipeline_Handler,
+			ServerStreams: true,
+			ClientStreams: true,
 		},
 		{
 			StreamName:    "Watch",

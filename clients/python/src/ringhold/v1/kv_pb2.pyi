@@ -415,7 +415,7 @@ class PipelineRequest(_message.Message):
     def __init__(self, requests: _Optional[_Iterable[_Union[PipelineRequest.One, _Mapping]]] = ...) -> None: ...
 
 class PipelineResponse(_message.Message):
-    __slots__ = ("responses",)
+    __slots__ = ("responses", "busy")
     class One(_message.Message):
         __slots__ = ("request", "put", "get", "delete", "error", "siblings", "edit", "txn")
         REQUEST_FIELD_NUMBER: _ClassVar[int]
@@ -436,8 +436,10 @@ class PipelineResponse(_message.Message):
         txn: TxnResponse
         def __init__(self, request: _Optional[int] = ..., put: _Optional[_Union[PutResponse, _Mapping]] = ..., get: _Optional[_Union[GetResponse, _Mapping]] = ..., delete: _Optional[_Union[DeleteResponse, _Mapping]] = ..., error: _Optional[bytes] = ..., siblings: _Optional[_Union[Siblings, _Mapping]] = ..., edit: _Optional[_Union[EditResponse, _Mapping]] = ..., txn: _Optional[_Union[TxnResponse, _Mapping]] = ...) -> None: ...
     RESPONSES_FIELD_NUMBER: _ClassVar[int]
+    BUSY_FIELD_NUMBER: _ClassVar[int]
     responses: _containers.RepeatedCompositeFieldContainer[PipelineResponse.One]
-    def __init__(self, responses: _Optional[_Iterable[_Union[PipelineResponse.One, _Mapping]]] = ...) -> None: ...
+    busy: bool
+    def __init__(self, responses: _Optional[_Iterable[_Union[PipelineResponse.One, _Mapping]]] = ..., busy: _Optional[bool] = ...) -> None: ...
 
 class SqlRequest(_message.Message):
     __slots__ = ("statement", "cursor", "parameters", "snapshot", "end_snapshot")

@@ -170,9 +170,9 @@ public final class Calls {
         COHORT.get());
   }
 
-  /// Begins the requests of one message. Their reads are one [Cohort].
-  public static void together(Runnable requests) {
-    Context.current().withValue(COHORT, new Cohort()).run(requests);
+  /// Begins the requests of one message. Their reads belong to the cohort.
+  public static void together(Cohort cohort, Runnable requests) {
+    Context.current().withValue(COHORT, cohort).run(requests);
   }
 
   private record CallLine(Context call, Memory memory) implements Line {

@@ -38,6 +38,12 @@ public final class Methods {
     return this;
   }
 
+  public <Q, A> Methods rawBidiStream(
+      MethodDescriptor<Q, A> method, ServerCalls.BidiStreamingMethod<Q, A> call) {
+    service.addMethod(method, ServerCalls.asyncBidiStreamingCall(call));
+    return this;
+  }
+
   /// On a virtual thread, and only while the node serves; the same for a stream.
   public <Q, A> Methods unary(MethodDescriptor<Q, A> method, Call<Q, A> call) {
     return raw(

@@ -40,7 +40,7 @@ public class OperationTimes implements ServerInterceptor {
   private static final Duration SLOW = Duration.ofMillis(250);
   private static final String OK = "ok";
   private static final String CANCELLED = Status.Code.CANCELLED.name();
-  private static final String PIPELINE = "pipeline";
+  private static final Set<String> PIPELINES = Set.of("pipeline", "streamingpipeline");
   private static final int SUBJECT_CHARS_MAX = 200;
 
   /// These take long on purpose, and would hide how fast the node is.
@@ -119,7 +119,7 @@ public class OperationTimes implements ServerInterceptor {
     public void close(Status status, Metadata trailers) {
       if (!status.isOk()) {
         ended(outcome(status.asRuntimeException(trailers)));
-      } else if (!verb.equals(PIPELINE)) { // of which each request was counted
+      } else if (!PIPELINES.contains(verb)) { // of which each request was counted
         ended(OK);
       }
       super.close(status, trailers);
@@ -199,7 +199,7 @@ public class OperationTimes implements ServerInterceptor {
 
   private DistributionSummary callSize(String from) {
     return DistributionSummary.builder("ringhold.call.requests")
-        .description("Requests that shared one gRPC call.")
+        .description("Requests that shared one gRPC call, or one message of a stream.")
         .tag("from", from)
         .register(registry);
   }

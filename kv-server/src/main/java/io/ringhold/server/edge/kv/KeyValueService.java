@@ -21,6 +21,7 @@ import io.ringhold.api.v1.GetRequest;
 import io.ringhold.api.v1.GetResponse;
 import io.ringhold.api.v1.GetSiblingsRequest;
 import io.ringhold.api.v1.KvGrpc;
+import io.ringhold.api.v1.PipelineResponse;
 import io.ringhold.api.v1.PutRequest;
 import io.ringhold.api.v1.PutResponse;
 import io.ringhold.api.v1.RangeStep;
@@ -40,6 +41,8 @@ import io.ringhold.server.edge.calls.Calls;
 import io.ringhold.server.edge.calls.Methods;
 import io.ringhold.server.edge.calls.OperationTimes;
 import io.ringhold.server.edge.load.CallMemory;
+import io.ringhold.server.edge.load.MessageBatcher;
+import io.ringhold.server.edge.load.Overload;
 import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.request.Requests;
@@ -66,8 +69,10 @@ public class KeyValueService implements BindableService, KvGrpc.AsyncService {
   private final NodeHolder nodes;
   private final OperationTimes times;
   private final Timing timing;
+  private final MessageBatcher batcher;
 
-  KeyValueService(NodeHolder nodes, OperationTimes times, Timing timing) {
+  KeyValueService(NodeHolder nodes, OperationTimes times, Timing timing, Overload overload) {
+    this.batcher = overload.batcher();
     this.nodes = nodes;
     this.times = times;
     this.timing = timing;
@@ -87,8 +92,8 @@ public class KeyValueService implements BindableService, KvGrpc.AsyncService {
             .raw(KvGrpc.getGetSiblingsMethod(), this::getSiblings)
             .raw(KvGrpc.getUpdateMethod(), this::update)
             .rawStream(
-                KvGrpc.getPipelineMethod(),
-                (requests, answer) -> new Pipeline(this, times, answer).run(requests))
+                KvGrpc.getPipelineMethod(), (requests, answer) -> newPipeline(answer).run(requests))
+            .rawBidiStream(KvGrpc.getStreamingPipelineMethod(), this::newPipeline)
             .unary(KvGrpc.getGetManyMethod(), KeyValueService::getMany)
             .unary(KvGrpc.getDeleteManyMethod(), KeyValueService::deleteMany)
             .unary(KvGrpc.getCountMethod(), KeyValueService::count)
@@ -101,6 +106,10 @@ public class KeyValueService implements BindableService, KvGrpc.AsyncService {
             .stream(KvGrpc.getScanMethod(), KeyValueService::scan)
             .stream(KvGrpc.getWatchMethod(), this::watch)
             .all();
+  }
+
+  private Pipeline newPipeline(StreamObserver<PipelineResponse> client) {
+    return new Pipeline(this, times, batcher, System::nanoTime, client);
   }
 
   @Override

@@ -1,8 +1,8 @@
 package io.ringhold.server.edge.kv;
 
 import com.google.protobuf.MessageLite;
+import io.grpc.Context;
 import io.grpc.protobuf.StatusProto;
-import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.api.v1.PipelineRequest;
@@ -12,144 +12,181 @@ import io.ringhold.server.edge.calls.Calls;
 import io.ringhold.server.edge.calls.OperationTimes;
 import io.ringhold.server.edge.calls.Subject;
 import io.ringhold.server.edge.load.CallMemory;
+import io.ringhold.server.edge.load.MessageBatcher;
+import io.ringhold.server.edge.load.MessageBatcher.Batch;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
-import io.ringhold.server.time.Burst;
 import io.ringhold.server.wire.GrpcErrors;
-import java.util.ArrayDeque;
+import java.time.Duration;
 import java.util.Objects;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
-/// The requests of one call, each of which is carried out as if it had come alone. What is done at
-/// the same time is answered in one message.
-final class Pipeline {
-  private static final int REQUESTS_MAX = 1_000;
+/// Carries out the requests of a shared call, each as if it had come alone. They come in one
+/// message or in several.
+final class Pipeline implements StreamObserver<PipelineRequest> {
+  static final int REQUESTS_MAX = 1_000;
 
-  /// A message ends with the answer that brings it to this size: so no client gets more than this
-  /// and one value.
-  private static final int MESSAGE_BYTES = 1 << 20;
+  /// A caller logs in once for a whole call, so a call must not outlast a revoked login for long.
+  static final long AGE_MS_MAX = 10_000;
 
   private final KvGrpc.AsyncService service;
   private final OperationTimes times;
-  private final ServerCallStreamObserver<PipelineResponse> client;
+  private final MessageBatcher batcher;
+  private final LongSupplier nanos;
+  private final PipelineAnswers answers;
   private final CallMemory memory = CallMemory.current();
-  private final long beganAtNanos = System.nanoTime();
-  private final Queue<Done> done = new ArrayDeque<>();
+  private final long openedAtNanos;
+  private int accepted;
+  private boolean takesRequests = true;
 
-  /// Of answers that the client may not have taken yet.
-  private final Queue<CallMemory> sent = new ConcurrentLinkedQueue<>();
-
-  private record Done(One answer, CallMemory memory) {}
-
-  private int unanswered;
-  private boolean isSending;
-
-  /// Whether answers may be large. The thread of a shard has no time to send those.
-  private boolean hasValues;
+  /// What the answer to a request has to know of how it came.
+  private record Origin(int number, long receivedAtNanos, Batch batch) {}
 
   Pipeline(
-      KvGrpc.AsyncService service, OperationTimes times, StreamObserver<PipelineResponse> client) {
+      KvGrpc.AsyncService service,
+      OperationTimes times,
+      MessageBatcher batcher,
+      LongSupplier nanos,
+      StreamObserver<PipelineResponse> client) {
+    this.batcher = batcher;
     this.service = service;
     this.times = times;
-    this.client = (ServerCallStreamObserver<PipelineResponse>) client;
+    this.nanos = nanos;
+    this.answers = new PipelineAnswers(client, batcher::isBusy);
+    this.openedAtNanos = nanos.getAsLong();
   }
 
+  /// Carries out a call that has only this message.
   void run(PipelineRequest request) {
-    // With a handler, answering a client that has gone is no error.
-    client.setOnCancelHandler(() -> {});
-    client.setOnReadyHandler(this::taken);
-    unanswered = request.getRequestsCount();
-    if (unanswered > REQUESTS_MAX) {
-      client.onError(
-          GrpcErrors.of(Errors.limit("the pipeline", unanswered, REQUESTS_MAX, "requests")));
-      return;
-    }
-    if (unanswered == 0) {
-      client.onCompleted();
-      return;
-    }
-    hasValues =
-        !request.getRequestsList().stream()
-            .allMatch(one -> one.hasPut() || one.hasDelete() || one.hasEdit());
-    memory.begins();
-    // In a burst, the requests that are forwarded to one node stay together.
-    Burst.of(() -> Calls.together(() -> begin(request)));
+    accept(request)
+        .ifPresent(begin -> MessageBatcher.beginAlone(request.getRequestsCount(), begin));
+    onCompleted();
   }
 
-  private void begin(PipelineRequest request) {
+  @Override
+  public void onNext(PipelineRequest request) {
+    Duration left = Duration.ofNanos(Calls.deadline().remainingNanos());
+    accept(request).ifPresent(begin -> batcher.submit(request.getRequestsCount(), left, begin));
+  }
+
+  /// Returns what begins the requests of a message, unless it is empty or beyond a limit.
+  private Optional<Consumer<Batch>> accept(PipelineRequest request) {
+    long now = nanos.getAsLong();
+    long ageMs = TimeUnit.NANOSECONDS.toMillis(now - openedAtNanos);
+    int first = accepted;
+    int all = first + request.getRequestsCount();
+    if (all > REQUESTS_MAX) {
+      end(Errors.limit("the pipeline", all, REQUESTS_MAX, "requests"));
+    } else if (ageMs > AGE_MS_MAX) {
+      end(Errors.limit("the pipeline", ageMs, AGE_MS_MAX, "ms of age"));
+    }
+    if (!takesRequests || all == first) {
+      return Optional.empty();
+    }
+    accepted = all;
+    answers.expect(request);
+    // The batch may begin during the call of another client.
+    Context call = Context.current();
+    return Optional.of(batch ->
+        call.run(() -> Calls.together(batch.cohort(), () -> begin(request, first, now, batch))));
+  }
+
+  @Override
+  public void onCompleted() {
+    end(null);
+  }
+
+  /// The client has gone. The requests that were begun end by themselves.
+  @Override
+  public void onError(Throwable cancelled) {}
+
+  private void end(@Nullable Failure why) {
+    if (takesRequests) {
+      takesRequests = false;
+      answers.endAfterLast(why);
+    }
+  }
+
+  private void begin(PipelineRequest request, int first, long receivedAtNanos, Batch batch) {
     for (int i = 0; i < request.getRequestsCount(); i++) {
       PipelineRequest.One one = request.getRequests(i);
-      int number = i;
+      var origin = new Origin(first + i, receivedAtNanos, batch);
       memory.part(() -> {
         try {
           memory.requireRoom();
-          begin(one, number);
+          begin(one, origin);
         } catch (Failure e) {
-          refuse(number, e);
+          refuse(origin, e);
         }
       });
     }
   }
 
-  private void refuse(int number, Failure why) {
-    new Part<>("pipeline", Subject.NONE, number, (_, _) -> {}).onError(GrpcErrors.of(why));
+  private void refuse(Origin origin, Failure why) {
+    new Part<>("pipeline", Subject.NONE, origin, (_, _) -> {}).onError(GrpcErrors.of(why));
   }
 
-  private void begin(PipelineRequest.One one, int number) {
+  private void begin(PipelineRequest.One one, Origin origin) {
     switch (one.getRequestCase()) {
       case PUT ->
           service.put(
               one.getPut(),
-              new Part<>("put", Subject.of(one.getPut()), number, One.Builder::setPut));
+              new Part<>("put", Subject.of(one.getPut()), origin, One.Builder::setPut));
       case GET ->
           service.get(
               one.getGet(),
-              new Part<>("get", Subject.of(one.getGet()), number, One.Builder::setGet));
+              new Part<>("get", Subject.of(one.getGet()), origin, One.Builder::setGet));
       case DELETE ->
           service.delete(
               one.getDelete(),
-              new Part<>("delete", Subject.of(one.getDelete()), number, One.Builder::setDelete));
+              new Part<>("delete", Subject.of(one.getDelete()), origin, One.Builder::setDelete));
       case EDIT ->
           service.edit(
               one.getEdit(),
-              new Part<>("edit", Subject.of(one.getEdit()), number, One.Builder::setEdit));
+              new Part<>("edit", Subject.of(one.getEdit()), origin, One.Builder::setEdit));
       case TXN ->
           service.txn(
               one.getTxn(),
-              new Part<>("txn", Subject.of(one.getTxn()), number, One.Builder::setTxn));
+              new Part<>("txn", Subject.of(one.getTxn()), origin, One.Builder::setTxn));
       case GET_SIBLINGS ->
           service.getSiblings(
               one.getGetSiblings(),
               new Part<>(
                   "getsiblings",
                   Subject.of(one.getGetSiblings()),
-                  number,
+                  origin,
                   One.Builder::setSiblings));
       case UPDATE ->
           service.update(
               one.getUpdate(),
-              new Part<>("update", Subject.of(one.getUpdate()), number, One.Builder::setSiblings));
+              new Part<>("update", Subject.of(one.getUpdate()), origin, One.Builder::setSiblings));
       case REQUEST_NOT_SET -> {
         String why =
-            "request %d is empty, or of a kind that this node does not know".formatted(number);
-        refuse(number, Errors.invalid("UNKNOWN_REQUEST", why));
+            "request %d is empty, or of a kind that this node does not know"
+                .formatted(origin.number());
+        refuse(origin, Errors.invalid("UNKNOWN_REQUEST", why));
       }
     }
   }
 
   private final class Part<T extends MessageLite> implements StreamObserver<T> {
     private final CallMemory memory = CallMemory.current();
+    private final Origin origin;
     private final String verb;
     private final Subject subject;
     private final One.Builder answer;
     private final BiConsumer<One.Builder, T> setter;
 
-    Part(String verb, Subject subject, int number, BiConsumer<One.Builder, T> setter) {
+    Part(String verb, Subject subject, Origin origin, BiConsumer<One.Builder, T> setter) {
       this.verb = verb;
       this.subject = subject;
-      this.answer = One.newBuilder().setRequest(number);
+      this.answer = One.newBuilder().setRequest(origin.number());
+      this.origin = origin;
       this.setter = setter;
     }
 
@@ -161,68 +198,18 @@ final class Pipeline {
     @Override
     public void onError(Throwable error) {
       answer.setError(Objects.requireNonNull(StatusProto.fromThrowable(error)).toByteString());
-      times.ended(verb, subject, error, beganAtNanos);
-      answered(new Done(answer.build(), memory));
+      finish(error);
     }
 
     @Override
     public void onCompleted() {
-      times.ended(verb, subject, null, beganAtNanos);
-      answered(new Done(answer.build(), memory));
+      finish(null);
     }
-  }
 
-  private void answered(Done answer) {
-    synchronized (done) {
-      done.add(answer);
-      if (isSending) {
-        return;
-      }
-      isSending = true;
+    private void finish(@Nullable Throwable error) {
+      times.ended(verb, subject, error, origin.receivedAtNanos());
+      origin.batch().answered();
+      answers.add(answer.build(), memory);
     }
-    if (!Burst.afterwards(hasValues ? this::sendAside : this::send)) {
-      sendAside();
-    }
-  }
-
-  /// Its turn comes after those that are about to end, too.
-  private void sendAside() {
-    Thread.startVirtualThread(this::send);
-  }
-
-  private void send() {
-    for (var some = next(); some.getResponsesCount() > 0; some = next()) {
-      client.onNext(some);
-      if (client.isReady()) {
-        taken();
-      }
-      unanswered -= some.getResponsesCount();
-      if (unanswered == 0) {
-        client.onCompleted();
-        memory.ends();
-        return;
-      }
-    }
-  }
-
-  /// The client has taken what was sent. Others may wait for the room, also in this very call.
-  private void taken() {
-    for (CallMemory memory = sent.poll(); memory != null; memory = sent.poll()) {
-      memory.taken();
-    }
-  }
-
-  private PipelineResponse next() {
-    PipelineResponse.Builder message = PipelineResponse.newBuilder();
-    synchronized (done) {
-      for (int bytes = 0; bytes < MESSAGE_BYTES && !done.isEmpty(); ) {
-        Done next = done.remove();
-        bytes += next.answer().getSerializedSize();
-        message.addResponses(next.answer());
-        sent.add(next.memory());
-      }
-      isSending = message.getResponsesCount() > 0;
-    }
-    return message.build();
   }
 }

@@ -90,7 +90,14 @@ public class CallLimits
       return new ServerCall.Listener<>() {};
     }
     return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
-      // The request is whole. One that was refused with its last byte must not be carried out.
+      // A request that was refused with its last byte must not be carried out.
+      @Override
+      public void onMessage(Q request) {
+        if (!memory.isRefused()) {
+          super.onMessage(request);
+        }
+      }
+
       @Override
       public void onHalfClose() {
         if (!memory.isRefused()) {

@@ -61,6 +61,10 @@ public final class CallMemory extends ServerStreamTracer implements Memory {
   private long received;
   private long uncompressed;
   private long request;
+
+  /// The part of `request` that belongs to a message on which nobody has begun to work.
+  private long arriving;
+
   private long answer;
   private long taken = CALL_BYTES;
   private boolean hasWaited;
@@ -109,6 +113,7 @@ public final class CallMemory extends ServerStreamTracer implements Memory {
 
   private void requestGrows(long length, long bytes) {
     request += bytes;
+    arriving += bytes;
     if (length > REQUEST_BYTES_MAX) {
       refuse(
           Errors.limit("the request, as far as it was read,", length, REQUEST_BYTES_MAX, "bytes"));
@@ -117,11 +122,16 @@ public final class CallMemory extends ServerStreamTracer implements Memory {
     }
   }
 
-  /// Ends a call that nobody has begun to carry out.
+  /// Ends the call. While an earlier message is being carried out, the stream is reset instead,
+  /// because a refusal would tell the client that nothing was applied.
   synchronized void refuse(Failure why) {
     if (!refused && call != null) {
       refused = true;
-      GrpcErrors.close(call, why);
+      if (users > 1 || isClosed) {
+        end();
+      } else {
+        GrpcErrors.close(call, why);
+      }
     }
   }
 
@@ -154,12 +164,13 @@ public final class CallMemory extends ServerStreamTracer implements Memory {
   /// Somebody works on the call, until [#ends]. Its client may have gone before.
   public synchronized void begins() {
     users++;
+    arriving = 0;
     fits(true);
     isTheClientsTurn = false;
   }
 
   public synchronized void ends() {
-    request = 0;
+    request = arriving;
     giveBack();
     clientsTurn();
     leave();

@@ -24,8 +24,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Watches the way that calls take, over the event loop to a virtual thread. It tells [Inflow] how
-/// long they wait there, and the node whether it still gets to them.
+/// Watches the way that calls take, over the event loop to a virtual thread. It tells [Inflow] and
+/// [MessageBatcher] how long they wait there, and the node whether it still gets to them.
 @Singleton
 public class Overload implements ServerBuilderCustomizer<VertxServerBuilder> {
   private static final long PERIOD_MS = 100;
@@ -48,17 +48,24 @@ public class Overload implements ServerBuilderCustomizer<VertxServerBuilder> {
               KvGrpc.getSqlMethod(),
               KvGrpc.getGetSiblingsMethod(),
               KvGrpc.getUpdateMethod(),
-              KvGrpc.getPipelineMethod())
+              KvGrpc.getPipelineMethod(),
+              KvGrpc.getStreamingPipelineMethod())
           .map(MethodDescriptor::getFullMethodName)
           .collect(Collectors.toUnmodifiableSet());
 
   private final NodeHolder nodes;
   private final Inflow inflow = new Inflow();
+  private final MessageBatcher batcher;
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().name("wait-probe").daemon().factory());
 
-  Overload(NodeHolder nodes, MeterRegistry registry) {
+  Overload(NodeHolder nodes, MeterRegistry registry, Vertx vertx) {
+    this.batcher =
+        new MessageBatcher((delay, task) -> {
+          long id = vertx.setTimer(delay.toMillis(), _ -> task.run());
+          return () -> vertx.cancelTimer(id);
+        });
     this.nodes = nodes;
     Gauge.builder("ringhold.calls.limit", inflow::limit)
         .description("How many requests of clients the node works on at once, at most.")
@@ -98,7 +105,12 @@ public class Overload implements ServerBuilderCustomizer<VertxServerBuilder> {
     nodes.clientsWait(wait);
     if (nodes.servingOrNull() != null) {
       inflow.measured(wait);
+      batcher.measured(wait);
     }
+  }
+
+  public MessageBatcher batcher() {
+    return batcher;
   }
 
   /// The context of a call of this method.

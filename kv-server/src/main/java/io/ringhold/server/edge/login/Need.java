@@ -29,6 +29,7 @@ public enum Need {
           Map.entry(KvGrpc.SERVICE_NAME + "/Count", USER),
           Map.entry(KvGrpc.SERVICE_NAME + "/DeleteRange", USER),
           Map.entry(KvGrpc.SERVICE_NAME + "/Pipeline", USER),
+          Map.entry(KvGrpc.SERVICE_NAME + "/StreamingPipeline", USER),
           Map.entry(KvGrpc.SERVICE_NAME + "/Watch", USER),
           Map.entry(KvGrpc.SERVICE_NAME + "/AcquireLease", USER),
           Map.entry(KvGrpc.SERVICE_NAME + "/RenewLease", USER),

@@ -140,10 +140,23 @@ public final class CommandLane implements AutoCloseable {
       }
       queuedBytes += waiting.bytes();
       arrivedAtNanos = waiting.sinceNanos();
-      if (!isBusy && (queue.size() == 1 || isRenewal || delay.isFull(queue.size()))) {
+      boolean mayBeDue = !isBusy && (queue.size() == 1 || isRenewal || delay.isFull(queue.size()));
+      // Else the first write of a burst would take an entry for itself.
+      if (mayBeDue && !Burst.afterwards(this::wake)) {
         changed.signal();
       }
       return null;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void wake() {
+    lock.lock();
+    try {
+      if (!isBusy) {
+        changed.signal();
+      }
     } finally {
       lock.unlock();
     }

@@ -7,8 +7,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/// Linearizable reads that came in one message, with one deadline. All of them began before the
-/// first one asked anybody, so a replica that is fresh enough for one is fresh enough for all.
+/// Linearizable reads that came in one message, or in messages that were held and begun together.
+/// All of them arrived before the first one asked anybody, so a replica that is fresh enough for
+/// one is fresh enough for all.
 ///
 /// Not for reads that must see a write of their own call, such as those of a SQL statement.
 public final class Cohort {
@@ -27,7 +28,11 @@ public final class Cohort {
     CompletableFuture<@Nullable Refusal> first = byReplica.putIfAbsent(replica, own);
     if (first != null) {
       try {
-        return first.get();
+        Refusal refusal = first.get();
+        // The first read may have had an earlier deadline than this one.
+        return refusal != null && refusal.reason() == Refusal.Reason.DEADLINE
+            ? check.make()
+            : refusal;
       } catch (ExecutionException _) {
         return check.make();
       }

@@ -15,6 +15,7 @@ import io.ringhold.api.v1.PipelineRequest;
 import io.ringhold.api.v1.PipelineResponse;
 import io.ringhold.server.edge.calls.Calls;
 import io.ringhold.server.edge.calls.OperationTimes;
+import io.ringhold.server.edge.load.MessageBatcher;
 import io.ringhold.server.edge.load.WithCallMemory;
 import io.ringhold.server.request.Caller;
 import java.net.InetAddress;
@@ -40,7 +41,13 @@ class PipelineCohortTest {
 
     @Override
     public void pipeline(PipelineRequest request, StreamObserver<PipelineResponse> answer) {
-      new Pipeline(this, new OperationTimes(new SimpleMeterRegistry()), answer).run(request);
+      new Pipeline(
+              this,
+              new OperationTimes(new SimpleMeterRegistry()),
+              new MessageBatcher((_, _) -> () -> {}),
+              System::nanoTime,
+              answer)
+          .run(request);
     }
   }
 

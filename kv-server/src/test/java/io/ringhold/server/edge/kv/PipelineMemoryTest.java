@@ -17,6 +17,7 @@ import io.ringhold.api.v1.PipelineRequest;
 import io.ringhold.api.v1.PipelineResponse;
 import io.ringhold.server.edge.calls.Calls;
 import io.ringhold.server.edge.calls.OperationTimes;
+import io.ringhold.server.edge.load.MessageBatcher;
 import io.ringhold.server.edge.load.WithCallMemory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -43,7 +44,13 @@ class PipelineMemoryTest {
 
     @Override
     public void pipeline(PipelineRequest request, StreamObserver<PipelineResponse> answer) {
-      new Pipeline(this, new OperationTimes(new SimpleMeterRegistry()), answer).run(request);
+      new Pipeline(
+              this,
+              new OperationTimes(new SimpleMeterRegistry()),
+              new MessageBatcher((_, _) -> () -> {}),
+              System::nanoTime,
+              answer)
+          .run(request);
     }
   }
 

@@ -1,0 +1,139 @@
+package io.ringhold.server.edge.load;
+
+import io.ringhold.server.raft.reads.Cohort;
+import io.ringhold.server.time.Burst;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+
+/// Holds the small messages of many clients while the node is short of processor time, and begins
+/// them together. Their reads then share one confirmation, and their writes one log entry (ADR 44).
+///
+/// Most callers send again as soon as they have an answer. So a batch begins when it has nearly as
+/// many requests as were lately under way, or after a time that grows with the node's load.
+public final class MessageBatcher {
+  /// A message with this many requests is not held.
+  static final int MESSAGE_REQUESTS_ENOUGH = 12;
+
+  /// This is well below [Inflow#LIMIT_MIN], so that a batch by itself is no overload.
+  static final int BATCH_REQUESTS_ENOUGH = 128;
+
+  static final Duration DELAY_MAX = Duration.ofMillis(50);
+
+  /// Even an idle node can take this long to wake its threads.
+  private static final long IDLE_WAIT_NANOS = 500_000;
+
+  /// Longer waits count as this one, so that a single pause does not look like load.
+  private static final long WAIT_NANOS_MAX = 10_000_000;
+
+  private static final int SMOOTHING = 16;
+  private static final int DELAY_PER_WAIT = 24;
+  private static final int DEADLINE_PER_DELAY_MIN = 8;
+  private static final double SHARE_AWAITED = 0.9;
+
+  public interface Timer {
+    /// Runs the task after the delay, and returns what cancels it.
+    Runnable schedule(Duration delay, Runnable task);
+  }
+
+  /// Messages that begin together. All have arrived before the first one begins, so their reads are
+  /// one [Cohort].
+  public static final class Batch {
+    private final Cohort cohort = new Cohort();
+    private final List<Consumer<Batch>> messages = new ArrayList<>();
+    private final AtomicInteger unanswered = new AtomicInteger();
+
+    public Cohort cohort() {
+      return cohort;
+    }
+
+    /// Must be called once for each request.
+    public void answered() {
+      unanswered.decrementAndGet();
+    }
+
+    private void add(int requests, Consumer<Batch> begin) {
+      messages.add(begin);
+      unanswered.addAndGet(requests);
+    }
+
+    /// In a burst, the requests for one log entry or for one other node stay together.
+    private void begin() {
+      Burst.of(() -> messages.forEach(message -> message.accept(this)));
+      messages.clear();
+    }
+  }
+
+  private final Timer timer;
+  private volatile Duration delay = Duration.ZERO;
+  private long meanWaitNanos;
+  private Batch previous = new Batch();
+  private Batch held = new Batch();
+  private int expected;
+  private Runnable cancelTimer = () -> {};
+
+  public MessageBatcher(Timer timer) {
+    this.timer = timer;
+  }
+
+  /// Notes how long a request has waited for a thread. One thread calls it ten times a second.
+  public void measured(Duration wait) {
+    meanWaitNanos += (Math.min(wait.toNanos(), WAIT_NANOS_MAX) - meanWaitNanos) / SMOOTHING;
+    long millis = Duration.ofNanos(DELAY_PER_WAIT * (meanWaitNanos - IDLE_WAIT_NANOS)).toMillis();
+    delay = Duration.ofMillis(Math.clamp(millis, 0, DELAY_MAX.toMillis()));
+  }
+
+  public boolean isBusy() {
+    return delay.isPositive();
+  }
+
+  /// Begins a message now or with others later.
+  ///
+  /// @param left the time until its deadline
+  /// @param begin must neither block nor throw
+  public void submit(int requests, Duration left, Consumer<Batch> begin) {
+    Duration longest = delay;
+    if (longest.isZero()
+        || requests >= MESSAGE_REQUESTS_ENOUGH
+        || left.compareTo(DELAY_MAX.multipliedBy(DEADLINE_PER_DELAY_MIN)) < 0) {
+      beginAlone(requests, begin);
+      return;
+    }
+    Batch batch;
+    synchronized (this) {
+      batch = held;
+      batch.add(requests, begin);
+      int size = batch.unanswered.get();
+      // Older batches do not count: what is left of them waits for something else, such as a lock.
+      expected = Math.max(expected, size + previous.unanswered.get());
+      if (size < Math.min(SHARE_AWAITED * expected, BATCH_REQUESTS_ENOUGH)) {
+        if (batch.messages.size() == 1) {
+          cancelTimer = timer.schedule(longest, () -> release(batch));
+        }
+        return;
+      }
+    }
+    release(batch);
+  }
+
+  public static void beginAlone(int requests, Consumer<Batch> begin) {
+    var batch = new Batch();
+    batch.add(requests, begin);
+    batch.begin();
+  }
+
+  private void release(Batch batch) {
+    synchronized (this) {
+      if (batch != held) {
+        return;
+      }
+      cancelTimer.run();
+      expected = batch.unanswered.get();
+      previous = batch;
+      held = new Batch();
+    }
+    batch.begin();
+  }
+}
