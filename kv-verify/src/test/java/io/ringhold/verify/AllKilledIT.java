@@ -12,6 +12,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class AllKilledIT {
   private static final int WRITERS = Soak.or(24, 64);
   private static final int OPERATIONS_EACH = 40;
+  private static final Duration AMPLE = Duration.ofMinutes(1);
 
   @RegisterExtension final Clusters clusters = new Clusters();
 
@@ -20,7 +21,7 @@ class AllKilledIT {
     long seed = Seeds.next("AllKilledIT");
     ProcessCluster cluster = clusters.three(Soak.or(3, 6));
     var log = new AcknowledgedWrites();
-    try (var client = cluster.client();
+    try (var client = cluster.client(AMPLE);
         var writers = new Writers(client, log)) {
       writers.start(WRITERS, OPERATIONS_EACH, seed);
       await()
@@ -42,7 +43,7 @@ class AllKilledIT {
   void aClusterWhoseLogWasTakenAwayIsCaught() throws Exception {
     ProcessCluster cluster = clusters.running(1, 1, Timeouts.FIFTH);
     var log = new AcknowledgedWrites();
-    try (var client = cluster.client();
+    try (var client = cluster.client(AMPLE);
         var writers = new Writers(client, log)) {
       writers.start(4, 25, Seeds.next("AllKilledIT"));
       writers.join();

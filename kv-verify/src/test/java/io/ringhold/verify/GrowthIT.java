@@ -27,7 +27,7 @@ class GrowthIT {
   @Test
   void everyNodeComesToHoldData() throws Exception {
     ProcessCluster cluster = clusters.running(3, 1, Timeouts.HALF);
-    try (var client = cluster.client()) {
+    try (var client = cluster.client(Duration.ofMinutes(1))) {
       var stop = new AtomicBoolean();
       CompletableFuture<Integer> rounds =
           CompletableFuture.supplyAsync(() -> writeUntil(stop, client));

@@ -31,6 +31,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -85,9 +86,25 @@ class SnapshotsTest {
   }
 
   private Cut take(TwoShards shards, OptionalLong hash) throws Exception {
-    var calls = new ShardCalls("a", shards, shards, new DiskGuard(root, 0), Time.SYSTEM);
-    var trip = new Trip(Deadline.in(Duration.ofMinutes(1)), false);
+    var time = new OnlyPauses();
+    var calls = new ShardCalls("a", shards, shards, new DiskGuard(root, 0), time);
+    var trip = new Trip(time.after(Duration.ofMinutes(1)), false);
     return new Snapshots(new PinCalls(calls, shards)).take(2, hash, trip);
+  }
+
+  /// Only the pauses between attempts take time, so a slow machine gets its second attempt too.
+  private static final class OnlyPauses implements Time {
+    private final AtomicLong now = new AtomicLong(System.nanoTime());
+
+    @Override
+    public long nanos() {
+      return now.get();
+    }
+
+    @Override
+    public void pass(Duration pause) {
+      now.addAndGet(pause.toNanos());
+    }
   }
 
   private static final class TwoShards implements Routes, KeysOnly.Nodes, PinCalls.Here {
