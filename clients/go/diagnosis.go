@@ -11,6 +11,8 @@ import (
 	"google.golang.org/grpc/status"
 )
 
+const errorDomain = "ringhold.io"
+
 type verdict int
 
 const (
@@ -60,7 +62,7 @@ func diagnose(err error, sent bool, address string) failure {
 	for _, detail := range answer.Details() {
 		switch detail := detail.(type) {
 		case *errdetails.ErrorInfo:
-			if detail.Domain == "ringhold.io" {
+			if detail.Domain == errorDomain {
 				f.reason, f.metadata = Reason(detail.Reason), detail.Metadata
 			}
 		case *errdetails.RetryInfo:
@@ -78,6 +80,14 @@ func diagnose(err error, sent bool, address string) failure {
 		f.verdict = refused
 	}
 	return f
+}
+
+// isFromNode reports whether a node has made the error, and not gRPC or a proxy.
+func isFromNode(err error) bool {
+	return slices.ContainsFunc(status.Convert(err).Details(), func(detail any) bool {
+		info, _ := detail.(*errdetails.ErrorInfo)
+		return info.GetDomain() == errorDomain
+	})
 }
 
 func diagnoseTransport(answer *status.Status, sent bool, address string) failure {

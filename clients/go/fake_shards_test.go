@@ -52,23 +52,55 @@ type fakeNode struct {
 	unary grpc.UnaryServerInterceptor
 }
 
-func (n fakeNode) Pipeline(r *api.PipelineRequest, out grpc.ServerStreamingServer[api.PipelineResponse]) error {
-	return n.nextFault("Pipeline")(out.Context(), func() error {
-		n.sharedCalls.Add(1)
-		n.sharedRequests.Add(int32(len(r.Requests)))
-		answers := make(chan *api.PipelineResponse_One, len(r.Requests))
-		for i, one := range r.Requests {
-			go func() {
-				answer := n.answer(out.Context(), one)
-				answer.Request = uint32(i)
-				answers <- answer
-			}()
+// StreamingPipeline gives each message the next fault that is planned for "Pipeline".
+func (n fakeNode) StreamingPipeline(stream api.Kv_StreamingPipelineServer) error {
+	n.streams.Add(1)
+	ctx, end := context.WithCancelCause(stream.Context())
+	defer end(nil)
+	answers := make(chan *api.PipelineResponse_One, callRequestsMax)
+	go func() {
+		var messages sync.WaitGroup
+		next := 0
+		for message, err := stream.Recv(); err == nil; message, err = stream.Recv() {
+			first := next
+			if next += len(message.Requests); next > callRequestsMax {
+				panic("the call has too many requests")
+			}
+			messages.Go(func() {
+				if err := n.nextFault("Pipeline")(ctx, func() error { return n.answerAll(ctx, message, first, answers) }); err != nil {
+					end(err)
+				}
+			})
 		}
-		for range r.Requests {
-			out.Send(&api.PipelineResponse{Responses: []*api.PipelineResponse_One{<-answers}})
+		messages.Wait()
+		close(answers)
+	}()
+	for {
+		select {
+		case answer, more := <-answers:
+			if !more {
+				return context.Cause(ctx)
+			}
+			stream.Send(&api.PipelineResponse{Responses: []*api.PipelineResponse_One{answer}, Busy: n.busy.Load()})
+		case <-ctx.Done():
+			return context.Cause(ctx)
 		}
-		return nil
-	})
+	}
+}
+
+func (n fakeNode) answerAll(ctx context.Context, message *api.PipelineRequest, first int, answers chan<- *api.PipelineResponse_One) error {
+	n.batches.Add(1)
+	n.sharedRequests.Add(int32(len(message.Requests)))
+	var all sync.WaitGroup
+	for i, one := range message.Requests {
+		all.Go(func() {
+			answer := n.answer(ctx, one)
+			answer.Request = uint32(first + i)
+			answers <- answer
+		})
+	}
+	all.Wait()
+	return nil
 }
 
 func (n fakeNode) answer(ctx context.Context, one *api.PipelineRequest_One) *api.PipelineResponse_One {

@@ -34,8 +34,10 @@ type fake struct {
 	client    *Client
 	store     Store[string]
 
-	forwarded, misrouted, sharedCalls, sharedRequests atomic.Int32
-	logins                                            sync.Map // It has the addresses of the nodes that were sent a login.
+	forwarded, misrouted, batches, sharedRequests atomic.Int32
+	streams                                       atomic.Int32
+	busy                                          atomic.Bool
+	logins                                        sync.Map // It has the addresses of the nodes that were sent a login.
 
 	watchesSlowly bool // a watch sends one change a second
 

@@ -92,6 +92,7 @@ func (p *pipeline) offer(request *sharedRequest) bool {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
 	if time.Until(request.deadline) < 2*p.gatherTime() || time.Since(p.unsupportedAt) < time.Minute {
+		p.delay -= p.delay / 8 // Without batches, nothing else would show that the node has recovered.
 		return false
 	}
 	p.queue = append(p.queue, request)

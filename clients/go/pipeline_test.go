@@ -31,7 +31,7 @@ func behindBlockedWrites(t *testing.T, name string, test func(*testing.T, contex
 			go f.store.Put(ctx, "blocked", "v")
 			synctest.Wait()
 		}
-		same(t, f.sharedCalls.Swap(0), 1)
+		same(t, f.batches.Swap(0), 1)
 		test(t, ctx, f)
 	})
 }
@@ -40,12 +40,8 @@ func TestSixteenCallersFillTheCallsToTwoBusyLeaders(t *testing.T) {
 	onFake(t, "puts", func(t *testing.T, ctx context.Context, f *fake) {
 		f.lead("a:1", "b:1")
 		forwardedPuts(t, ctx, f)
-		same(t, f.sharedCalls.Load(), 0)
-		var delays []fault
-		for i := range 1000 {
-			delays = append(delays, takes(time.Duration(2000+i*7919%20000)*time.Microsecond))
-		}
-		f.plan("Pipeline", delays...)
+		same(t, f.batches.Load(), 0)
+		f.plan("Pipeline", unevenDelays()...)
 		f.plan("Put", always(takes(time.Microsecond))...)
 		together(t, 16, func(key string) error {
 			for i := range 60 {
@@ -53,7 +49,7 @@ func TestSixteenCallersFillTheCallsToTwoBusyLeaders(t *testing.T) {
 			}
 			return nil
 		})
-		if requests, calls := f.sharedRequests.Load(), f.sharedCalls.Load(); requests < 800 || requests < 3*calls {
+		if requests, calls := f.sharedRequests.Load(), f.batches.Load(); requests < 800 || requests < 3*calls {
 			t.Errorf("%d of 960 requests have shared %d calls", requests, calls)
 		}
 		same(t, f.forwarded.Load(), 0)
@@ -68,7 +64,7 @@ func TestBehindABlockedWrite(t *testing.T) {
 			f.locked(func() { same(t, version, f.entries["p/"+key].Version) })
 			return err
 		})
-		same(t, []any{time.Since(began), f.sharedCalls.Load()}, []any{gatherMin, 2})
+		same(t, []any{time.Since(began), f.batches.Load()}, []any{gatherMin, 2})
 	})
 	behindBlockedWrites(t, "reads, renewals and unusual writes do not wait", func(t *testing.T, ctx context.Context, f *fake) {
 		began := time.Now()
@@ -97,7 +93,7 @@ func TestASharedWrite(t *testing.T) {
 			is(t, <-other, nil)
 			synctest.Wait()
 			same(t, f.value("k") == "v", kind == ErrIndeterminate)
-			same(t, f.sharedCalls.Load(), 1)
+			same(t, f.batches.Load(), 1)
 		})
 	}
 	behindBlockedWrites(t, "tells the node its own deadline", func(t *testing.T, ctx context.Context, f *fake) {
@@ -140,4 +136,77 @@ func TestASharedWrite(t *testing.T) {
 	behindBlockedWrites(t, "goes alone if the node does not share its kind", func(t *testing.T, ctx context.Context, f *fake) {
 		is(t, errorOf(f.store.Delete(ctx, "k")), nil)
 	})
+}
+
+func TestBatchesShareAStream(t *testing.T) {
+	behindBlockedWrites(t, "until it is full", func(t *testing.T, ctx context.Context, f *fake) {
+		together(t, 100, func(key string) error {
+			for range 15 {
+				version := Must(f.store.Put(ctx, key, "v"))
+				f.locked(func() { same(t, version, f.entries["p/"+key].Version) })
+			}
+			return nil
+		})
+		same(t, f.streams.Load(), 2)
+	})
+	behindBlockedWrites(t, "while its deadline serves them", func(t *testing.T, ctx context.Context, f *fake) {
+		for streams := 1; streams <= 2; streams++ {
+			time.Sleep(usualPatience / deadlineShare * 2 / 3)
+			Must(f.store.Put(ctx, "k", "v"))
+			same(t, f.streams.Load(), streams)
+		}
+	})
+}
+
+func TestAStreamThatIsRefusedAfterItsFirstAnswer(t *testing.T) {
+	for want, end := range map[Kind]error{ErrRefused: no("UNAUTHENTICATED"), ErrIndeterminate: status.Error(codes.PermissionDenied, "a proxy")} {
+		behindBlockedWrites(t, "can leave a write "+string(want), func(t *testing.T, ctx context.Context, f *fake) {
+			Must(f.store.Put(ctx, "k", "v"))
+			f.plan("Pipeline", func(context.Context, func() error) error { return end })
+			f.plan("Edit", refuses("PERMISSION_DENIED"))
+			is(t, errorOf(f.store.Increment(ctx, "n", 1)), want, Reason("PERMISSION_DENIED"))
+		})
+	}
+}
+
+func TestUrgentRequestsShareCallsAgainAfterANodeWasSlow(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := &pipeline{delay: gatherMax, running: true}
+		urgent := &sharedRequest{deadline: time.Now().Add(gatherMax)}
+		same(t, p.offer(urgent), false)
+		for range 20 {
+			p.offer(urgent)
+		}
+		same(t, p.offer(urgent), true)
+	})
+}
+
+func TestReadsFillTheirBatchesWhenTheLeadersAreBusy(t *testing.T) {
+	batches := map[bool]int32{}
+	for _, busy := range []bool{false, true} {
+		onFake(t, fmt.Sprint("busy: ", busy), func(t *testing.T, ctx context.Context, f *fake) {
+			f.lead("a:1", "b:1")
+			forwardedPuts(t, ctx, f)
+			f.busy.Store(busy)
+			f.plan("Pipeline", unevenDelays()...)
+			f.plan("Get", always(takes(time.Microsecond))...)
+			together(t, 16, func(key string) error {
+				for i := range 60 {
+					f.store.Get(ctx, fmt.Sprint(key, "/", i))
+				}
+				return nil
+			})
+			batches[busy] = f.batches.Load()
+		})
+	}
+	if batches[true] >= batches[false] {
+		t.Errorf("busy leaders got %d batches, and idle ones %d", batches[true], batches[false])
+	}
+}
+
+func unevenDelays() (delays []fault) {
+	for i := range 1000 {
+		delays = append(delays, takes(time.Duration(2000+i*7919%20000)*time.Microsecond))
+	}
+	return delays
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"io"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -212,8 +211,10 @@ func (c *sharedCall) receive() error {
 		case first && status.Code(err) == codes.Unimplemented:
 			c.pipeline.noteUnsupported()
 			return errUnshared
-		case first || slices.Contains([]verdict{inDoubt, notNow}, diagnose(err, true, "").verdict):
+		case first || diagnose(err, true, "").verdict == inDoubt:
 			return err
+		case isFromNode(err): // It has begun no unanswered request. A new call may succeed, for example with a new token.
+			return errUnshared
 		default: // A proxy can end a call with such a refusal after the node has begun its requests.
 			return status.Error(codes.Internal, status.Convert(err).Message())
 		}

@@ -98,7 +98,7 @@ type KvClient interface {
 	// batch: some may fail, and nothing keeps their order. A client with many small requests at once saves most of what its calls cost.
 	Pipeline(ctx context.Context, in *PipelineRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[PipelineResponse], error)
 	// Like Pipeline, but the requests may come in several messages, which cost less than calls. The requests are numbered across all
-	// messages, and share the deadline and the limits of the call. The last message must come within 10 s of the start of the call.
+	// messages, and share the deadline and the limits of the call. The login is checked again for each message.
 	// If the call ends with an ErrorInfo, the node has begun none of the requests that it has not answered.
 	StreamingPipeline(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[PipelineRequest, PipelineResponse], error)
 	// Runs an SQL statement, or continues one: see docs/sql.md. It has no identity, so do not retry a statement that writes unless the
@@ -404,7 +404,7 @@ type KvServer interface {
 	// batch: some may fail, and nothing keeps their order. A client with many small requests at once saves most of what its calls cost.
 	Pipeline(*PipelineRequest, grpc.ServerStreamingServer[PipelineResponse]) error
 	// Like Pipeline, but the requests may come in several messages, which cost less than calls. The requests are numbered across all
-	// messages, and share the deadline and the limits of the call. The last message must come within 10 s of the start of the call.
+	// messages, and share the deadline and the limits of the call. The login is checked again for each message.
 	// If the call ends with an ErrorInfo, the node has begun none of the requests that it has not answered.
 	StreamingPipeline(grpc.BidiStreamingServer[PipelineRequest, PipelineResponse]) error
 	// Runs an SQL statement, or continues one: see docs/sql.md. It has no identity, so do not retry a statement that writes unless the

@@ -40,6 +40,9 @@ final class Pipeline {
   /// The longest time that a request waits for earlier calls to be answered.
   private static final long TURN_NANOS_MAX = 5_000_000;
 
+  /// A busy node would not answer sooner if it got more calls.
+  private static final long BUSY_TURN_NANOS_MAX = 50_000_000;
+
   /// With more open calls than this the node is behind, and each further call waits longer for
   /// requests to join it. Otherwise requests that come one by one, as retries do, cost the node so
   /// much that it never catches up.
@@ -61,6 +64,9 @@ final class Pipeline {
 
   /// Older nodes do not know shared calls.
   private volatile boolean isUnknown;
+
+  /// Whether the node has said in its last answer that it is busy.
+  private volatile boolean isBusy;
 
   private record Waiting(
       PipelineRequest.One request, Duration timeout, CompletableFuture<Object> answer) {}
@@ -147,7 +153,8 @@ final class Pipeline {
     var waiting = new Waiting(request, timeout, new CompletableFuture<>());
     RequestBatcher<Waiting> batcher = batcherOf(waiting);
     if (batcher.add(waiting)) {
-      batcher.awaitTurn(Math.min(TURN_NANOS_MAX, timeout.toNanos() / 8));
+      batcher.awaitTurn(
+          Math.min(isBusy ? BUSY_TURN_NANOS_MAX : TURN_NANOS_MAX, timeout.toNanos() / 8));
       // Lets those come that are about to make a request, too.
       Thread.yield();
       LockSupport.parkNanos(
@@ -223,6 +230,7 @@ final class Pipeline {
 
     @Override
     public void onNext(PipelineResponse some) {
+      isBusy = some.getBusy();
       for (PipelineResponse.One one : some.getResponsesList()) {
         var answer = group.get(one.getRequest()).answer();
         switch (one.getResponseCase()) {

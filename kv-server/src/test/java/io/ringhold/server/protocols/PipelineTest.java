@@ -13,6 +13,11 @@ import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.api.v1.PipelineRequest;
 import io.ringhold.api.v1.PipelineResponse;
 import io.ringhold.api.v1.PutRequest;
+import io.ringhold.client.Access.Grant;
+import io.ringhold.client.Access.Permission;
+import io.ringhold.client.KvAccess;
+import io.ringhold.client.ScanRange;
+import io.ringhold.fixtures.AccessMatrix;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -78,6 +83,21 @@ class PipelineTest extends OnSecureNode {
     assertThat(answers.get(2).getDelete().getExisted()).isFalse();
     assertThat(reason(answers.get(3))).isEqualTo("EMPTY_KEY");
     assertThat(reason(answers.get(4))).isEqualTo("UNKNOWN_REQUEST");
+  }
+
+  @Test
+  void aRevokedPasswordStopsWorkingOnAnOpenStream() throws Exception {
+    node.user("streamer", new Grant(Permission.READ, "default", ScanRange.all()));
+    var channel = AccessMatrix.as(node.channel(""), "streamer", Node.password("streamer"));
+    var stream = KvGrpc.newBlockingV2Stub(channel).streamingPipeline();
+    var get = PipelineRequest.newBuilder().addRequests(getRequest("missing")).build();
+    stream.write(get);
+    assertThat(stream.read().getResponses(0).hasGet()).isTrue();
+
+    node.change(
+        epoch -> node.access().addPassword("streamer", KvAccess.newPassword(), true, epoch));
+    stream.write(get);
+    assertThatThrownBy(stream::read).hasMessageContaining("UNAUTHENTICATED");
   }
 
   private static String reason(PipelineResponse.One answer) throws Exception {

@@ -305,11 +305,13 @@ final class Requests {
     for (FieldDescriptor field : PipelineRequest.One.getDescriptor().getFields()) {
       if (field.getMessageType().getName().equals(method + "Request")) {
         String one = "requests {%s {%s}}".formatted(field.getName(), request);
-        add(
-            List.of("gRPC Pipeline", "pipelined " + field.getName()),
-            request,
-            verb,
-            (node, user, target) -> call(node, user, "Pipeline", target.fill(one)));
+        for (String pipeline : List.of("Pipeline", "StreamingPipeline")) {
+          add(
+              List.of("gRPC " + pipeline, "pipelined " + field.getName()),
+              request,
+              verb,
+              (node, user, target) -> call(node, user, pipeline, target.fill(one)));
+        }
       }
     }
   }

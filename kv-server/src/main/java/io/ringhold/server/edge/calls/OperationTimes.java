@@ -40,7 +40,8 @@ public class OperationTimes implements ServerInterceptor {
   private static final Duration SLOW = Duration.ofMillis(250);
   private static final String OK = "ok";
   private static final String CANCELLED = Status.Code.CANCELLED.name();
-  private static final Set<String> PIPELINES = Set.of("pipeline", "streamingpipeline");
+  private static final String STREAMING_PIPELINE = "streamingpipeline";
+  private static final Set<String> PIPELINES = Set.of("pipeline", STREAMING_PIPELINE);
   private static final int SUBJECT_CHARS_MAX = 200;
 
   /// These take long on purpose, and would hide how fast the node is.
@@ -91,7 +92,10 @@ public class OperationTimes implements ServerInterceptor {
 
       @Override
       public void onCancel() {
-        clocked.ended(CANCELLED);
+        // A client that closes cancels its idle streams, and their requests are already counted.
+        if (!verb.equals(STREAMING_PIPELINE)) {
+          clocked.ended(CANCELLED);
+        }
         super.onCancel();
       }
     };

@@ -109,7 +109,7 @@ public class KeyValueService implements BindableService, KvGrpc.AsyncService {
   }
 
   private Pipeline newPipeline(StreamObserver<PipelineResponse> client) {
-    return new Pipeline(this, times, batcher, System::nanoTime, client);
+    return new Pipeline(this, times, batcher, client);
   }
 
   @Override

@@ -14,16 +14,15 @@ import io.ringhold.server.edge.calls.Subject;
 import io.ringhold.server.edge.load.CallMemory;
 import io.ringhold.server.edge.load.MessageBatcher;
 import io.ringhold.server.edge.load.MessageBatcher.Batch;
+import io.ringhold.server.edge.login.Login;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
 import io.ringhold.server.wire.GrpcErrors;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Carries out the requests of a shared call, each as if it had come alone. They come in one
@@ -31,16 +30,11 @@ import org.jspecify.annotations.Nullable;
 final class Pipeline implements StreamObserver<PipelineRequest> {
   static final int REQUESTS_MAX = 1_000;
 
-  /// A caller logs in once for a whole call, so a call must not outlast a revoked login for long.
-  static final long AGE_MS_MAX = 10_000;
-
   private final KvGrpc.AsyncService service;
   private final OperationTimes times;
   private final MessageBatcher batcher;
-  private final LongSupplier nanos;
   private final PipelineAnswers answers;
   private final CallMemory memory = CallMemory.current();
-  private final long openedAtNanos;
   private int accepted;
   private boolean takesRequests = true;
 
@@ -51,14 +45,11 @@ final class Pipeline implements StreamObserver<PipelineRequest> {
       KvGrpc.AsyncService service,
       OperationTimes times,
       MessageBatcher batcher,
-      LongSupplier nanos,
       StreamObserver<PipelineResponse> client) {
     this.batcher = batcher;
     this.service = service;
     this.times = times;
-    this.nanos = nanos;
     this.answers = new PipelineAnswers(client, batcher::isBusy);
-    this.openedAtNanos = nanos.getAsLong();
   }
 
   /// Carries out a call that has only this message.
@@ -70,20 +61,24 @@ final class Pipeline implements StreamObserver<PipelineRequest> {
 
   @Override
   public void onNext(PipelineRequest request) {
+    try {
+      Login.recheck();
+    } catch (Failure e) {
+      end(e);
+    }
+    boolean writes = PipelineAnswers.onlyWrites(request);
     Duration left = Duration.ofNanos(Calls.deadline().remainingNanos());
-    accept(request).ifPresent(begin -> batcher.submit(request.getRequestsCount(), left, begin));
+    accept(request)
+        .ifPresent(begin -> batcher.submit(request.getRequestsCount(), writes, left, begin));
   }
 
   /// Returns what begins the requests of a message, unless it is empty or beyond a limit.
   private Optional<Consumer<Batch>> accept(PipelineRequest request) {
-    long now = nanos.getAsLong();
-    long ageMs = TimeUnit.NANOSECONDS.toMillis(now - openedAtNanos);
+    long now = System.nanoTime();
     int first = accepted;
     int all = first + request.getRequestsCount();
     if (all > REQUESTS_MAX) {
       end(Errors.limit("the pipeline", all, REQUESTS_MAX, "requests"));
-    } else if (ageMs > AGE_MS_MAX) {
-      end(Errors.limit("the pipeline", ageMs, AGE_MS_MAX, "ms of age"));
     }
     if (!takesRequests || all == first) {
       return Optional.empty();

@@ -55,10 +55,14 @@ final class PipelineAnswers {
     unanswered += message.getRequestsCount();
     heldMessages++;
     memory.begins();
-    if (!message.getRequestsList().stream()
-        .allMatch(one -> one.hasPut() || one.hasDelete() || one.hasEdit())) {
+    if (!onlyWrites(message)) {
       hasValues = true;
     }
+  }
+
+  static boolean onlyWrites(PipelineRequest message) {
+    return message.getRequestsList().stream()
+        .allMatch(one -> one.hasPut() || one.hasDelete() || one.hasEdit());
   }
 
   /// @param why null if all requests of the call were begun
@@ -113,9 +117,10 @@ final class PipelineAnswers {
 
   /// The client has taken what was sent. Others may wait for the room, also in this very call.
   private void taken() {
-    for (CallMemory memory = sent.poll(); memory != null; memory = sent.poll()) {
-      memory.taken();
+    for (CallMemory part = sent.poll(); part != null; part = sent.poll()) {
+      part.taken();
     }
+    memory.forgetTakenParts();
   }
 
   private synchronized PipelineResponse next() {

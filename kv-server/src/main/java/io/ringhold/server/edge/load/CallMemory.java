@@ -53,7 +53,7 @@ public final class CallMemory extends ServerStreamTracer implements Memory {
   private @Nullable ServerCall<?, ?> call;
   private boolean refused;
   private final List<CallMemory> parts = new ArrayList<>();
-  private boolean isClosed;
+  private volatile boolean isClosed;
 
   /// The connection, and whoever works on the call.
   private int users = 1;
@@ -197,6 +197,11 @@ public final class CallMemory extends ServerStreamTracer implements Memory {
       }
     }
     Context.current().withValue(CURRENT, part).run(request);
+  }
+
+  /// A stream may stay open long after its parts have given their memory back.
+  public synchronized void forgetTakenParts() {
+    parts.removeIf(part -> part.isClosed);
   }
 
   /// The client has the answer of this part.

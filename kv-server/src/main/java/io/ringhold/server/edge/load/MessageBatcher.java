@@ -93,8 +93,9 @@ public final class MessageBatcher {
   ///
   /// @param left the time until its deadline
   /// @param begin must neither block nor throw
-  public void submit(int requests, Duration left, Consumer<Batch> begin) {
-    Duration longest = delay;
+  public void submit(int requests, boolean writes, Duration left, Consumer<Batch> begin) {
+    // A log entry takes longer and costs more than a read confirmation.
+    Duration longest = writes ? delay.multipliedBy(2) : delay;
     if (longest.isZero()
         || requests >= MESSAGE_REQUESTS_ENOUGH
         || left.compareTo(DELAY_MAX.multipliedBy(DEADLINE_PER_DELAY_MIN)) < 0) {

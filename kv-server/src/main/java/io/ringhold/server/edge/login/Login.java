@@ -55,6 +55,7 @@ public class Login implements ServerInterceptor, Prioritized {
   private static final String BASIC = "Basic ";
   private static final String BEARER = "Bearer ";
   private static final Context.Key<Identity> CALLER = Context.key("ringhold-caller");
+  private static final Context.Key<Runnable> RECHECK = Context.key("ringhold-login-recheck");
 
   /// Calls that are open to everybody and not answered yet. Each takes memory that others need.
   private static final int UNKNOWN_CALLERS_MAX = 1_000;
@@ -85,6 +86,15 @@ public class Login implements ServerInterceptor, Prioritized {
   /// Who makes the current call.
   public static Identity caller() {
     return Objects.requireNonNullElse(CALLER.get(), Identity.ANONYMOUS);
+  }
+
+  /// Checks the credentials of the current call again, for a stream that brings new requests.
+  ///
+  /// @throws Failure if they have expired or were revoked
+  public static void recheck() {
+    if (RECHECK.get() instanceof Runnable recheck) {
+      recheck.run();
+    }
   }
 
   /// Before all others: they do something for the caller.
@@ -123,9 +133,12 @@ public class Login implements ServerInterceptor, Prioritized {
     }
     connections.used(call.getAttributes(), caller.name());
     // What a node passes on was noted where it came from.
-    return need == Need.ADMIN && !caller.equals(Identity.NODE)
-        ? noted(caller, call, headers, next)
-        : proceed(caller, call, headers, next);
+    if (need == Need.ADMIN && !caller.equals(Identity.NODE)) {
+      return noted(caller, call, headers, next);
+    }
+    Runnable recheck = () -> permitted(method, () -> identity(call, headers));
+    Context context = Context.current().withValues(CALLER, caller, RECHECK, recheck);
+    return Contexts.interceptCall(context, call, headers, next);
   }
 
   /// The context of a call that came over HTTP, where callers have no certificates.

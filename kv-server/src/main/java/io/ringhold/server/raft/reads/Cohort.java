@@ -1,10 +1,12 @@
 package io.ringhold.server.raft.reads;
 
 import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.time.Deadline;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Linearizable reads that came in one message, or in messages that were held and begun together.
@@ -18,21 +20,27 @@ public final class Cohort {
     @Nullable Refusal make() throws InterruptedException;
   }
 
-  private final Map<Object, CompletableFuture<@Nullable Refusal>> byReplica =
-      new ConcurrentHashMap<>();
+  /// A read makes its own check if it might wait this much beyond its deadline for a shared one.
+  private static final long OVERRUN_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+
+  private record Shared(Deadline deadline, CompletableFuture<@Nullable Refusal> result) {}
+
+  private final Map<Object, Shared> byReplica = new ConcurrentHashMap<>();
 
   /// The first read of a replica makes the check, and the others wait for it. A refusal is not
   /// kept, so that a retry checks again.
-  @Nullable Refusal once(Object replica, Check check) throws InterruptedException {
+  @Nullable Refusal once(Object replica, Deadline deadline, Check check)
+      throws InterruptedException {
     CompletableFuture<@Nullable Refusal> own = new CompletableFuture<>();
-    CompletableFuture<@Nullable Refusal> first = byReplica.putIfAbsent(replica, own);
+    Shared first = byReplica.putIfAbsent(replica, new Shared(deadline, own));
     if (first != null) {
+      if (first.deadline().atNanos() - deadline.atNanos() > OVERRUN_NANOS_MAX) {
+        return check.make();
+      }
       try {
-        Refusal refusal = first.get();
-        // The first read may have had an earlier deadline than this one.
-        return refusal != null && refusal.reason() == Refusal.Reason.DEADLINE
-            ? check.make()
-            : refusal;
+        Refusal refusal = first.result().get();
+        boolean hasMoreTime = refusal != null && first.deadline().isOver() && !deadline.isOver();
+        return hasMoreTime ? check.make() : refusal;
       } catch (ExecutionException _) {
         return check.make();
       }

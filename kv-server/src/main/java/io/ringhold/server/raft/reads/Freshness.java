@@ -40,7 +40,7 @@ public final class Freshness {
   public @Nullable Refusal await(ReadLevel level, Cohort cohort, Deadline deadline)
       throws InterruptedException {
     return switch (level) {
-      case ReadLevel.Linearizable() -> cohort.once(this, () -> awaitConfirmed(deadline));
+      case ReadLevel.Linearizable() -> cohort.once(this, deadline, () -> awaitConfirmed(deadline));
       case ReadLevel.Session(var receipt) -> awaitApplied(receipt.index(), deadline);
       case ReadLevel.Bounded(var age) -> awaitBounded(age, deadline);
       case ReadLevel.Stale() -> seat.problem() == null ? null : seat.unavailable();

@@ -108,6 +108,12 @@ class OperationTimesTest {
   }
 
   @Test
+  void aStreamThatItsClientClosesIsNoError() {
+    arrive("ringhold.v1.Kv/StreamingPipeline").listener().onCancel();
+    assertThat(times.traffic(false).getErrors()).isZero();
+  }
+
+  @Test
   void onlyTheKeyValueServiceIsTimed() {
     arrive("ringhold.peer.v1.Peer/ConfirmTerms").call().close(Status.OK, new Metadata());
 

@@ -45,7 +45,6 @@ class PipelineCohortTest {
               this,
               new OperationTimes(new SimpleMeterRegistry()),
               new MessageBatcher((_, _) -> () -> {}),
-              System::nanoTime,
               answer)
           .run(request);
     }

@@ -48,7 +48,6 @@ class PipelineMemoryTest {
               this,
               new OperationTimes(new SimpleMeterRegistry()),
               new MessageBatcher((_, _) -> () -> {}),
-              System::nanoTime,
               answer)
           .run(request);
     }

@@ -25,8 +25,11 @@ public final class WithCallMemory {
     new CallLimits(MemoryBudget.ofHeap(Timing.PRODUCTION), Timing.PRODUCTION).limit(server);
   }
 
-  public static void in(NettyServerBuilder server, long limit) {
-    new CallLimits(new MemoryBudget(limit, Duration.ofSeconds(10)), Timing.PRODUCTION)
-        .limit(server);
+  /// Returns how much of the limit is taken.
+  public static LongSupplier in(NettyServerBuilder server, long limit) {
+    var budget = new MemoryBudget(limit, Duration.ofSeconds(10));
+    var limits = new CallLimits(budget, Timing.PRODUCTION);
+    limits.limit(server.intercept(limits));
+    return budget::taken;
   }
 }

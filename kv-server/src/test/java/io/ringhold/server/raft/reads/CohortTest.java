@@ -4,26 +4,45 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.time.Deadline;
+import java.time.Duration;
 import java.util.concurrent.FutureTask;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class CohortTest {
   private static final Refusal DEPOSED = Refusal.of(Refusal.Reason.NO_LEADER, "deposed");
 
   private final Cohort cohort = new Cohort();
+  private final Deadline ample = Deadline.in(Duration.ofHours(1));
 
   @Test
   void aCheckHoldsForItsOwnCohortAndReplicaOnly() throws Exception {
-    assertThat(cohort.once("a", () -> null)).isNull();
+    assertThat(cohort.once("a", ample, () -> null)).isNull();
 
-    assertThat(cohort.once("a", () -> DEPOSED)).isNull();
-    assertThat(cohort.once("b", () -> DEPOSED)).isEqualTo(DEPOSED);
-    assertThat(new Cohort().once("a", () -> DEPOSED)).isEqualTo(DEPOSED);
+    assertThat(cohort.once("a", ample, () -> DEPOSED)).isNull();
+    assertThat(cohort.once("b", ample, () -> DEPOSED)).isEqualTo(DEPOSED);
+    assertThat(new Cohort().once("a", ample, () -> DEPOSED)).isEqualTo(DEPOSED);
   }
 
   @Test
   void readsThatWaitShareARefusalAndARetryChecksAgain() throws Exception {
-    var second = new FutureTask<>(() -> cohort.once("a", () -> null));
+    assertThat(ofAReadThatWaitsFor(ample)).isEqualTo(DEPOSED);
+    assertThat(cohort.once("a", ample, () -> null)).isNull();
+  }
+
+  @Test
+  void aReadDoesNotFailByTheDeadlineOfAnother() throws Exception {
+    assertThat(ofAReadThatWaitsFor(Deadline.in(Duration.ZERO))).isNull();
+  }
+
+  @Test
+  void aReadDoesNotWaitForOneWithMuchMoreTime() throws Exception {
+    assertThat(ofAReadThatWaitsFor(Deadline.in(Duration.ofDays(1)))).isNull();
+  }
+
+  private @Nullable Refusal ofAReadThatWaitsFor(Deadline ofFirst) throws Exception {
+    var second = new FutureTask<>(() -> cohort.once("a", ample, () -> null));
     Cohort.Check refusing =
         () -> {
           Thread thread = Thread.startVirtualThread(second);
@@ -32,10 +51,8 @@ class CohortTest {
           }
           return DEPOSED;
         };
-
-    assertThat(cohort.once("a", refusing)).isEqualTo(DEPOSED);
-    assertThat(second.get()).isEqualTo(DEPOSED);
-    assertThat(cohort.once("a", () -> null)).isNull();
+    assertThat(cohort.once("a", ofFirst, refusing)).isEqualTo(DEPOSED);
+    return second.get();
   }
 
   @Test
@@ -44,9 +61,9 @@ class CohortTest {
         () -> {
           throw new InterruptedException();
         };
-    assertThatThrownBy(() -> cohort.once("a", interrupted))
+    assertThatThrownBy(() -> cohort.once("a", ample, interrupted))
         .isInstanceOf(InterruptedException.class);
 
-    assertThat(cohort.once("a", () -> DEPOSED)).isEqualTo(DEPOSED);
+    assertThat(cohort.once("a", ample, () -> DEPOSED)).isEqualTo(DEPOSED);
   }
 }

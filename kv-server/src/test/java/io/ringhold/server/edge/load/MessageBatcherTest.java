@@ -1,0 +1,133 @@
+package io.ringhold.server.edge.load;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringhold.server.edge.load.MessageBatcher.Batch;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class MessageBatcherTest {
+  private static final Duration AMPLE = Duration.ofSeconds(3);
+
+  private record Scheduled(Duration delay, Runnable task) {}
+
+  private final List<Scheduled> timers = new ArrayList<>();
+
+  /// The batch of each request that was begun and is not answered.
+  private final List<Batch> begun = new ArrayList<>();
+
+  private final MessageBatcher batcher =
+      new MessageBatcher((delay, task) -> {
+        timers.add(new Scheduled(delay, task));
+        return () -> {};
+      });
+
+  @Test
+  void anIdleNodeHoldsNothing() {
+    becomeBusy();
+    measure(100, Duration.ofNanos(200_000));
+    send(10, 4);
+    assertThat(begun).hasSize(40);
+    assertThat(batcher.isBusy()).isFalse();
+  }
+
+  @Test
+  void onePauseHardlyCounts() {
+    measure(1, Duration.ofSeconds(5));
+    send(2, 4);
+    assertThat(timers.getFirst().delay()).isLessThan(Duration.ofMillis(5));
+  }
+
+  @Test
+  void aLoneCallerNeverWaits() {
+    becomeBusy();
+    for (int i = 0; i < 5; i++) {
+      send(1, 1);
+      assertThat(answerAll()).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void clientsThatSendAgainAfterEachAnswerEndUpInOneBatch() {
+    becomeBusy();
+    send(6, 4);
+    assertThat(answerAll()).isEqualTo(4);
+    send(1, 4);
+    assertThat(begun).hasSize(24).containsOnly(begun.getFirst());
+  }
+
+  /// Else a read could rely on a confirmation that is older than itself.
+  @Test
+  void aMessageNeverJoinsTheCohortOfABatchThatHasBegun() {
+    becomeBusy();
+    send(2, 1);
+    timers.getLast().task().run();
+    assertThat(begun).hasSize(2).extracting(Batch::cohort).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void aBlockedWriteDelaysOnlyTheNextBatch() {
+    becomeBusy();
+    send(1, 1);
+    begun.clear();
+    send(1, 1);
+    assertThat(timers.getLast().delay()).isEqualTo(MessageBatcher.DELAY_MAX);
+    timers.getLast().task().run();
+    assertThat(answerAll()).isEqualTo(1);
+    send(1, 1);
+    assertThat(answerAll()).isEqualTo(1);
+  }
+
+  @Test
+  void aLateTimerBeginsNothingTwice() {
+    becomeBusy();
+    send(11, 1);
+    int before = begun.size();
+    timers.getFirst().task().run();
+    assertThat(begun).hasSize(before).hasSize(10);
+  }
+
+  @Test
+  void largeAndUrgentMessagesAreNotHeld() {
+    becomeBusy();
+    send(2, 8);
+    begun.clear();
+    send(1, MessageBatcher.MESSAGE_REQUESTS_ENOUGH);
+    batcher.submit(1, false, MessageBatcher.DELAY_MAX, begun::add);
+    assertThat(begun).hasSize(MessageBatcher.MESSAGE_REQUESTS_ENOUGH + 1);
+  }
+
+  @Test
+  void aFullBatchBeginsHoweverManyAreUnderWay() {
+    becomeBusy();
+    send(100, 8);
+    assertThat(800 - begun.size()).isLessThan(MessageBatcher.BATCH_REQUESTS_ENOUGH);
+  }
+
+  private void becomeBusy() {
+    measure(50, Duration.ofMillis(5));
+  }
+
+  private void measure(int times, Duration wait) {
+    for (int i = 0; i < times; i++) {
+      batcher.measured(wait);
+    }
+  }
+
+  private void send(int messages, int requests) {
+    for (int i = 0; i < messages; i++) {
+      batcher.submit(
+          requests, false, AMPLE, batch -> begun.addAll(Collections.nCopies(requests, batch)));
+    }
+  }
+
+  private int answerAll() {
+    int answered = begun.size();
+    begun.forEach(Batch::answered);
+    begun.clear();
+    return answered;
+  }
+}
