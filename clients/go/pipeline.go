@@ -18,7 +18,7 @@ import (
 const (
 	sharedRequestsMax     = 256
 	sharedRequestBytesMax = 16 << 10
-	// No attempt loses more than one part in so many of its time to the deadline of its call.
+	// Sharing a call shortens an attempt's remaining time by at most 1/deadlineShare.
 	deadlineShare = 4
 	// Requests gather behind an unanswered batch for a time between these two.
 	gatherMin = time.Millisecond

@@ -213,7 +213,7 @@ func (c *sharedCall) receive() error {
 			return errUnshared
 		case first || diagnose(err, true, "").verdict == inDoubt:
 			return err
-		case isFromNode(err): // It has begun no unanswered request. A new call may succeed, for example with a new token.
+		case isFromNode(err): // The node has answered all that it began. The rest may succeed in a new call, with a new token.
 			return errUnshared
 		default: // A proxy can end a call with such a refusal after the node has begun its requests.
 			return status.Error(codes.Internal, status.Convert(err).Message())

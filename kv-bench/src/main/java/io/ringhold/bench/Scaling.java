@@ -73,6 +73,9 @@ final class Scaling {
     try {
       for (int nodes : options.nodes.stream().distinct().sorted().toList()) {
         measureSize(nodes);
+        // A control that has served a smaller size would be warmer than the next cluster.
+        controls.forEach(RingholdCluster::discard);
+        controls.clear();
         Files.writeString(
             target.resolve("scaling.json"),
             rows.stream().map(ScalingRow::json).collect(Collectors.joining(",\n", "[\n", "\n]\n")));
@@ -87,7 +90,8 @@ final class Scaling {
   private void measureSize(int nodes) throws IOException, InterruptedException, ExecutionException {
     while (!options.withoutControl
         && controls.size() < Math.round((double) nodes / RingholdCluster.NODES)) {
-      controls.add(start("control-" + controls.size(), RingholdCluster.NODES, OptionalInt.empty()));
+      String name = "control-%d-of-%d".formatted(controls.size(), nodes);
+      controls.add(start(name, RingholdCluster.NODES, OptionalInt.empty()));
     }
     if (nodes == RingholdCluster.NODES && settings.shards().isEmpty() && !controls.isEmpty()) {
       // Three nodes with default settings are their own control.

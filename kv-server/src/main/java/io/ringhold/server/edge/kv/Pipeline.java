@@ -61,18 +61,21 @@ final class Pipeline implements StreamObserver<PipelineRequest> {
 
   @Override
   public void onNext(PipelineRequest request) {
+    if (!takesRequests) {
+      return;
+    }
     try {
       Login.recheck();
     } catch (Failure e) {
       end(e);
     }
-    boolean writes = PipelineAnswers.onlyWrites(request);
+    boolean writes = PipelineAnswers.onlyPlainWrites(request);
     Duration left = Duration.ofNanos(Calls.deadline().remainingNanos());
     accept(request)
         .ifPresent(begin -> batcher.submit(request.getRequestsCount(), writes, left, begin));
   }
 
-  /// Returns what begins the requests of a message, unless it is empty or beyond a limit.
+  /// Returns the action that begins a message, or nothing if it is empty or the call is ending.
   private Optional<Consumer<Batch>> accept(PipelineRequest request) {
     long now = System.nanoTime();
     int first = accepted;

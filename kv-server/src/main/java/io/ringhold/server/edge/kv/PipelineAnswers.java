@@ -34,7 +34,7 @@ final class PipelineAnswers {
   private int unanswered;
 
   /// The messages that have come since all requests were last answered. They still take memory.
-  private int heldMessages;
+  private int messagesInMemory;
 
   private boolean isSending;
   private @Nullable Runnable ending;
@@ -53,14 +53,14 @@ final class PipelineAnswers {
   /// Must be called before the requests of a message are begun.
   synchronized void expect(PipelineRequest message) {
     unanswered += message.getRequestsCount();
-    heldMessages++;
+    messagesInMemory++;
     memory.begins();
-    if (!onlyWrites(message)) {
+    if (!onlyPlainWrites(message)) {
       hasValues = true;
     }
   }
 
-  static boolean onlyWrites(PipelineRequest message) {
+  static boolean onlyPlainWrites(PipelineRequest message) {
     return message.getRequestsList().stream()
         .allMatch(one -> one.hasPut() || one.hasDelete() || one.hasEdit());
   }
@@ -110,7 +110,7 @@ final class PipelineAnswers {
     if (ending != null) {
       ending.run();
     }
-    for (; heldMessages > 0; heldMessages--) {
+    for (; messagesInMemory > 0; messagesInMemory--) {
       memory.ends();
     }
   }

@@ -20,7 +20,11 @@ public final class MessageBatcher {
   /// This is well below [Inflow#LIMIT_MIN], so that a batch by itself is no overload.
   static final int BATCH_REQUESTS_ENOUGH = 128;
 
+  /// A batch whose first message has only writes may wait twice as long.
   static final Duration DELAY_MAX = Duration.ofMillis(50);
+
+  /// A message whose deadline is nearer than this is not held.
+  private static final Duration URGENT_WITHIN = Duration.ofMillis(400);
 
   /// Even an idle node can take this long to wake its threads.
   private static final long IDLE_WAIT_NANOS = 500_000;
@@ -30,7 +34,6 @@ public final class MessageBatcher {
 
   private static final int SMOOTHING = 16;
   private static final int DELAY_PER_WAIT = 24;
-  private static final int DEADLINE_PER_DELAY_MIN = 8;
   private static final double SHARE_AWAITED = 0.9;
 
   public interface Timer {
@@ -98,7 +101,7 @@ public final class MessageBatcher {
     Duration longest = writes ? delay.multipliedBy(2) : delay;
     if (longest.isZero()
         || requests >= MESSAGE_REQUESTS_ENOUGH
-        || left.compareTo(DELAY_MAX.multipliedBy(DEADLINE_PER_DELAY_MIN)) < 0) {
+        || left.compareTo(URGENT_WITHIN) < 0) {
       beginAlone(requests, begin);
       return;
     }

@@ -136,7 +136,11 @@ public class Login implements ServerInterceptor, Prioritized {
     if (need == Need.ADMIN && !caller.equals(Identity.NODE)) {
       return noted(caller, call, headers, next);
     }
-    Runnable recheck = () -> permitted(method, () -> identity(call, headers));
+    Runnable recheck =
+        () -> {
+          Identity again = permitted(method, () -> identity(call, headers));
+          connections.used(call.getAttributes(), again.name());
+        };
     Context context = Context.current().withValues(CALLER, caller, RECHECK, recheck);
     return Contexts.interceptCall(context, call, headers, next);
   }
