@@ -30,6 +30,7 @@ final class MapCache {
   private final Set<String> asked = ConcurrentHashMap.newKeySet();
   private final AtomicLong nextRefresh = new AtomicLong(System.nanoTime());
   private final Set<String> deserted = ConcurrentHashMap.newKeySet();
+  private final Set<String> formerMembers = new HashSet<>();
   private final Map<Integer, String> guessedLeaders = new ConcurrentHashMap<>();
   private volatile boolean reached;
   private volatile @Nullable String favourite;
@@ -107,15 +108,16 @@ final class MapCache {
     for (var shard : answer.getShardsList()) {
       guessedLeaders.put(shard.getShard(), shard.getGuessedLeader());
     }
-    return adopt(Wire.clusterMap(answer));
+    return adopt(Wire.clusterMap(answer), address);
   }
 
-  private synchronized ClusterMap adopt(ClusterMap news) {
+  private synchronized ClusterMap adopt(ClusterMap news, String from) {
     ClusterMap old = known;
     ClusterMap adopted = old == null ? news : old.updatedBy(news);
     known = adopted;
     epochs.use(adopted.epoch());
-    if (old != null && !old.nodes().equals(adopted.nodes())) {
+    // Another thread may have chosen a node just before it left, and connected to it again.
+    if (old != null && (!old.nodes().equals(adopted.nodes()) || formerMembers.contains(from))) {
       forgetNodesThatLeft(old, adopted);
     }
     return adopted;
@@ -123,8 +125,10 @@ final class MapCache {
 
   /// An endpoint that is no node's own address is kept, because it may be the only way in.
   private void forgetNodesThatLeft(ClusterMap old, ClusterMap map) {
+    old.nodes().forEach(node -> formerMembers.add(node.address()));
+    map.nodes().forEach(node -> formerMembers.remove(node.address()));
     var kept = new HashSet<>(endpoints);
-    old.nodes().forEach(node -> kept.remove(node.address()));
+    kept.removeAll(formerMembers);
     map.nodes().forEach(node -> kept.add(node.address()));
     channels.retain(kept);
     reachability.retain(kept);

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.ringhold.api.v1.PutRequest;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
@@ -144,7 +145,28 @@ class EpochTest {
       put(client);
       await().atMost(TIMEOUT).until(() -> leaving.connections.get() == 0);
       put(client);
-      assertThat(leaving.connections).hasValue(0);
+      assertThat(cluster.seen(PutRequest.class).getLast().node()).isEqualTo("b");
+      // A late question for the map may connect once more.
+      await().atMost(TIMEOUT).until(() -> leaving.connections.get() == 0);
+    }
+  }
+
+  @Test
+  void aLateQuestionToANodeThatLeftLeavesNoConnection() throws InterruptedException {
+    var leaving = cluster.node("a");
+    var endpoints = List.of(leaving.address());
+    var epochs = new Epochs();
+    try (var channels =
+        new Channels(FakeCluster::connecting, endpoints, epochs, TIMEOUT, TIMEOUT)) {
+      var maps = new MapCache(channels, epochs, endpoints);
+      maps.fetch(Deadline.in(TIMEOUT));
+      cluster.lead("b");
+      cluster.leave("a");
+      cluster.node("b").stop();
+      cluster.node("c").stop();
+      maps.fetch(Deadline.in(TIMEOUT));
+      maps.fetch(Deadline.in(TIMEOUT));
+      await().atMost(TIMEOUT).until(() -> leaving.connections.get() == 0);
     }
   }
 }
