@@ -2,6 +2,7 @@ package io.ringhold.server.edge.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import com.google.rpc.ErrorInfo;
@@ -163,11 +164,11 @@ class StreamingPipelineTest {
     return ErrorReader.info(catchThrowable(call::read)).map(ErrorInfo::getReason).orElse("none");
   }
 
-  /// A leak ends in the timeout of the test.
-  private void awaitTakenAtMost(long bytes) throws InterruptedException {
-    while (taken.getAsLong() > bytes) {
-      Thread.sleep(1);
-    }
+  private void awaitTakenAtMost(long bytes) {
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .pollInterval(Duration.ofMillis(5))
+        .untilAsserted(() -> assertThat(taken.getAsLong()).isLessThanOrEqualTo(bytes));
   }
 
   private static PipelineRequest puts(int count, int valueBytes) {
