@@ -1,5 +1,6 @@
 package io.ringhold.client;
 
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -31,6 +32,7 @@ final class Speeds {
   private record Key(int shard, String address) {}
 
   private final Map<Key, Replica> replicas = new ConcurrentHashMap<>();
+  private final AtomicLong reads = new AtomicLong();
   private final Supplier<RandomGenerator> random;
 
   Speeds(Supplier<RandomGenerator> random) {
@@ -38,7 +40,7 @@ final class Speeds {
   }
 
   /// A replica as this client knows it.
-  static final class Replica {
+  final class Replica {
     private final String address;
 
     /// The mean logarithm of the nanoseconds: few slow answers do not hide that most are quick.
@@ -46,6 +48,7 @@ final class Speeds {
 
     private volatile long answers;
     private long heardAt;
+    private long lastRead;
     private long tryAgainAt;
 
     private Replica(String address, long now) {
@@ -73,11 +76,17 @@ final class Speeds {
     /// A read that went here is over.
     synchronized void took(long nanos, long now) {
       double pause = Math.max(0, now - heardAt);
+      // The first read of a client that was idle is slow at any replica. So time makes the earlier
+      // answers old only as far as the client has read elsewhere meanwhile.
+      long read = reads.incrementAndGet();
+      double aged =
+          Math.min(pause / (pause + MEMORY_NANOS), (double) (read - lastRead) / READS_PER_TRY);
       // The first answers count more, as the very first one waited for a connection.
-      double weight = Math.max(1.0 / (answers + 1), pause / (pause + MEMORY_NANOS));
+      double weight = Math.max(1.0 / (answers + 1), aged);
       slowness += weight * (Math.log((double) Math.max(1, nanos)) - slowness);
       answers++;
       heardAt = now;
+      lastRead = read;
       tryAgainAt = now + READS_PER_TRY * nanos;
     }
   }

@@ -68,6 +68,16 @@ class SpeedsTest {
   }
 
   @Test
+  void oneSlowAnswerAfterAnIdleTimeSendsNoReadsToFollowers() {
+    shares(any -> 300, any -> 500, any -> 500);
+    now += TimeUnit.SECONDS.toNanos(5);
+    speeds.choose(0, List.of("a"), now).took(TimeUnit.MILLISECONDS.toNanos(5), now);
+    assertThat(IntStream.range(0, 100).mapToObj(any -> speeds.choose(0, REPLICAS, now).address()))
+        .filteredOn("a"::equals)
+        .hasSizeGreaterThan(95);
+  }
+
+  @Test
   void aFollowerThatIsGoneIsTriedByFewReads() {
     assertThat(shares(any -> 300, any -> 500_000, any -> 500)[1]).isLessThan(0.001);
   }
