@@ -49,7 +49,6 @@ final class Scaling {
   private final ScalingOptions options;
   private final Settings settings;
   private final Consumer<Finding> print;
-  private final List<RingholdCluster> controls = new ArrayList<>();
   private final List<ScalingRow> rows = new ArrayList<>();
 
   Scaling(
@@ -70,24 +69,24 @@ final class Scaling {
     if (options.clients.contains(Callers.Client.GO)) {
       GoCallers.build(home);
     }
-    try {
-      for (int nodes : options.nodes.stream().distinct().sorted().toList()) {
-        measureSize(nodes);
-        // A control that has served a smaller size would be warmer than the next cluster.
+    for (int nodes : options.nodes.stream().distinct().sorted().toList()) {
+      // A control that has served a smaller size would be warmer than the measured cluster.
+      List<RingholdCluster> controls = new ArrayList<>();
+      try {
+        measureSize(nodes, controls);
+      } finally {
         controls.forEach(RingholdCluster::discard);
-        controls.clear();
-        Files.writeString(
-            target.resolve("scaling.json"),
-            rows.stream().map(ScalingRow::json).collect(Collectors.joining(",\n", "[\n", "\n]\n")));
-        Files.writeString(target.resolve("scaling.svg"), ScalingPlot.of(rows));
       }
-    } finally {
-      controls.forEach(RingholdCluster::discard);
+      Files.writeString(
+          target.resolve("scaling.json"),
+          rows.stream().map(ScalingRow::json).collect(Collectors.joining(",\n", "[\n", "\n]\n")));
+      Files.writeString(target.resolve("scaling.svg"), ScalingPlot.of(rows));
     }
     System.err.println("bench: scaling.json and scaling.svg are in " + target);
   }
 
-  private void measureSize(int nodes) throws IOException, InterruptedException, ExecutionException {
+  private void measureSize(int nodes, List<RingholdCluster> controls)
+      throws IOException, InterruptedException, ExecutionException {
     while (!options.withoutControl
         && controls.size() < Math.round((double) nodes / RingholdCluster.NODES)) {
       String name = "control-%d-of-%d".formatted(controls.size(), nodes);
