@@ -143,12 +143,18 @@ class EpochTest {
       cluster.leave("a");
       leaving.always(moved(2));
       put(client);
-      await().atMost(TIMEOUT).until(() -> leaving.connections.get() == 0);
+      // A question for the map that began earlier may connect once more. The next test has that case.
+      await().atMost(TIMEOUT).until(() -> !isAskingForAMap() && leaving.connections.get() == 0);
       put(client);
       assertThat(cluster.seen(PutRequest.class).getLast().node()).isEqualTo("b");
-      // A late question for the map may connect once more.
-      await().atMost(TIMEOUT).until(() -> leaving.connections.get() == 0);
+      assertThat(leaving.connections).hasValue(0);
     }
+  }
+
+  private static boolean isAskingForAMap() {
+    return Thread.getAllStackTraces().keySet().stream()
+        .map(Thread::getName)
+        .anyMatch(List.of("ringhold-map", "ringhold-probe")::contains);
   }
 
   @Test
