@@ -41,7 +41,7 @@ public record Caller(Identity who, boolean endsHere, Line line, @Nullable Cohort
 
   /// For work that may block, when this thread must not. It is not begun for a caller that has
   /// gone.
-  <T> CompletableFuture<Result<T>> aside(Attempt<T> work) {
+  public <T> CompletableFuture<Result<T>> aside(Attempt<T> work) {
     return CompletableFuture.supplyAsync(
         () ->
             line.hasGone()

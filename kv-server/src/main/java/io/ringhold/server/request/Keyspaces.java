@@ -45,7 +45,7 @@ public record Keyspaces(String node, Supplier<ClusterState> state, Refresh refre
   }
 
   /// An empty name is the first keyspace of a cluster.
-  Optional<Keyspace> find(String name) {
+  public Optional<Keyspace> find(String name) {
     return state.get().keyspace(name.isEmpty() ? Keyspace.DEFAULT : name);
   }
 

@@ -108,7 +108,7 @@ public final class Calls {
     run(VIRTUAL_THREADS, context, onError, body);
   }
 
-  private static void run(
+  static void run(
       Executor thread,
       Context context,
       Consumer<Throwable> onError,

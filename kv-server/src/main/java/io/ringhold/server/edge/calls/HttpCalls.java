@@ -1,5 +1,7 @@
 package io.ringhold.server.edge.calls;
 
+import java.util.function.Supplier;
+import java.util.concurrent.CompletableFuture;
 import static java.util.Objects.requireNonNull;
 
 import io.grpc.Context;
@@ -70,25 +72,37 @@ public class HttpCalls {
     ///
     /// @param path for the audit log
     public void run(String path, Subject subject, Body body, Consumer<Failure> onError) {
-      Consumer<Throwable> fail =
-          thrown -> {
-            // The leader of the meta group answers an administrator through gRPC.
-            Failure error =
-                thrown instanceof StatusRuntimeException e
-                    ? ErrorReader.failure(e)
-                    : Errors.of(thrown);
-            ended(path, subject, error);
-            onError.accept(error);
-          };
       context.run(() ->
           Calls.run(
               context,
-              fail,
+              thrown -> onError.accept(failed(path, subject, thrown)),
               () -> {
                 body.run();
                 ended(path, subject, null);
                 return Calls.ENDED;
               }));
+    }
+
+    /// Like [#run], for a body that never blocks, and so begins on this thread.
+    public void later(
+        String path,
+        Subject subject,
+        Supplier<CompletableFuture<?>> body,
+        Consumer<Failure> onError) {
+      context.run(() ->
+          Calls.run(
+              Runnable::run,
+              context,
+              thrown -> context.run(() -> onError.accept(failed(path, subject, thrown))),
+              () -> body.get().thenRun(context.wrap(() -> ended(path, subject, null)))));
+    }
+
+    private Failure failed(String path, Subject subject, Throwable thrown) {
+      // The leader of the meta group answers an administrator through gRPC.
+      Failure error =
+          thrown instanceof StatusRuntimeException e ? ErrorReader.failure(e) : Errors.of(thrown);
+      ended(path, subject, error);
+      return error;
     }
 
     private void ended(String path, Subject subject, @Nullable Failure error) {

@@ -1,5 +1,6 @@
 package io.ringhold.server.edge.http;
 
+import java.util.concurrent.CompletableFuture;
 import io.grpc.MethodDescriptor;
 import java.util.Set;
 
@@ -8,8 +9,16 @@ import java.util.Set;
 /// @param counterpart the gRPC method whose row in the table of permissions applies
 /// @param parameters all others are refused: a misspelled `keyspace` must not write to the default
 ///   one
-record Endpoint(MethodDescriptor<?, ?> counterpart, Set<String> parameters, Handler handler) {
-  interface Handler {
+record Endpoint(MethodDescriptor<?, ?> counterpart, Set<String> parameters, Responder handler) {
+  sealed interface Responder {}
+
+  /// Begins on the event loop. Its reply has no further parts, and may come on any thread.
+  non-sealed interface NonBlocking extends Responder {
+    CompletableFuture<Reply> begin(Request request);
+  }
+
+  /// Runs on a virtual thread.
+  non-sealed interface Handler extends Responder {
     Reply answer(Request request) throws Exception;
   }
 }

@@ -1,5 +1,7 @@
 package io.ringhold.server.edge.http;
 
+import java.util.function.Supplier;
+import java.util.concurrent.CompletableFuture;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
@@ -21,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/// One request and its reply. The event loop reads the body; the endpoint runs on a virtual thread.
+/// One request and its reply. The event loop reads the body, and then starts the endpoint.
 final class Exchange {
   /// Room for the largest batch in Base64.
   private static final int BODY_BYTES_MAX = 5 << 20;
@@ -101,14 +103,32 @@ final class Exchange {
     Subject subject =
         () ->
             endpoint.handler() instanceof SqlEndpoint ? SqlEndpoint.statementIn(whole) : http.uri();
-    requireNonNull(call)
-        .run(requireNonNull(http.path()), subject, () -> answer(endpoint, whole), this::fail);
+    HttpCalls.Call call = requireNonNull(this.call);
+    String path = requireNonNull(http.path());
+    Supplier<Request> request =
+        () -> new Request(http, endpoint.parameters(), whole, Calls.caller());
+    switch (endpoint.handler()) {
+      case Endpoint.Handler handler ->
+          call.run(path, subject, () -> answer(handler, request.get()), this::fail);
+      case Endpoint.NonBlocking handler ->
+          call.later(path, subject, () -> answerLater(handler, request.get()), this::fail);
+    }
   }
 
-  private void answer(Endpoint endpoint, Bytes whole) throws Exception {
+  private CompletableFuture<?> answerLater(Endpoint.NonBlocking handler, Request request) {
+    return CompletableFuture.completedFuture(request)
+        .thenCompose(handler::begin)
+        .thenAccept(this::end)
+        .exceptionallyCompose(thrown ->
+            CompletableFuture.failedFuture(
+                thrown.getCause() instanceof JsonText.InvalidException e
+                    ? Problems.invalidJson(e.getMessage())
+                    : thrown));
+  }
+
+  private void answer(Endpoint.Handler handler, Request request) throws Exception {
     try {
-      var request = new Request(http, endpoint.parameters(), whole, Calls.caller());
-      Reply reply = endpoint.handler().answer(request);
+      Reply reply = handler.answer(request);
       try {
         send(reply);
       } finally {

@@ -65,11 +65,11 @@ class HttpApi {
     var many = new ManyKeysEndpoints(nodes);
     var leases = new LeaseEndpoints(nodes);
     var cluster = new ClusterEndpoints(nodes);
-    add("GET kv/*?key&keyspace&level&pointer&r", KvGrpc.getGetMethod(), keys::get);
-    add("PUT kv/*?key&keyspace&ttl&fence&attach&w&replace", KvGrpc.getPutMethod(), keys::put);
+    addNonBlocking("GET kv/*?key&keyspace&level&pointer&r", KvGrpc.getGetMethod(), keys::get);
+    addNonBlocking("PUT kv/*?key&keyspace&ttl&fence&attach&w&replace", KvGrpc.getPutMethod(), keys::put);
     add("POST kv/*?key&keyspace&w&increment&add&remove", KvGrpc.getUpdateMethod(), siblings::post);
     add("PATCH kv/*?key&keyspace&ttl", KvGrpc.getPutMethod(), keys::patch);
-    add("DELETE kv/*?key&keyspace&fence&w", KvGrpc.getDeleteMethod(), keys::delete);
+    addNonBlocking("DELETE kv/*?key&keyspace&fence&w", KvGrpc.getDeleteMethod(), keys::delete);
     add("POST kv/batch?keyspace&fence", KvGrpc.getBatchMethod(), new BatchEndpoint(nodes));
     add(
         "GET kv/range?keyspace&level&prefix&from&to&reverse&limit&cursor&keys_only&snapshot",
@@ -115,8 +115,17 @@ class HttpApi {
     add("GET tree/size?keyspace&prefix&cursor", KvGrpc.getScanMethod(), tree::size);
   }
 
-  /// @param route the method, the path, and the names of the parameters
   private void add(String route, MethodDescriptor<?, ?> counterpart, Endpoint.Handler handler) {
+    route(route, counterpart, handler);
+  }
+
+  private void addNonBlocking(
+      String route, MethodDescriptor<?, ?> counterpart, Endpoint.NonBlocking handler) {
+    route(route, counterpart, handler);
+  }
+
+  /// @param route the method, the path, and the names of the parameters
+  private void route(String route, MethodDescriptor<?, ?> counterpart, Endpoint.Responder handler) {
     List<String> words = List.of(route.split("[ ?&]", -1));
     var endpoint = new Endpoint(counterpart, Set.copyOf(words.subList(2, words.size())), handler);
     endpoints.computeIfAbsent(words.get(1), _ -> new TreeMap<>()).put(words.get(0), endpoint);

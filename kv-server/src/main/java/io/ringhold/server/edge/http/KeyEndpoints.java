@@ -1,5 +1,9 @@
 package io.ringhold.server.edge.http;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import java.util.function.Supplier;
+import io.ringhold.server.failure.Attempt;
+import java.util.concurrent.CompletableFuture;
 import static java.util.Objects.requireNonNull;
 
 import io.ringhold.bytes.Bytes;
@@ -24,11 +28,43 @@ import java.util.Map;
 
 /// Reads and writes one key. It passes the keys of AVAILABLE keyspaces on.
 record KeyEndpoints(NodeHolder nodes, SiblingEndpoints siblings) {
-  Reply get(Request request) throws InterruptedException {
-    if (siblings.takes(request)) {
-      return siblings.get(request);
+  /// A larger value is parsed on a thread of its own, so that it holds up no event loop.
+  private static final int SMALL_VALUE_BYTES = 16 * 1024;
+
+  CompletableFuture<Reply> get(Request request) {
+    return byMode(request, () -> siblings.get(request), () -> getStrong(request));
+  }
+
+  CompletableFuture<Reply> put(Request request) {
+    return byMode(request, () -> siblings.put(request, request.value()), () -> putStrong(request));
+  }
+
+  CompletableFuture<Reply> delete(Request request) {
+    return byMode(request, () -> siblings.delete(request), () -> deleteStrong(request));
+  }
+
+  private CompletableFuture<Reply> byMode(
+      Request request, Attempt<Reply> available, Supplier<CompletableFuture<Reply>> strong) {
+    if (request.body().length() <= SMALL_VALUE_BYTES && siblings.isSurelyStrong(request)) {
+      return strong.get();
     }
-    Entry.Found found = read(request);
+    Attempt<CompletableFuture<Reply>> either =
+        () -> siblings.takes(request) ? completedFuture(available.make()) : strong.get();
+    return request.caller().aside(either).thenCompose(Result::orThrow);
+  }
+
+  private CompletableFuture<Reply> getStrong(Request request) {
+    return nodes
+        .requests()
+        .beginGet(request.caller(), request.keyspace(), request.key(), request.level())
+        .thenApply(result -> existing(request, result))
+        .thenCompose(found ->
+            requireNonNull(found.entry()).value().length() <= SMALL_VALUE_BYTES
+                ? completedFuture(shown(request, found))
+                : request.caller().aside(() -> shown(request, found)).thenApply(Result::orThrow));
+  }
+
+  private Reply shown(Request request, Entry.Found found) {
     Entry entry = requireNonNull(found.entry());
     String tag = tag(entry.version());
     Reply reply =
@@ -48,6 +84,10 @@ record KeyEndpoints(NodeHolder nodes, SiblingEndpoints siblings) {
     request.caller().line().memory().shrinksTo(0);
     Result<Entry.Found> result =
         nodes.requests().get(request.caller(), request.keyspace(), request.key(), request.level());
+    return existing(request, result);
+  }
+
+  private static Entry.Found existing(Request request, Result<Entry.Found> result) {
     Entry.Found found = result.orThrow();
     if (found.entry() == null) {
       throw notFound(request.key());
@@ -84,16 +124,14 @@ record KeyEndpoints(NodeHolder nodes, SiblingEndpoints siblings) {
                 "the stored value is not JSON in UTF-8 without a byte order mark, so it can only be read and written as a whole"));
   }
 
-  Reply put(Request request) throws InterruptedException {
+  private CompletableFuture<Reply> putStrong(Request request) {
     Bytes value = request.value();
-    if (siblings.takes(request)) {
-      return siblings.put(request, value);
-    }
     Operation put =
         request.text("ttl").equals("keep")
             ? edit(request, new Rewrite.Value(value))
             : new Operation.Put(request.key(), value, request.condition(), ttlMs(request));
-    return written(write(request, put).orThrow());
+    return beginWrite(request, put)
+        .thenApplyAsync(result -> written(result.orThrow()), request.eventLoop());
   }
 
   Reply increment(Request request) {
@@ -168,10 +206,15 @@ record KeyEndpoints(NodeHolder nodes, SiblingEndpoints siblings) {
   }
 
   private Result<Write.Done> write(Request request, Operation operation) {
+    return beginWrite(request, operation).join();
+  }
+
+  /// The result may come on the shard's thread, which has no time to make replies.
+  private CompletableFuture<Result<Write.Done>> beginWrite(Request request, Operation operation) {
     Requests requests = nodes.requests();
     var write =
         new Write(request.keyspace(), operation, request.identity(requests.nowMs().getAsLong()));
-    return requests.write(request.caller(), write).join();
+    return requests.write(request.caller(), write);
   }
 
   private static Reply written(Write.Done done) {
@@ -186,12 +229,12 @@ record KeyEndpoints(NodeHolder nodes, SiblingEndpoints siblings) {
     return Reply.json(json).with("ETag", tag(version));
   }
 
-  Reply delete(Request request) throws InterruptedException {
-    if (siblings.takes(request)) {
-      return siblings.delete(request);
-    }
-    Write.Done done =
-        write(request, new Operation.Delete(request.key(), request.condition())).orThrow();
+  private CompletableFuture<Reply> deleteStrong(Request request) {
+    return beginWrite(request, new Operation.Delete(request.key(), request.condition()))
+        .thenApplyAsync(result -> deleted(result.orThrow()), request.eventLoop());
+  }
+
+  private static Reply deleted(Write.Done done) {
     return Reply.json(
         Map.of(
             "existed", done.existed(),

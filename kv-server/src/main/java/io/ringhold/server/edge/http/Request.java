@@ -1,5 +1,7 @@
 package io.ringhold.server.edge.http;
 
+import io.vertx.core.net.impl.ConnectionBase;
+import java.util.concurrent.Executor;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
@@ -72,6 +74,10 @@ final class Request {
 
   Caller caller() {
     return caller;
+  }
+
+  Executor eventLoop() {
+    return ((ConnectionBase) http.connection()).channel().eventLoop();
   }
 
   Bytes body() {

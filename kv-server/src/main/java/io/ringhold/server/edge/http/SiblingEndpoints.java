@@ -33,6 +33,14 @@ record SiblingEndpoints(NodeHolder nodes) {
     return asksForSiblings(request) || keyspace(request).mode() == Mode.AVAILABLE;
   }
 
+  /// Whether [#takes] is false, as far as that is known without asking the meta group.
+  boolean isSurelyStrong(Request request) {
+    return !asksForSiblings(request)
+        && nodes.requests().keyspaces().find(request.keyspace()).orElse(null)
+            instanceof Keyspace known
+        && known.mode() == Mode.STRONG;
+  }
+
   private static boolean asksForSiblings(Request request) {
     return request.has(CONTEXT) || Stream.of("r", "w", "replace").anyMatch(request::isGiven);
   }
