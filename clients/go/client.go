@@ -22,12 +22,13 @@ const closePatience = usualPatience + 2*time.Second
 
 // A Client calls one cluster. It is safe for concurrent use, and a program needs only one.
 type Client struct {
-	nodes       *nodes
-	cluster     cluster
-	releases    releases
-	timeout     time.Duration
-	underWay    atomic.Int32 // It counts the attempts that could share a call.
-	readBarrier readBarrier
+	nodes        *nodes
+	cluster      cluster
+	releases     releases
+	timeout      time.Duration
+	underWay     atomic.Int32 // It counts the attempts that could share a call.
+	readBarrier  barrier
+	writeBarrier barrier
 	// A request for a lock stays open for seconds, and must not make shards keep the answers to writes.
 	writes, locks requestIDs
 	life          context.Context

@@ -23,7 +23,7 @@ const (
 	// Requests gather behind an unanswered batch for a time between these two.
 	gatherMin = time.Millisecond
 	gatherMax = 200 * time.Millisecond
-	// Reads wait at most this long for the answers of other nodes.
+	// Requests wait at most this long for the answers of other nodes.
 	barrierMax = 50 * time.Millisecond
 )
 
@@ -33,8 +33,8 @@ type pipeline struct {
 	life       context.Context // It ends with the client, and has the headers of the calls.
 	connection *grpc.ClientConn
 	calls      []*sharedCall // Only the goroutine in run uses them.
-	barrier    *readBarrier  // It is nil for writes.
-	busy       atomic.Bool   // The node has said in its last answer that it is busy.
+	barrier    *barrier
+	busy       atomic.Bool // The node has said in its last answer that it is busy.
 
 	mutex         sync.Mutex
 	queue         []*sharedRequest
@@ -73,7 +73,7 @@ func (c *Client) share(ctx context.Context, to *node, effect effect, one *api.Pi
 	}
 	p, exists := to.pipelines.Load(key)
 	if !exists {
-		fresh := &pipeline{life: metadata.NewOutgoingContext(c.life, headers), connection: to.connection}
+		fresh := &pipeline{life: metadata.NewOutgoingContext(c.life, headers), connection: to.connection, barrier: &c.writeBarrier}
 		if key.reads {
 			fresh.barrier = &c.readBarrier
 		}
@@ -109,7 +109,7 @@ func (p *pipeline) gatherTime() time.Duration { return min(gatherMin+3*p.delay, 
 // run sends what has gathered until nothing is left.
 func (p *pipeline) run() {
 	for {
-		if p.barrier != nil && p.busy.Load() {
+		if p.busy.Load() {
 			p.barrier.await(p.barrierTime())
 		}
 		runtime.Gosched() // Callers that have just been answered are about to make their next requests.
@@ -129,10 +129,8 @@ func (p *pipeline) barrierTime() time.Duration {
 
 // send waits for the answers only up to the limit, because a write may be blocked by a lock.
 func (p *pipeline) send(requests []*sharedRequest, limit time.Duration) {
-	if p.barrier != nil {
-		p.barrier.enter()
-		defer p.barrier.leave()
-	}
+	p.barrier.enter()
+	defer p.barrier.leave()
 	now := time.Now()
 	batches := groupByDeadline(requests, now)
 	ended := make(chan struct{}, len(batches))

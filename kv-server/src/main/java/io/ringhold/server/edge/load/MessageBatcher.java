@@ -11,10 +11,10 @@ import java.util.function.Consumer;
 /// Holds the small messages of many clients while the node is short of processor time, and begins
 /// them together. Their reads then share one confirmation, and their writes one log entry (ADR 44).
 ///
-/// Most callers send again as soon as they have an answer. So a batch begins when it has nearly as
-/// many requests as were lately under way, or after a time that grows with the node's load.
+/// Most clients send again as soon as they have an answer. So a batch begins when it has nearly as
+/// many messages as were lately under way, or after a time that grows with the node's load.
 public final class MessageBatcher {
-  /// A message with this many requests is not held.
+  /// A message with this many requests is held only with others that wait already.
   static final int MESSAGE_REQUESTS_ENOUGH = 12;
 
   /// This is well below [Inflow#LIMIT_MIN], so that a batch by itself is no overload.
@@ -47,6 +47,7 @@ public final class MessageBatcher {
     private final Cohort cohort = new Cohort();
     private final List<Consumer<Batch>> messages = new ArrayList<>();
     private final AtomicInteger unanswered = new AtomicInteger();
+    private int size;
 
     public Cohort cohort() {
       return cohort;
@@ -59,6 +60,7 @@ public final class MessageBatcher {
 
     private void add(int requests, Consumer<Batch> begin) {
       messages.add(begin);
+      size++;
       unanswered.addAndGet(requests);
     }
 
@@ -99,27 +101,29 @@ public final class MessageBatcher {
   public void submit(int requests, boolean writes, Duration left, Consumer<Batch> begin) {
     // A log entry takes longer and costs more than a read confirmation.
     Duration longest = writes ? delay.multipliedBy(2) : delay;
-    if (longest.isZero()
-        || requests >= MESSAGE_REQUESTS_ENOUGH
-        || left.compareTo(URGENT_WITHIN) < 0) {
+    if (longest.isZero() || left.compareTo(URGENT_WITHIN) < 0) {
       beginAlone(requests, begin);
       return;
     }
     Batch batch;
     synchronized (this) {
-      batch = held;
+      batch = requests >= MESSAGE_REQUESTS_ENOUGH && held.size == 0 ? new Batch() : held;
       batch.add(requests, begin);
-      int size = batch.unanswered.get();
-      // Older batches do not count: what is left of them waits for something else, such as a lock.
-      expected = Math.max(expected, size + previous.unanswered.get());
-      if (size < Math.min(SHARE_AWAITED * expected, BATCH_REQUESTS_ENOUGH)) {
-        if (batch.messages.size() == 1) {
-          cancelTimer = timer.schedule(longest, () -> release(batch));
+      if (batch == held) {
+        // Older batches do not count: their rest waits for something else, such as a lock.
+        int underWay = Math.min(previous.size, previous.unanswered.get());
+        expected = Math.max(expected, batch.size + underWay);
+        if (batch.size < SHARE_AWAITED * expected
+            && batch.unanswered.get() < BATCH_REQUESTS_ENOUGH) {
+          if (batch.size == 1) {
+            cancelTimer = timer.schedule(longest, () -> release(batch));
+          }
+          return;
         }
-        return;
+        closeHeld();
       }
     }
-    release(batch);
+    batch.begin();
   }
 
   public static void beginAlone(int requests, Consumer<Batch> begin) {
@@ -133,11 +137,15 @@ public final class MessageBatcher {
       if (batch != held) {
         return;
       }
-      cancelTimer.run();
-      expected = batch.unanswered.get();
-      previous = batch;
-      held = new Batch();
+      closeHeld();
     }
     batch.begin();
+  }
+
+  private void closeHeld() {
+    cancelTimer.run();
+    expected = held.size;
+    previous = held;
+    held = new Batch();
   }
 }

@@ -91,13 +91,34 @@ class MessageBatcherTest {
   }
 
   @Test
-  void largeAndUrgentMessagesAreNotHeld() {
+  void anUrgentMessageIsNotHeld() {
     becomeBusy();
     send(2, 8);
     begun.clear();
-    send(1, MessageBatcher.MESSAGE_REQUESTS_ENOUGH);
     batcher.submit(1, false, MessageBatcher.DELAY_MAX, begun::add);
-    assertThat(begun).hasSize(MessageBatcher.MESSAGE_REQUESTS_ENOUGH + 1);
+    assertThat(begun).hasSize(1);
+  }
+
+  @Test
+  void aLargeMessageWaitsOnlyWithOthers() {
+    int large = MessageBatcher.MESSAGE_REQUESTS_ENOUGH;
+    becomeBusy();
+    send(1, 1);
+    send(1, large);
+    assertThat(begun).hasSize(1 + large);
+    send(1, 1);
+    answerAll();
+    send(1, large);
+    assertThat(begun).hasSize(1 + large).containsOnly(begun.getFirst());
+  }
+
+  @Test
+  void aBatchBeginsWhenAllClientsAreBackHoweverLittleTheyBring() {
+    becomeBusy();
+    send(3, 8);
+    answerAll();
+    send(1, 1);
+    assertThat(answerAll()).isEqualTo(17);
   }
 
   @Test

@@ -5,22 +5,22 @@ import (
 	"time"
 )
 
-// A readBarrier lets a client's next batch of reads to a busy node wait for the answers of the other
-// nodes. The callers who get those answers read again at once, and so fill the batch.
-type readBarrier struct {
+// A barrier lets a client's next batch to a busy node wait for the answers of the other nodes.
+// The callers who get those answers ask again at once, and so fill the batch.
+type barrier struct {
 	mutex    sync.Mutex
 	underWay int
 	// It is made when the first of several batches ends, and closed when the last one does.
 	drained chan struct{}
 }
 
-func (b *readBarrier) enter() {
+func (b *barrier) enter() {
 	b.mutex.Lock()
 	defer b.mutex.Unlock()
 	b.underWay++
 }
 
-func (b *readBarrier) leave() {
+func (b *barrier) leave() {
 	b.mutex.Lock()
 	defer b.mutex.Unlock()
 	switch b.underWay--; {
@@ -32,7 +32,7 @@ func (b *readBarrier) leave() {
 	}
 }
 
-func (b *readBarrier) await(limit time.Duration) {
+func (b *barrier) await(limit time.Duration) {
 	b.mutex.Lock()
 	drained := b.drained
 	b.mutex.Unlock()
