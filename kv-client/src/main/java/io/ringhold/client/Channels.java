@@ -41,6 +41,7 @@ final class Channels implements AutoCloseable {
   private final Duration attemptTimeout;
   private final Duration connectTimeout;
   private final Map<String, Link> links = new ConcurrentHashMap<>();
+  private final Barrier writeBarrier = new Barrier();
   private final ClusterIdentity identity;
   private final AtomicBoolean asksEndpoints = new AtomicBoolean();
 
@@ -247,12 +248,13 @@ final class Channels implements AutoCloseable {
     var channel = ClientInterceptors.intercept(connection, epochs, identity);
     return new Link(
         connection,
-        new Pipeline(address, channel, attemptTimeout),
+        new Pipeline(address, channel, attemptTimeout, writeBarrier),
         new Pipeline(
             address,
             ClientInterceptors.intercept(
                 channel, MetadataUtils.newAttachHeadersInterceptor(forbidding)),
-            attemptTimeout),
+            attemptTimeout,
+            writeBarrier),
         new AtomicReference<>(Deadline.in(connectTimeout)));
   }
 

@@ -56,11 +56,11 @@ final class Pipeline {
   private final Channel channel;
   private final Duration timeout;
   private final AtomicInteger underWay = new AtomicInteger();
-  private final RequestBatcher<Waiting> reads = new RequestBatcher<>();
-  private final RequestBatcher<Waiting> writes = new RequestBatcher<>();
+  private final RequestBatcher<Waiting> reads = new RequestBatcher<>(new Barrier());
+  private final RequestBatcher<Waiting> writes;
 
   /// Those that wait longer than usual share calls of their own, which would hold up the others.
-  private final RequestBatcher<Waiting> patient = new RequestBatcher<>();
+  private final RequestBatcher<Waiting> patient = new RequestBatcher<>(new Barrier());
 
   /// Older nodes do not know shared calls.
   private volatile boolean isUnknown;
@@ -72,7 +72,9 @@ final class Pipeline {
       PipelineRequest.One request, Duration timeout, CompletableFuture<Object> answer) {}
 
   /// @param timeout that most requests have
-  Pipeline(String address, Channel channel, Duration timeout) {
+  /// @param writeBarrier is common to all nodes. Reads have not gained from one
+  Pipeline(String address, Channel channel, Duration timeout, Barrier writeBarrier) {
+    this.writes = new RequestBatcher<>(writeBarrier);
     this.address = address;
     this.channel = channel;
     this.timeout = timeout;
@@ -155,6 +157,9 @@ final class Pipeline {
     if (batcher.add(waiting)) {
       batcher.awaitTurn(
           Math.min(isBusy ? BUSY_TURN_NANOS_MAX : TURN_NANOS_MAX, timeout.toNanos() / 8));
+      if (isBusy) {
+        batcher.barrier().await(Math.min(BUSY_TURN_NANOS_MAX, timeout.toNanos() / 8));
+      }
       // Lets those come that are about to make a request, too.
       Thread.yield();
       LockSupport.parkNanos(

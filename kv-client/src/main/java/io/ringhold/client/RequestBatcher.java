@@ -15,6 +15,16 @@ final class RequestBatcher<T> {
   private List<T> waiting = new ArrayList<>();
   private long newestSent;
   private long newestAnswered;
+  private final Barrier barrier;
+
+  /// @param barrier is shared with the batchers of the other nodes
+  RequestBatcher(Barrier barrier) {
+    this.barrier = barrier;
+  }
+
+  Barrier barrier() {
+    return barrier;
+  }
 
   /// @param number identifies the batch in [#answered]
   record Numbered<T>(long number, List<T> requests) {}
@@ -49,6 +59,9 @@ final class RequestBatcher<T> {
   Numbered<T> take() {
     lock.lock();
     try {
+      if (newestAnswered == newestSent) {
+        barrier.enter();
+      }
       var batch = new Numbered<>(++newestSent, waiting);
       waiting = new ArrayList<>();
       return batch;
@@ -63,6 +76,9 @@ final class RequestBatcher<T> {
   void answered(long number) {
     lock.lock();
     try {
+      if (number == newestSent && number > newestAnswered) {
+        barrier.leave();
+      }
       newestAnswered = Math.max(newestAnswered, number);
       answerCame.signal();
     } finally {

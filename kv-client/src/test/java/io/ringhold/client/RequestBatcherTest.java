@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class RequestBatcherTest {
   private static final long FOR_EVER = TimeUnit.DAYS.toNanos(1);
 
-  private final RequestBatcher<String> batcher = new RequestBatcher<>();
+  private final RequestBatcher<String> batcher = new RequestBatcher<>(new Barrier());
 
   @Test
   void requestsGatherUntilOneOfTwoCallsIsAnswered() throws InterruptedException {
@@ -46,6 +46,21 @@ class RequestBatcherTest {
     send("c", FOR_EVER);
 
     assertThat(Thread.interrupted()).isTrue();
+  }
+
+  @Test
+  void theBarrierIsClosedFromTheFirstNodesAnswerToTheLast() {
+    Barrier barrier = batcher.barrier();
+    var otherNode = new RequestBatcher<String>(barrier);
+    long own = send("a", FOR_EVER);
+    long others = otherNode.take().number();
+    assertThat(barrier.isOpen()).isTrue();
+
+    batcher.answered(own);
+    batcher.answered(own);
+    assertThat(barrier.isOpen()).isFalse();
+    otherNode.answered(others);
+    assertThat(barrier.isOpen()).isTrue();
   }
 
   private long send(String request, long nanosMax) {
