@@ -97,6 +97,61 @@ func (BatchRequest_Scope) EnumDescriptor() ([]byte, []int) {
 	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{13, 0}
 }
 
+type TurnRequest_Step int32
+
+const (
+	// Waits, because a get has returned a ticket.
+	TurnRequest_JOIN TurnRequest_Step = 0
+	// Waits, because a check of the key has failed.
+	TurnRequest_JOIN_AFTER_CONFLICT TurnRequest_Step = 1
+	// The transaction is over, and did not write the key.
+	TurnRequest_LEAVE             TurnRequest_Step = 2
+	TurnRequest_LEAVE_AFTER_WRITE TurnRequest_Step = 3
+)
+
+// Enum value maps for TurnRequest_Step.
+var (
+	TurnRequest_Step_name = map[int32]string{
+		0: "JOIN",
+		1: "JOIN_AFTER_CONFLICT",
+		2: "LEAVE",
+		3: "LEAVE_AFTER_WRITE",
+	}
+	TurnRequest_Step_value = map[string]int32{
+		"JOIN":                0,
+		"JOIN_AFTER_CONFLICT": 1,
+		"LEAVE":               2,
+		"LEAVE_AFTER_WRITE":   3,
+	}
+)
+
+func (x TurnRequest_Step) Enum() *TurnRequest_Step {
+	p := new(TurnRequest_Step)
+	*p = x
+	return p
+}
+
+func (x TurnRequest_Step) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (TurnRequest_Step) Descriptor() protoreflect.EnumDescriptor {
+	return file_ringhold_v1_kv_proto_enumTypes[1].Descriptor()
+}
+
+func (TurnRequest_Step) Type() protoreflect.EnumType {
+	return &file_ringhold_v1_kv_proto_enumTypes[1]
+}
+
+func (x TurnRequest_Step) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use TurnRequest_Step.Descriptor instead.
+func (TurnRequest_Step) EnumDescriptor() ([]byte, []int) {
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{17, 0}
+}
+
 // The position in a shard's log at which a request was answered. Pass it to ReadLevel.session to read at least this state.
 type Receipt struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -395,6 +450,7 @@ type ReadLevel struct {
 	//	*ReadLevel_Session
 	//	*ReadLevel_BoundedMs
 	//	*ReadLevel_Stale
+	//	*ReadLevel_Leader
 	Level         isReadLevel_Level `protobuf_oneof:"level"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -473,6 +529,15 @@ func (x *ReadLevel) GetStale() bool {
 	return false
 }
 
+func (x *ReadLevel) GetLeader() bool {
+	if x != nil {
+		if x, ok := x.Level.(*ReadLevel_Leader); ok {
+			return x.Leader
+		}
+	}
+	return false
+}
+
 type isReadLevel_Level interface {
 	isReadLevel_Level()
 }
@@ -497,6 +562,12 @@ type ReadLevel_Stale struct {
 	Stale bool `protobuf:"varint,4,opt,name=stale,proto3,oneof"`
 }
 
+type ReadLevel_Leader struct {
+	// The node that believes it leads answers, without asking the others. This is for reads that a Txn will check. An older node reads
+	// linearizably instead.
+	Leader bool `protobuf:"varint,5,opt,name=leader,proto3,oneof"`
+}
+
 func (*ReadLevel_Linearizable) isReadLevel_Level() {}
 
 func (*ReadLevel_Session) isReadLevel_Level() {}
@@ -504,6 +575,8 @@ func (*ReadLevel_Session) isReadLevel_Level() {}
 func (*ReadLevel_BoundedMs) isReadLevel_Level() {}
 
 func (*ReadLevel_Stale) isReadLevel_Level() {}
+
+func (*ReadLevel_Leader) isReadLevel_Level() {}
 
 type Entry struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -797,7 +870,9 @@ type GetResponse struct {
 	// Not set if the key does not exist.
 	Entry *Entry `protobuf:"bytes,2,opt,name=entry,proto3,oneof" json:"entry,omitempty"`
 	// The time left until the entry expires, at least 1. It is 0 if the entry never expires, and from older nodes.
-	TtlMs         int64 `protobuf:"varint,3,opt,name=ttl_ms,json=ttlMs,proto3" json:"ttl_ms,omitempty"`
+	TtlMs int64 `protobuf:"varint,3,opt,name=ttl_ms,json=ttlMs,proto3" json:"ttl_ms,omitempty"`
+	// Not 0 if the level was `leader` and transactions queue for the key. To join them, call Turn and then read again.
+	Ticket        int64 `protobuf:"varint,4,opt,name=ticket,proto3" json:"ticket,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -849,6 +924,13 @@ func (x *GetResponse) GetEntry() *Entry {
 func (x *GetResponse) GetTtlMs() int64 {
 	if x != nil {
 		return x.TtlMs
+	}
+	return 0
+}
+
+func (x *GetResponse) GetTicket() int64 {
+	if x != nil {
+		return x.Ticket
 	}
 	return 0
 }
@@ -989,6 +1071,7 @@ type BatchOperation struct {
 	//
 	//	*BatchOperation_Put_
 	//	*BatchOperation_Delete_
+	//	*BatchOperation_Edit_
 	Operation     isBatchOperation_Operation `protobuf_oneof:"operation"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1049,6 +1132,15 @@ func (x *BatchOperation) GetDelete() *BatchOperation_Delete {
 	return nil
 }
 
+func (x *BatchOperation) GetEdit() *BatchOperation_Edit {
+	if x != nil {
+		if x, ok := x.Operation.(*BatchOperation_Edit_); ok {
+			return x.Edit
+		}
+	}
+	return nil
+}
+
 type isBatchOperation_Operation interface {
 	isBatchOperation_Operation()
 }
@@ -1061,9 +1153,15 @@ type BatchOperation_Delete_ struct {
 	Delete *BatchOperation_Delete `protobuf:"bytes,2,opt,name=delete,proto3,oneof"`
 }
 
+type BatchOperation_Edit_ struct {
+	Edit *BatchOperation_Edit `protobuf:"bytes,3,opt,name=edit,proto3,oneof"`
+}
+
 func (*BatchOperation_Put_) isBatchOperation_Operation() {}
 
 func (*BatchOperation_Delete_) isBatchOperation_Operation() {}
+
+func (*BatchOperation_Edit_) isBatchOperation_Operation() {}
 
 type BatchRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1347,6 +1445,120 @@ func (x *TxnResponse) GetReceipts() []*Receipt {
 	return nil
 }
 
+type TurnRequest struct {
+	state    protoimpl.MessageState `protogen:"open.v1"`
+	Keyspace string                 `protobuf:"bytes,1,opt,name=keyspace,proto3" json:"keyspace,omitempty"`
+	Key      []byte                 `protobuf:"bytes,2,opt,name=key,proto3" json:"key,omitempty"`
+	// The first ticket that the transaction was given, by a get or in the metadata of CONDITION_FAILED. The lowest goes first.
+	Ticket        int64            `protobuf:"varint,3,opt,name=ticket,proto3" json:"ticket,omitempty"`
+	Step          TurnRequest_Step `protobuf:"varint,4,opt,name=step,proto3,enum=ringhold.v1.TurnRequest_Step" json:"step,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TurnRequest) Reset() {
+	*x = TurnRequest{}
+	mi := &file_ringhold_v1_kv_proto_msgTypes[17]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TurnRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TurnRequest) ProtoMessage() {}
+
+func (x *TurnRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_ringhold_v1_kv_proto_msgTypes[17]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TurnRequest.ProtoReflect.Descriptor instead.
+func (*TurnRequest) Descriptor() ([]byte, []int) {
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{17}
+}
+
+func (x *TurnRequest) GetKeyspace() string {
+	if x != nil {
+		return x.Keyspace
+	}
+	return ""
+}
+
+func (x *TurnRequest) GetKey() []byte {
+	if x != nil {
+		return x.Key
+	}
+	return nil
+}
+
+func (x *TurnRequest) GetTicket() int64 {
+	if x != nil {
+		return x.Ticket
+	}
+	return 0
+}
+
+func (x *TurnRequest) GetStep() TurnRequest_Step {
+	if x != nil {
+		return x.Step
+	}
+	return TurnRequest_JOIN
+}
+
+type TurnResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Others are still ahead. Call again at once to keep the place.
+	Waiting       bool `protobuf:"varint,1,opt,name=waiting,proto3" json:"waiting,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TurnResponse) Reset() {
+	*x = TurnResponse{}
+	mi := &file_ringhold_v1_kv_proto_msgTypes[18]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TurnResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TurnResponse) ProtoMessage() {}
+
+func (x *TurnResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_ringhold_v1_kv_proto_msgTypes[18]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TurnResponse.ProtoReflect.Descriptor instead.
+func (*TurnResponse) Descriptor() ([]byte, []int) {
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{18}
+}
+
+func (x *TurnResponse) GetWaiting() bool {
+	if x != nil {
+		return x.Waiting
+	}
+	return false
+}
+
 type ScanRequest struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
 	Keyspace string                 `protobuf:"bytes,1,opt,name=keyspace,proto3" json:"keyspace,omitempty"`
@@ -1371,7 +1583,7 @@ type ScanRequest struct {
 
 func (x *ScanRequest) Reset() {
 	*x = ScanRequest{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[17]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1383,7 +1595,7 @@ func (x *ScanRequest) String() string {
 func (*ScanRequest) ProtoMessage() {}
 
 func (x *ScanRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[17]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1396,7 +1608,7 @@ func (x *ScanRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScanRequest.ProtoReflect.Descriptor instead.
 func (*ScanRequest) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{17}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *ScanRequest) GetKeyspace() string {
@@ -1473,7 +1685,7 @@ type ScanPage struct {
 
 func (x *ScanPage) Reset() {
 	*x = ScanPage{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[18]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1485,7 +1697,7 @@ func (x *ScanPage) String() string {
 func (*ScanPage) ProtoMessage() {}
 
 func (x *ScanPage) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[18]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1498,7 +1710,7 @@ func (x *ScanPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScanPage.ProtoReflect.Descriptor instead.
 func (*ScanPage) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{18}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *ScanPage) GetEntries() []*Entry {
@@ -1547,7 +1759,7 @@ type EditRequest struct {
 
 func (x *EditRequest) Reset() {
 	*x = EditRequest{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[19]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1559,7 +1771,7 @@ func (x *EditRequest) String() string {
 func (*EditRequest) ProtoMessage() {}
 
 func (x *EditRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[19]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1572,7 +1784,7 @@ func (x *EditRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EditRequest.ProtoReflect.Descriptor instead.
 func (*EditRequest) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{19}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *EditRequest) GetKeyspace() string {
@@ -1674,7 +1886,7 @@ type EditResponse struct {
 
 func (x *EditResponse) Reset() {
 	*x = EditResponse{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[20]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1686,7 +1898,7 @@ func (x *EditResponse) String() string {
 func (*EditResponse) ProtoMessage() {}
 
 func (x *EditResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[20]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1699,7 +1911,7 @@ func (x *EditResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EditResponse.ProtoReflect.Descriptor instead.
 func (*EditResponse) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{20}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *EditResponse) GetReceipt() *Receipt {
@@ -1734,7 +1946,7 @@ type GetManyRequest struct {
 
 func (x *GetManyRequest) Reset() {
 	*x = GetManyRequest{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[21]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1746,7 +1958,7 @@ func (x *GetManyRequest) String() string {
 func (*GetManyRequest) ProtoMessage() {}
 
 func (x *GetManyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[21]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1759,7 +1971,7 @@ func (x *GetManyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetManyRequest.ProtoReflect.Descriptor instead.
 func (*GetManyRequest) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{21}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *GetManyRequest) GetKeyspace() string {
@@ -1793,7 +2005,7 @@ type GetManyResponse struct {
 
 func (x *GetManyResponse) Reset() {
 	*x = GetManyResponse{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[22]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1805,7 +2017,7 @@ func (x *GetManyResponse) String() string {
 func (*GetManyResponse) ProtoMessage() {}
 
 func (x *GetManyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[22]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1818,7 +2030,7 @@ func (x *GetManyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetManyResponse.ProtoReflect.Descriptor instead.
 func (*GetManyResponse) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{22}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *GetManyResponse) GetAnswers() []*GetResponse {
@@ -1841,7 +2053,7 @@ type DeleteManyRequest struct {
 
 func (x *DeleteManyRequest) Reset() {
 	*x = DeleteManyRequest{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[23]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1853,7 +2065,7 @@ func (x *DeleteManyRequest) String() string {
 func (*DeleteManyRequest) ProtoMessage() {}
 
 func (x *DeleteManyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[23]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1866,7 +2078,7 @@ func (x *DeleteManyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteManyRequest.ProtoReflect.Descriptor instead.
 func (*DeleteManyRequest) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{23}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *DeleteManyRequest) GetKeyspace() string {
@@ -1911,7 +2123,7 @@ type CountRequest struct {
 
 func (x *CountRequest) Reset() {
 	*x = CountRequest{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[24]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1923,7 +2135,7 @@ func (x *CountRequest) String() string {
 func (*CountRequest) ProtoMessage() {}
 
 func (x *CountRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[24]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1936,7 +2148,7 @@ func (x *CountRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CountRequest.ProtoReflect.Descriptor instead.
 func (*CountRequest) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{24}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *CountRequest) GetKeyspace() string {
@@ -1988,7 +2200,7 @@ type DeleteRangeRequest struct {
 
 func (x *DeleteRangeRequest) Reset() {
 	*x = DeleteRangeRequest{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[25]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2000,7 +2212,7 @@ func (x *DeleteRangeRequest) String() string {
 func (*DeleteRangeRequest) ProtoMessage() {}
 
 func (x *DeleteRangeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[25]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2013,7 +2225,7 @@ func (x *DeleteRangeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteRangeRequest.ProtoReflect.Descriptor instead.
 func (*DeleteRangeRequest) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{25}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *DeleteRangeRequest) GetKeyspace() string {
@@ -2058,7 +2270,7 @@ type RangeStep struct {
 
 func (x *RangeStep) Reset() {
 	*x = RangeStep{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[26]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2070,7 +2282,7 @@ func (x *RangeStep) String() string {
 func (*RangeStep) ProtoMessage() {}
 
 func (x *RangeStep) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[26]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2083,7 +2295,7 @@ func (x *RangeStep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RangeStep.ProtoReflect.Descriptor instead.
 func (*RangeStep) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{26}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *RangeStep) GetKeys() uint64 {
@@ -2117,7 +2329,7 @@ type PipelineRequest struct {
 
 func (x *PipelineRequest) Reset() {
 	*x = PipelineRequest{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[27]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2129,7 +2341,7 @@ func (x *PipelineRequest) String() string {
 func (*PipelineRequest) ProtoMessage() {}
 
 func (x *PipelineRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[27]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2142,7 +2354,7 @@ func (x *PipelineRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PipelineRequest.ProtoReflect.Descriptor instead.
 func (*PipelineRequest) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{27}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *PipelineRequest) GetRequests() []*PipelineRequest_One {
@@ -2163,7 +2375,7 @@ type PipelineResponse struct {
 
 func (x *PipelineResponse) Reset() {
 	*x = PipelineResponse{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[28]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2175,7 +2387,7 @@ func (x *PipelineResponse) String() string {
 func (*PipelineResponse) ProtoMessage() {}
 
 func (x *PipelineResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[28]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2188,7 +2400,7 @@ func (x *PipelineResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PipelineResponse.ProtoReflect.Descriptor instead.
 func (*PipelineResponse) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{28}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *PipelineResponse) GetResponses() []*PipelineResponse_One {
@@ -2223,7 +2435,7 @@ type SqlRequest struct {
 
 func (x *SqlRequest) Reset() {
 	*x = SqlRequest{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[29]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2235,7 +2447,7 @@ func (x *SqlRequest) String() string {
 func (*SqlRequest) ProtoMessage() {}
 
 func (x *SqlRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[29]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2248,7 +2460,7 @@ func (x *SqlRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SqlRequest.ProtoReflect.Descriptor instead.
 func (*SqlRequest) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{29}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *SqlRequest) GetStatement() string {
@@ -2306,7 +2518,7 @@ type SqlResponse struct {
 
 func (x *SqlResponse) Reset() {
 	*x = SqlResponse{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[30]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2318,7 +2530,7 @@ func (x *SqlResponse) String() string {
 func (*SqlResponse) ProtoMessage() {}
 
 func (x *SqlResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[30]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2331,7 +2543,7 @@ func (x *SqlResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SqlResponse.ProtoReflect.Descriptor instead.
 func (*SqlResponse) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{30}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *SqlResponse) GetColumns() []string {
@@ -2404,7 +2616,7 @@ type SqlValue struct {
 
 func (x *SqlValue) Reset() {
 	*x = SqlValue{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[31]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2416,7 +2628,7 @@ func (x *SqlValue) String() string {
 func (*SqlValue) ProtoMessage() {}
 
 func (x *SqlValue) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[31]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2429,7 +2641,7 @@ func (x *SqlValue) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SqlValue.ProtoReflect.Descriptor instead.
 func (*SqlValue) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{31}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *SqlValue) GetKind() isSqlValue_Kind {
@@ -2551,7 +2763,7 @@ type ClusterMapRequest struct {
 
 func (x *ClusterMapRequest) Reset() {
 	*x = ClusterMapRequest{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[32]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2563,7 +2775,7 @@ func (x *ClusterMapRequest) String() string {
 func (*ClusterMapRequest) ProtoMessage() {}
 
 func (x *ClusterMapRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[32]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2576,7 +2788,7 @@ func (x *ClusterMapRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClusterMapRequest.ProtoReflect.Descriptor instead.
 func (*ClusterMapRequest) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{32}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{34}
 }
 
 type ClusterMapResponse struct {
@@ -2597,7 +2809,7 @@ type ClusterMapResponse struct {
 
 func (x *ClusterMapResponse) Reset() {
 	*x = ClusterMapResponse{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[33]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2609,7 +2821,7 @@ func (x *ClusterMapResponse) String() string {
 func (*ClusterMapResponse) ProtoMessage() {}
 
 func (x *ClusterMapResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[33]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2622,7 +2834,7 @@ func (x *ClusterMapResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClusterMapResponse.ProtoReflect.Descriptor instead.
 func (*ClusterMapResponse) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{33}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *ClusterMapResponse) GetCluster() string {
@@ -2675,7 +2887,7 @@ type MapRequest struct {
 
 func (x *MapRequest) Reset() {
 	*x = MapRequest{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[34]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2687,7 +2899,7 @@ func (x *MapRequest) String() string {
 func (*MapRequest) ProtoMessage() {}
 
 func (x *MapRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[34]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2700,7 +2912,7 @@ func (x *MapRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MapRequest.ProtoReflect.Descriptor instead.
 func (*MapRequest) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{34}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{36}
 }
 
 // The fields mean what those of ClusterMapResponse do.
@@ -2718,7 +2930,7 @@ type MapResponse struct {
 
 func (x *MapResponse) Reset() {
 	*x = MapResponse{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[35]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2730,7 +2942,7 @@ func (x *MapResponse) String() string {
 func (*MapResponse) ProtoMessage() {}
 
 func (x *MapResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[35]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2743,7 +2955,7 @@ func (x *MapResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MapResponse.ProtoReflect.Descriptor instead.
 func (*MapResponse) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{35}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *MapResponse) GetCluster() string {
@@ -2798,7 +3010,7 @@ type AcquireLeaseRequest struct {
 
 func (x *AcquireLeaseRequest) Reset() {
 	*x = AcquireLeaseRequest{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[36]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2810,7 +3022,7 @@ func (x *AcquireLeaseRequest) String() string {
 func (*AcquireLeaseRequest) ProtoMessage() {}
 
 func (x *AcquireLeaseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[36]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2823,7 +3035,7 @@ func (x *AcquireLeaseRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AcquireLeaseRequest.ProtoReflect.Descriptor instead.
 func (*AcquireLeaseRequest) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{36}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *AcquireLeaseRequest) GetKeyspace() string {
@@ -2879,7 +3091,7 @@ type RenewLeaseRequest struct {
 
 func (x *RenewLeaseRequest) Reset() {
 	*x = RenewLeaseRequest{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[37]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2891,7 +3103,7 @@ func (x *RenewLeaseRequest) String() string {
 func (*RenewLeaseRequest) ProtoMessage() {}
 
 func (x *RenewLeaseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[37]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2904,7 +3116,7 @@ func (x *RenewLeaseRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RenewLeaseRequest.ProtoReflect.Descriptor instead.
 func (*RenewLeaseRequest) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{37}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *RenewLeaseRequest) GetKeyspace() string {
@@ -2946,7 +3158,7 @@ type WatchRequest struct {
 
 func (x *WatchRequest) Reset() {
 	*x = WatchRequest{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[38]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2958,7 +3170,7 @@ func (x *WatchRequest) String() string {
 func (*WatchRequest) ProtoMessage() {}
 
 func (x *WatchRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[38]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2971,7 +3183,7 @@ func (x *WatchRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchRequest.ProtoReflect.Descriptor instead.
 func (*WatchRequest) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{38}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *WatchRequest) GetKeyspace() string {
@@ -3031,7 +3243,7 @@ type WatchResponse struct {
 
 func (x *WatchResponse) Reset() {
 	*x = WatchResponse{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[39]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3043,7 +3255,7 @@ func (x *WatchResponse) String() string {
 func (*WatchResponse) ProtoMessage() {}
 
 func (x *WatchResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[39]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3056,7 +3268,7 @@ func (x *WatchResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchResponse.ProtoReflect.Descriptor instead.
 func (*WatchResponse) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{39}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *WatchResponse) GetChanges() []*Change {
@@ -3104,7 +3316,7 @@ type Change struct {
 
 func (x *Change) Reset() {
 	*x = Change{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[40]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3116,7 +3328,7 @@ func (x *Change) String() string {
 func (*Change) ProtoMessage() {}
 
 func (x *Change) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[40]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3129,7 +3341,7 @@ func (x *Change) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Change.ProtoReflect.Descriptor instead.
 func (*Change) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{40}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *Change) GetKey() []byte {
@@ -3207,7 +3419,7 @@ type GetSiblingsRequest struct {
 
 func (x *GetSiblingsRequest) Reset() {
 	*x = GetSiblingsRequest{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[41]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3219,7 +3431,7 @@ func (x *GetSiblingsRequest) String() string {
 func (*GetSiblingsRequest) ProtoMessage() {}
 
 func (x *GetSiblingsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[41]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3232,7 +3444,7 @@ func (x *GetSiblingsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetSiblingsRequest.ProtoReflect.Descriptor instead.
 func (*GetSiblingsRequest) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{41}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *GetSiblingsRequest) GetKeyspace() string {
@@ -3283,7 +3495,7 @@ type UpdateRequest struct {
 
 func (x *UpdateRequest) Reset() {
 	*x = UpdateRequest{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[42]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3295,7 +3507,7 @@ func (x *UpdateRequest) String() string {
 func (*UpdateRequest) ProtoMessage() {}
 
 func (x *UpdateRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[42]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3308,7 +3520,7 @@ func (x *UpdateRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateRequest.ProtoReflect.Descriptor instead.
 func (*UpdateRequest) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{42}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *UpdateRequest) GetKeyspace() string {
@@ -3444,7 +3656,7 @@ type Siblings struct {
 
 func (x *Siblings) Reset() {
 	*x = Siblings{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[43]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3456,7 +3668,7 @@ func (x *Siblings) String() string {
 func (*Siblings) ProtoMessage() {}
 
 func (x *Siblings) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[43]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3469,7 +3681,7 @@ func (x *Siblings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Siblings.ProtoReflect.Descriptor instead.
 func (*Siblings) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{43}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *Siblings) GetValues() [][]byte {
@@ -3498,7 +3710,7 @@ type BatchOperation_Put struct {
 
 func (x *BatchOperation_Put) Reset() {
 	*x = BatchOperation_Put{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[44]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3510,7 +3722,7 @@ func (x *BatchOperation_Put) String() string {
 func (*BatchOperation_Put) ProtoMessage() {}
 
 func (x *BatchOperation_Put) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[44]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3564,7 +3776,7 @@ type BatchOperation_Delete struct {
 
 func (x *BatchOperation_Delete) Reset() {
 	*x = BatchOperation_Delete{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[45]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3576,7 +3788,7 @@ func (x *BatchOperation_Delete) String() string {
 func (*BatchOperation_Delete) ProtoMessage() {}
 
 func (x *BatchOperation_Delete) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[45]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3606,6 +3818,105 @@ func (x *BatchOperation_Delete) GetCondition() *Condition {
 	return nil
 }
 
+// As in EditRequest. A batch with an edit is atomic whatever its scope, and may not write the edited key a second time.
+type BatchOperation_Edit struct {
+	state     protoimpl.MessageState `protogen:"open.v1"`
+	Key       []byte                 `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
+	Condition *Condition             `protobuf:"bytes,2,opt,name=condition,proto3" json:"condition,omitempty"`
+	// Types that are valid to be assigned to Change:
+	//
+	//	*BatchOperation_Edit_Increment
+	//	*BatchOperation_Edit_TtlMs
+	Change        isBatchOperation_Edit_Change `protobuf_oneof:"change"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *BatchOperation_Edit) Reset() {
+	*x = BatchOperation_Edit{}
+	mi := &file_ringhold_v1_kv_proto_msgTypes[48]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *BatchOperation_Edit) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*BatchOperation_Edit) ProtoMessage() {}
+
+func (x *BatchOperation_Edit) ProtoReflect() protoreflect.Message {
+	mi := &file_ringhold_v1_kv_proto_msgTypes[48]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use BatchOperation_Edit.ProtoReflect.Descriptor instead.
+func (*BatchOperation_Edit) Descriptor() ([]byte, []int) {
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{12, 2}
+}
+
+func (x *BatchOperation_Edit) GetKey() []byte {
+	if x != nil {
+		return x.Key
+	}
+	return nil
+}
+
+func (x *BatchOperation_Edit) GetCondition() *Condition {
+	if x != nil {
+		return x.Condition
+	}
+	return nil
+}
+
+func (x *BatchOperation_Edit) GetChange() isBatchOperation_Edit_Change {
+	if x != nil {
+		return x.Change
+	}
+	return nil
+}
+
+func (x *BatchOperation_Edit) GetIncrement() *EditRequest_Increment {
+	if x != nil {
+		if x, ok := x.Change.(*BatchOperation_Edit_Increment); ok {
+			return x.Increment
+		}
+	}
+	return nil
+}
+
+func (x *BatchOperation_Edit) GetTtlMs() int64 {
+	if x != nil {
+		if x, ok := x.Change.(*BatchOperation_Edit_TtlMs); ok {
+			return x.TtlMs
+		}
+	}
+	return 0
+}
+
+type isBatchOperation_Edit_Change interface {
+	isBatchOperation_Edit_Change()
+}
+
+type BatchOperation_Edit_Increment struct {
+	Increment *EditRequest_Increment `protobuf:"bytes,3,opt,name=increment,proto3,oneof"`
+}
+
+type BatchOperation_Edit_TtlMs struct {
+	TtlMs int64 `protobuf:"varint,4,opt,name=ttl_ms,json=ttlMs,proto3,oneof"`
+}
+
+func (*BatchOperation_Edit_Increment) isBatchOperation_Edit_Change() {}
+
+func (*BatchOperation_Edit_TtlMs) isBatchOperation_Edit_Change() {}
+
 type TxnRequest_Check struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
 	Keyspace string                 `protobuf:"bytes,1,opt,name=keyspace,proto3" json:"keyspace,omitempty"`
@@ -3616,14 +3927,16 @@ type TxnRequest_Check struct {
 	//	*TxnRequest_Check_IfVersion
 	//	*TxnRequest_Check_IfValue
 	//	*TxnRequest_Check_IfHeld
+	//	*TxnRequest_Check_IfCount
 	Kind          isTxnRequest_Check_Kind `protobuf_oneof:"kind"`
+	End           []byte                  `protobuf:"bytes,8,opt,name=end,proto3" json:"end,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *TxnRequest_Check) Reset() {
 	*x = TxnRequest_Check{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[46]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3635,7 +3948,7 @@ func (x *TxnRequest_Check) String() string {
 func (*TxnRequest_Check) ProtoMessage() {}
 
 func (x *TxnRequest_Check) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[46]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3708,6 +4021,22 @@ func (x *TxnRequest_Check) GetIfHeld() uint64 {
 	return 0
 }
 
+func (x *TxnRequest_Check) GetIfCount() uint32 {
+	if x != nil {
+		if x, ok := x.Kind.(*TxnRequest_Check_IfCount); ok {
+			return x.IfCount
+		}
+	}
+	return 0
+}
+
+func (x *TxnRequest_Check) GetEnd() []byte {
+	if x != nil {
+		return x.End
+	}
+	return nil
+}
+
 type isTxnRequest_Check_Kind interface {
 	isTxnRequest_Check_Kind()
 }
@@ -3730,6 +4059,11 @@ type TxnRequest_Check_IfHeld struct {
 	IfHeld uint64 `protobuf:"varint,6,opt,name=if_held,json=ifHeld,proto3,oneof"`
 }
 
+type TxnRequest_Check_IfCount struct {
+	// So many keys exist from `key` up to, but without, `end`. All such ranges of a transaction must lie within the same {tag}.
+	IfCount uint32 `protobuf:"varint,7,opt,name=if_count,json=ifCount,proto3,oneof"`
+}
+
 func (*TxnRequest_Check_IfAbsent) isTxnRequest_Check_Kind() {}
 
 func (*TxnRequest_Check_IfVersion) isTxnRequest_Check_Kind() {}
@@ -3737,6 +4071,8 @@ func (*TxnRequest_Check_IfVersion) isTxnRequest_Check_Kind() {}
 func (*TxnRequest_Check_IfValue) isTxnRequest_Check_Kind() {}
 
 func (*TxnRequest_Check_IfHeld) isTxnRequest_Check_Kind() {}
+
+func (*TxnRequest_Check_IfCount) isTxnRequest_Check_Kind() {}
 
 type TxnRequest_Read struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -3748,7 +4084,7 @@ type TxnRequest_Read struct {
 
 func (x *TxnRequest_Read) Reset() {
 	*x = TxnRequest_Read{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[47]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3760,7 +4096,7 @@ func (x *TxnRequest_Read) String() string {
 func (*TxnRequest_Read) ProtoMessage() {}
 
 func (x *TxnRequest_Read) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[47]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3798,8 +4134,10 @@ type TxnRequest_Write struct {
 	//
 	//	*TxnRequest_Write_Put
 	//	*TxnRequest_Write_Delete
+	//	*TxnRequest_Write_Increment
+	//	*TxnRequest_Write_SetTtl
 	Change isTxnRequest_Write_Change `protobuf_oneof:"change"`
-	// Of a put; 0 = never.
+	// 0 = never expire. For an increment it counts only if that creates the key.
 	TtlMs         int64 `protobuf:"varint,5,opt,name=ttl_ms,json=ttlMs,proto3" json:"ttl_ms,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3807,7 +4145,7 @@ type TxnRequest_Write struct {
 
 func (x *TxnRequest_Write) Reset() {
 	*x = TxnRequest_Write{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[48]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3819,7 +4157,7 @@ func (x *TxnRequest_Write) String() string {
 func (*TxnRequest_Write) ProtoMessage() {}
 
 func (x *TxnRequest_Write) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[48]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3874,6 +4212,24 @@ func (x *TxnRequest_Write) GetDelete() bool {
 	return false
 }
 
+func (x *TxnRequest_Write) GetIncrement() int64 {
+	if x != nil {
+		if x, ok := x.Change.(*TxnRequest_Write_Increment); ok {
+			return x.Increment
+		}
+	}
+	return 0
+}
+
+func (x *TxnRequest_Write) GetSetTtl() bool {
+	if x != nil {
+		if x, ok := x.Change.(*TxnRequest_Write_SetTtl); ok {
+			return x.SetTtl
+		}
+	}
+	return false
+}
+
 func (x *TxnRequest_Write) GetTtlMs() int64 {
 	if x != nil {
 		return x.TtlMs
@@ -3894,9 +4250,23 @@ type TxnRequest_Write_Delete struct {
 	Delete bool `protobuf:"varint,4,opt,name=delete,proto3,oneof"`
 }
 
+type TxnRequest_Write_Increment struct {
+	// Adds to a whole number in decimal text. A missing key counts as 0. Fails with NOT_A_NUMBER or OVERFLOW.
+	Increment int64 `protobuf:"zigzag64,6,opt,name=increment,proto3,oneof"`
+}
+
+type TxnRequest_Write_SetTtl struct {
+	// Must be true. Gives the key `ttl_ms`, and keeps its value. Fails with NO_SUCH_KEY.
+	SetTtl bool `protobuf:"varint,7,opt,name=set_ttl,json=setTtl,proto3,oneof"`
+}
+
 func (*TxnRequest_Write_Put) isTxnRequest_Write_Change() {}
 
 func (*TxnRequest_Write_Delete) isTxnRequest_Write_Change() {}
+
+func (*TxnRequest_Write_Increment) isTxnRequest_Write_Change() {}
+
+func (*TxnRequest_Write_SetTtl) isTxnRequest_Write_Change() {}
 
 type EditRequest_Increment struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -3909,7 +4279,7 @@ type EditRequest_Increment struct {
 
 func (x *EditRequest_Increment) Reset() {
 	*x = EditRequest_Increment{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[49]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3921,7 +4291,7 @@ func (x *EditRequest_Increment) String() string {
 func (*EditRequest_Increment) ProtoMessage() {}
 
 func (x *EditRequest_Increment) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[49]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3934,7 +4304,7 @@ func (x *EditRequest_Increment) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EditRequest_Increment.ProtoReflect.Descriptor instead.
 func (*EditRequest_Increment) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{19, 0}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{21, 0}
 }
 
 func (x *EditRequest_Increment) GetBy() int64 {
@@ -3969,7 +4339,7 @@ type PipelineRequest_One struct {
 
 func (x *PipelineRequest_One) Reset() {
 	*x = PipelineRequest_One{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[50]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3981,7 +4351,7 @@ func (x *PipelineRequest_One) String() string {
 func (*PipelineRequest_One) ProtoMessage() {}
 
 func (x *PipelineRequest_One) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[50]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3994,7 +4364,7 @@ func (x *PipelineRequest_One) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PipelineRequest_One.ProtoReflect.Descriptor instead.
 func (*PipelineRequest_One) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{27, 0}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{29, 0}
 }
 
 func (x *PipelineRequest_One) GetRequest() isPipelineRequest_One_Request {
@@ -4133,7 +4503,7 @@ type PipelineResponse_One struct {
 
 func (x *PipelineResponse_One) Reset() {
 	*x = PipelineResponse_One{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[51]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4145,7 +4515,7 @@ func (x *PipelineResponse_One) String() string {
 func (*PipelineResponse_One) ProtoMessage() {}
 
 func (x *PipelineResponse_One) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[51]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4158,7 +4528,7 @@ func (x *PipelineResponse_One) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PipelineResponse_One.ProtoReflect.Descriptor instead.
 func (*PipelineResponse_One) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{28, 0}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{30, 0}
 }
 
 func (x *PipelineResponse_One) GetRequest() uint32 {
@@ -4294,7 +4664,7 @@ type SqlResponse_Row struct {
 
 func (x *SqlResponse_Row) Reset() {
 	*x = SqlResponse_Row{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[52]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4306,7 +4676,7 @@ func (x *SqlResponse_Row) String() string {
 func (*SqlResponse_Row) ProtoMessage() {}
 
 func (x *SqlResponse_Row) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[52]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4319,7 +4689,7 @@ func (x *SqlResponse_Row) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SqlResponse_Row.ProtoReflect.Descriptor instead.
 func (*SqlResponse_Row) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{30, 0}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{32, 0}
 }
 
 func (x *SqlResponse_Row) GetValues() []*SqlValue {
@@ -4340,7 +4710,7 @@ type ClusterMapResponse_Node struct {
 
 func (x *ClusterMapResponse_Node) Reset() {
 	*x = ClusterMapResponse_Node{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[53]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4352,7 +4722,7 @@ func (x *ClusterMapResponse_Node) String() string {
 func (*ClusterMapResponse_Node) ProtoMessage() {}
 
 func (x *ClusterMapResponse_Node) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[53]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4365,7 +4735,7 @@ func (x *ClusterMapResponse_Node) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClusterMapResponse_Node.ProtoReflect.Descriptor instead.
 func (*ClusterMapResponse_Node) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{33, 0}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{35, 0}
 }
 
 func (x *ClusterMapResponse_Node) GetName() string {
@@ -4399,7 +4769,7 @@ type ClusterMapResponse_Shard struct {
 
 func (x *ClusterMapResponse_Shard) Reset() {
 	*x = ClusterMapResponse_Shard{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[54]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4411,7 +4781,7 @@ func (x *ClusterMapResponse_Shard) String() string {
 func (*ClusterMapResponse_Shard) ProtoMessage() {}
 
 func (x *ClusterMapResponse_Shard) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[54]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4424,7 +4794,7 @@ func (x *ClusterMapResponse_Shard) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClusterMapResponse_Shard.ProtoReflect.Descriptor instead.
 func (*ClusterMapResponse_Shard) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{33, 1}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{35, 1}
 }
 
 func (x *ClusterMapResponse_Shard) GetShard() uint32 {
@@ -4472,7 +4842,7 @@ type MapResponse_Node struct {
 
 func (x *MapResponse_Node) Reset() {
 	*x = MapResponse_Node{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[55]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4484,7 +4854,7 @@ func (x *MapResponse_Node) String() string {
 func (*MapResponse_Node) ProtoMessage() {}
 
 func (x *MapResponse_Node) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[55]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4497,7 +4867,7 @@ func (x *MapResponse_Node) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MapResponse_Node.ProtoReflect.Descriptor instead.
 func (*MapResponse_Node) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{35, 0}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{37, 0}
 }
 
 func (x *MapResponse_Node) GetName() string {
@@ -4526,7 +4896,7 @@ type MapResponse_Shard struct {
 
 func (x *MapResponse_Shard) Reset() {
 	*x = MapResponse_Shard{}
-	mi := &file_ringhold_v1_kv_proto_msgTypes[56]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4538,7 +4908,7 @@ func (x *MapResponse_Shard) String() string {
 func (*MapResponse_Shard) ProtoMessage() {}
 
 func (x *MapResponse_Shard) ProtoReflect() protoreflect.Message {
-	mi := &file_ringhold_v1_kv_proto_msgTypes[56]
+	mi := &file_ringhold_v1_kv_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4551,7 +4921,7 @@ func (x *MapResponse_Shard) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MapResponse_Shard.ProtoReflect.Descriptor instead.
 func (*MapResponse_Shard) Descriptor() ([]byte, []int) {
-	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{35, 1}
+	return file_ringhold_v1_kv_proto_rawDescGZIP(), []int{37, 1}
 }
 
 func (x *MapResponse_Shard) GetShard() uint32 {
@@ -4607,13 +4977,14 @@ const file_ringhold_v1_kv_proto_rawDesc = "" +
 	"\x05Fence\x12\x14\n" +
 	"\x05lease\x18\x01 \x01(\fR\x05lease\x12\x14\n" +
 	"\x05token\x18\x02 \x01(\x04R\x05token\x12\x16\n" +
-	"\x06attach\x18\x03 \x01(\bR\x06attach\"\xa5\x01\n" +
+	"\x06attach\x18\x03 \x01(\bR\x06attach\"\xbf\x01\n" +
 	"\tReadLevel\x12$\n" +
 	"\flinearizable\x18\x01 \x01(\bH\x00R\flinearizable\x120\n" +
 	"\asession\x18\x02 \x01(\v2\x14.ringhold.v1.ReceiptH\x00R\asession\x12\x1f\n" +
 	"\n" +
 	"bounded_ms\x18\x03 \x01(\x03H\x00R\tboundedMs\x12\x16\n" +
-	"\x05stale\x18\x04 \x01(\bH\x00R\x05staleB\a\n" +
+	"\x05stale\x18\x04 \x01(\bH\x00R\x05stale\x12\x18\n" +
+	"\x06leader\x18\x05 \x01(\bH\x00R\x06leaderB\a\n" +
 	"\x05level\"\xa1\x01\n" +
 	"\x05Entry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x14\n" +
@@ -4637,11 +5008,12 @@ const file_ringhold_v1_kv_proto_rawDesc = "" +
 	"GetRequest\x12\x1a\n" +
 	"\bkeyspace\x18\x01 \x01(\tR\bkeyspace\x12\x10\n" +
 	"\x03key\x18\x02 \x01(\fR\x03key\x12,\n" +
-	"\x05level\x18\x03 \x01(\v2\x16.ringhold.v1.ReadLevelR\x05level\"\x8d\x01\n" +
+	"\x05level\x18\x03 \x01(\v2\x16.ringhold.v1.ReadLevelR\x05level\"\xa5\x01\n" +
 	"\vGetResponse\x12.\n" +
 	"\areceipt\x18\x01 \x01(\v2\x14.ringhold.v1.ReceiptR\areceipt\x12-\n" +
 	"\x05entry\x18\x02 \x01(\v2\x12.ringhold.v1.EntryH\x00R\x05entry\x88\x01\x01\x12\x15\n" +
-	"\x06ttl_ms\x18\x03 \x01(\x03R\x05ttlMsB\b\n" +
+	"\x06ttl_ms\x18\x03 \x01(\x03R\x05ttlMs\x12\x16\n" +
+	"\x06ticket\x18\x04 \x01(\x03R\x06ticketB\b\n" +
 	"\x06_entry\"\xad\x01\n" +
 	"\rDeleteRequest\x12\x1a\n" +
 	"\bkeyspace\x18\x01 \x01(\tR\bkeyspace\x12\x10\n" +
@@ -4651,10 +5023,11 @@ const file_ringhold_v1_kv_proto_rawDesc = "" +
 	"\x0eDeleteResponse\x12.\n" +
 	"\areceipt\x18\x01 \x01(\v2\x14.ringhold.v1.ReceiptR\areceipt\x12\x18\n" +
 	"\aversion\x18\x02 \x01(\x04R\aversion\x12\x18\n" +
-	"\aexisted\x18\x03 \x01(\bR\aexisted\"\xde\x02\n" +
+	"\aexisted\x18\x03 \x01(\bR\aexisted\"\xce\x04\n" +
 	"\x0eBatchOperation\x123\n" +
 	"\x03put\x18\x01 \x01(\v2\x1f.ringhold.v1.BatchOperation.PutH\x00R\x03put\x12<\n" +
-	"\x06delete\x18\x02 \x01(\v2\".ringhold.v1.BatchOperation.DeleteH\x00R\x06delete\x1az\n" +
+	"\x06delete\x18\x02 \x01(\v2\".ringhold.v1.BatchOperation.DeleteH\x00R\x06delete\x126\n" +
+	"\x04edit\x18\x03 \x01(\v2 .ringhold.v1.BatchOperation.EditH\x00R\x04edit\x1az\n" +
 	"\x03Put\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\fR\x05value\x124\n" +
@@ -4662,7 +5035,13 @@ const file_ringhold_v1_kv_proto_rawDesc = "" +
 	"\x06ttl_ms\x18\x04 \x01(\x03R\x05ttlMs\x1aP\n" +
 	"\x06Delete\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x124\n" +
-	"\tcondition\x18\x02 \x01(\v2\x16.ringhold.v1.ConditionR\tconditionB\v\n" +
+	"\tcondition\x18\x02 \x01(\v2\x16.ringhold.v1.ConditionR\tcondition\x1a\xb5\x01\n" +
+	"\x04Edit\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\fR\x03key\x124\n" +
+	"\tcondition\x18\x02 \x01(\v2\x16.ringhold.v1.ConditionR\tcondition\x12B\n" +
+	"\tincrement\x18\x03 \x01(\v2\".ringhold.v1.EditRequest.IncrementH\x00R\tincrement\x12\x17\n" +
+	"\x06ttl_ms\x18\x04 \x01(\x03H\x00R\x05ttlMsB\b\n" +
+	"\x06changeB\v\n" +
 	"\toperation\"\x93\x02\n" +
 	"\fBatchRequest\x12\x1a\n" +
 	"\bkeyspace\x18\x01 \x01(\tR\bkeyspace\x12;\n" +
@@ -4679,13 +5058,13 @@ const file_ringhold_v1_kv_proto_rawDesc = "" +
 	"\rBatchResponse\x120\n" +
 	"\breceipts\x18\x01 \x03(\v2\x14.ringhold.v1.ReceiptR\breceipts\x12\x1a\n" +
 	"\bversions\x18\x02 \x03(\x04R\bversions\x12\x18\n" +
-	"\aexisted\x18\x03 \x03(\bR\aexisted\"\xdd\x04\n" +
+	"\aexisted\x18\x03 \x03(\bR\aexisted\"\xc7\x05\n" +
 	"\n" +
 	"TxnRequest\x125\n" +
 	"\x06checks\x18\x01 \x03(\v2\x1d.ringhold.v1.TxnRequest.CheckR\x06checks\x122\n" +
 	"\x05reads\x18\x02 \x03(\v2\x1c.ringhold.v1.TxnRequest.ReadR\x05reads\x125\n" +
 	"\x06writes\x18\x03 \x03(\v2\x1d.ringhold.v1.TxnRequest.WriteR\x06writes\x128\n" +
-	"\bidentity\x18\x04 \x01(\v2\x1c.ringhold.v1.RequestIdentityR\bidentity\x1a\xb5\x01\n" +
+	"\bidentity\x18\x04 \x01(\v2\x1c.ringhold.v1.RequestIdentityR\bidentity\x1a\xe4\x01\n" +
 	"\x05Check\x12\x1a\n" +
 	"\bkeyspace\x18\x01 \x01(\tR\bkeyspace\x12\x10\n" +
 	"\x03key\x18\x02 \x01(\fR\x03key\x12\x1d\n" +
@@ -4693,16 +5072,20 @@ const file_ringhold_v1_kv_proto_rawDesc = "" +
 	"\n" +
 	"if_version\x18\x04 \x01(\x04H\x00R\tifVersion\x12\x1b\n" +
 	"\bif_value\x18\x05 \x01(\fH\x00R\aifValue\x12\x19\n" +
-	"\aif_held\x18\x06 \x01(\x04H\x00R\x06ifHeldB\x06\n" +
+	"\aif_held\x18\x06 \x01(\x04H\x00R\x06ifHeld\x12\x1b\n" +
+	"\bif_count\x18\a \x01(\rH\x00R\aifCount\x12\x10\n" +
+	"\x03end\x18\b \x01(\fR\x03endB\x06\n" +
 	"\x04kind\x1a4\n" +
 	"\x04Read\x12\x1a\n" +
 	"\bkeyspace\x18\x01 \x01(\tR\bkeyspace\x12\x10\n" +
-	"\x03key\x18\x02 \x01(\fR\x03key\x1a\x84\x01\n" +
+	"\x03key\x18\x02 \x01(\fR\x03key\x1a\xbf\x01\n" +
 	"\x05Write\x12\x1a\n" +
 	"\bkeyspace\x18\x01 \x01(\tR\bkeyspace\x12\x10\n" +
 	"\x03key\x18\x02 \x01(\fR\x03key\x12\x12\n" +
 	"\x03put\x18\x03 \x01(\fH\x00R\x03put\x12\x18\n" +
-	"\x06delete\x18\x04 \x01(\bH\x00R\x06delete\x12\x15\n" +
+	"\x06delete\x18\x04 \x01(\bH\x00R\x06delete\x12\x1e\n" +
+	"\tincrement\x18\x06 \x01(\x12H\x00R\tincrement\x12\x19\n" +
+	"\aset_ttl\x18\a \x01(\bH\x00R\x06setTtl\x12\x15\n" +
 	"\x06ttl_ms\x18\x05 \x01(\x03R\x05ttlMsB\b\n" +
 	"\x06change\"\xc7\x01\n" +
 	"\vTxnResponse\x12 \n" +
@@ -4710,7 +5093,19 @@ const file_ringhold_v1_kv_proto_rawDesc = "" +
 	"\x05reads\x18\x02 \x03(\v2\x18.ringhold.v1.GetResponseR\x05reads\x12\x1a\n" +
 	"\bversions\x18\x03 \x03(\x04R\bversions\x12\x18\n" +
 	"\aexisted\x18\x04 \x03(\bR\aexisted\x120\n" +
-	"\breceipts\x18\x05 \x03(\v2\x14.ringhold.v1.ReceiptR\breceipts\"\xfa\x01\n" +
+	"\breceipts\x18\x05 \x03(\v2\x14.ringhold.v1.ReceiptR\breceipts\"\xd3\x01\n" +
+	"\vTurnRequest\x12\x1a\n" +
+	"\bkeyspace\x18\x01 \x01(\tR\bkeyspace\x12\x10\n" +
+	"\x03key\x18\x02 \x01(\fR\x03key\x12\x16\n" +
+	"\x06ticket\x18\x03 \x01(\x03R\x06ticket\x121\n" +
+	"\x04step\x18\x04 \x01(\x0e2\x1d.ringhold.v1.TurnRequest.StepR\x04step\"K\n" +
+	"\x04Step\x12\b\n" +
+	"\x04JOIN\x10\x00\x12\x17\n" +
+	"\x13JOIN_AFTER_CONFLICT\x10\x01\x12\t\n" +
+	"\x05LEAVE\x10\x02\x12\x15\n" +
+	"\x11LEAVE_AFTER_WRITE\x10\x03\"(\n" +
+	"\fTurnResponse\x12\x18\n" +
+	"\awaiting\x18\x01 \x01(\bR\awaiting\"\xfa\x01\n" +
 	"\vScanRequest\x12\x1a\n" +
 	"\bkeyspace\x18\x01 \x01(\tR\bkeyspace\x12\x14\n" +
 	"\x05start\x18\x02 \x01(\fR\x05start\x12\x10\n" +
@@ -4916,13 +5311,14 @@ const file_ringhold_v1_kv_proto_rawDesc = "" +
 	"\x06change\"<\n" +
 	"\bSiblings\x12\x16\n" +
 	"\x06values\x18\x01 \x03(\fR\x06values\x12\x18\n" +
-	"\acontext\x18\x02 \x01(\tR\acontext2\x84\v\n" +
+	"\acontext\x18\x02 \x01(\tR\acontext2\xc1\v\n" +
 	"\x02Kv\x128\n" +
 	"\x03Put\x12\x17.ringhold.v1.PutRequest\x1a\x18.ringhold.v1.PutResponse\x128\n" +
 	"\x03Get\x12\x17.ringhold.v1.GetRequest\x1a\x18.ringhold.v1.GetResponse\x12A\n" +
 	"\x06Delete\x12\x1a.ringhold.v1.DeleteRequest\x1a\x1b.ringhold.v1.DeleteResponse\x12>\n" +
 	"\x05Batch\x12\x19.ringhold.v1.BatchRequest\x1a\x1a.ringhold.v1.BatchResponse\x128\n" +
-	"\x03Txn\x12\x17.ringhold.v1.TxnRequest\x1a\x18.ringhold.v1.TxnResponse\x129\n" +
+	"\x03Txn\x12\x17.ringhold.v1.TxnRequest\x1a\x18.ringhold.v1.TxnResponse\x12;\n" +
+	"\x04Turn\x12\x18.ringhold.v1.TurnRequest\x1a\x19.ringhold.v1.TurnResponse\x129\n" +
 	"\x04Scan\x12\x18.ringhold.v1.ScanRequest\x1a\x15.ringhold.v1.ScanPage0\x01\x12;\n" +
 	"\x04Edit\x12\x18.ringhold.v1.EditRequest\x1a\x19.ringhold.v1.EditResponse\x12D\n" +
 	"\aGetMany\x12\x1b.ringhold.v1.GetManyRequest\x1a\x1c.ringhold.v1.GetManyResponse\x12H\n" +
@@ -4956,177 +5352,187 @@ func file_ringhold_v1_kv_proto_rawDescGZIP() []byte {
 	return file_ringhold_v1_kv_proto_rawDescData
 }
 
-var file_ringhold_v1_kv_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_ringhold_v1_kv_proto_msgTypes = make([]protoimpl.MessageInfo, 57)
+var file_ringhold_v1_kv_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
+var file_ringhold_v1_kv_proto_msgTypes = make([]protoimpl.MessageInfo, 60)
 var file_ringhold_v1_kv_proto_goTypes = []any{
 	(BatchRequest_Scope)(0),          // 0: ringhold.v1.BatchRequest.Scope
-	(*Receipt)(nil),                  // 1: ringhold.v1.Receipt
-	(*RequestIdentity)(nil),          // 2: ringhold.v1.RequestIdentity
-	(*Condition)(nil),                // 3: ringhold.v1.Condition
-	(*Fence)(nil),                    // 4: ringhold.v1.Fence
-	(*ReadLevel)(nil),                // 5: ringhold.v1.ReadLevel
-	(*Entry)(nil),                    // 6: ringhold.v1.Entry
-	(*PutRequest)(nil),               // 7: ringhold.v1.PutRequest
-	(*PutResponse)(nil),              // 8: ringhold.v1.PutResponse
-	(*GetRequest)(nil),               // 9: ringhold.v1.GetRequest
-	(*GetResponse)(nil),              // 10: ringhold.v1.GetResponse
-	(*DeleteRequest)(nil),            // 11: ringhold.v1.DeleteRequest
-	(*DeleteResponse)(nil),           // 12: ringhold.v1.DeleteResponse
-	(*BatchOperation)(nil),           // 13: ringhold.v1.BatchOperation
-	(*BatchRequest)(nil),             // 14: ringhold.v1.BatchRequest
-	(*BatchResponse)(nil),            // 15: ringhold.v1.BatchResponse
-	(*TxnRequest)(nil),               // 16: ringhold.v1.TxnRequest
-	(*TxnResponse)(nil),              // 17: ringhold.v1.TxnResponse
-	(*ScanRequest)(nil),              // 18: ringhold.v1.ScanRequest
-	(*ScanPage)(nil),                 // 19: ringhold.v1.ScanPage
-	(*EditRequest)(nil),              // 20: ringhold.v1.EditRequest
-	(*EditResponse)(nil),             // 21: ringhold.v1.EditResponse
-	(*GetManyRequest)(nil),           // 22: ringhold.v1.GetManyRequest
-	(*GetManyResponse)(nil),          // 23: ringhold.v1.GetManyResponse
-	(*DeleteManyRequest)(nil),        // 24: ringhold.v1.DeleteManyRequest
-	(*CountRequest)(nil),             // 25: ringhold.v1.CountRequest
-	(*DeleteRangeRequest)(nil),       // 26: ringhold.v1.DeleteRangeRequest
-	(*RangeStep)(nil),                // 27: ringhold.v1.RangeStep
-	(*PipelineRequest)(nil),          // 28: ringhold.v1.PipelineRequest
-	(*PipelineResponse)(nil),         // 29: ringhold.v1.PipelineResponse
-	(*SqlRequest)(nil),               // 30: ringhold.v1.SqlRequest
-	(*SqlResponse)(nil),              // 31: ringhold.v1.SqlResponse
-	(*SqlValue)(nil),                 // 32: ringhold.v1.SqlValue
-	(*ClusterMapRequest)(nil),        // 33: ringhold.v1.ClusterMapRequest
-	(*ClusterMapResponse)(nil),       // 34: ringhold.v1.ClusterMapResponse
-	(*MapRequest)(nil),               // 35: ringhold.v1.MapRequest
-	(*MapResponse)(nil),              // 36: ringhold.v1.MapResponse
-	(*AcquireLeaseRequest)(nil),      // 37: ringhold.v1.AcquireLeaseRequest
-	(*RenewLeaseRequest)(nil),        // 38: ringhold.v1.RenewLeaseRequest
-	(*WatchRequest)(nil),             // 39: ringhold.v1.WatchRequest
-	(*WatchResponse)(nil),            // 40: ringhold.v1.WatchResponse
-	(*Change)(nil),                   // 41: ringhold.v1.Change
-	(*GetSiblingsRequest)(nil),       // 42: ringhold.v1.GetSiblingsRequest
-	(*UpdateRequest)(nil),            // 43: ringhold.v1.UpdateRequest
-	(*Siblings)(nil),                 // 44: ringhold.v1.Siblings
-	(*BatchOperation_Put)(nil),       // 45: ringhold.v1.BatchOperation.Put
-	(*BatchOperation_Delete)(nil),    // 46: ringhold.v1.BatchOperation.Delete
-	(*TxnRequest_Check)(nil),         // 47: ringhold.v1.TxnRequest.Check
-	(*TxnRequest_Read)(nil),          // 48: ringhold.v1.TxnRequest.Read
-	(*TxnRequest_Write)(nil),         // 49: ringhold.v1.TxnRequest.Write
-	(*EditRequest_Increment)(nil),    // 50: ringhold.v1.EditRequest.Increment
-	(*PipelineRequest_One)(nil),      // 51: ringhold.v1.PipelineRequest.One
-	(*PipelineResponse_One)(nil),     // 52: ringhold.v1.PipelineResponse.One
-	(*SqlResponse_Row)(nil),          // 53: ringhold.v1.SqlResponse.Row
-	(*ClusterMapResponse_Node)(nil),  // 54: ringhold.v1.ClusterMapResponse.Node
-	(*ClusterMapResponse_Shard)(nil), // 55: ringhold.v1.ClusterMapResponse.Shard
-	(*MapResponse_Node)(nil),         // 56: ringhold.v1.MapResponse.Node
-	(*MapResponse_Shard)(nil),        // 57: ringhold.v1.MapResponse.Shard
+	(TurnRequest_Step)(0),            // 1: ringhold.v1.TurnRequest.Step
+	(*Receipt)(nil),                  // 2: ringhold.v1.Receipt
+	(*RequestIdentity)(nil),          // 3: ringhold.v1.RequestIdentity
+	(*Condition)(nil),                // 4: ringhold.v1.Condition
+	(*Fence)(nil),                    // 5: ringhold.v1.Fence
+	(*ReadLevel)(nil),                // 6: ringhold.v1.ReadLevel
+	(*Entry)(nil),                    // 7: ringhold.v1.Entry
+	(*PutRequest)(nil),               // 8: ringhold.v1.PutRequest
+	(*PutResponse)(nil),              // 9: ringhold.v1.PutResponse
+	(*GetRequest)(nil),               // 10: ringhold.v1.GetRequest
+	(*GetResponse)(nil),              // 11: ringhold.v1.GetResponse
+	(*DeleteRequest)(nil),            // 12: ringhold.v1.DeleteRequest
+	(*DeleteResponse)(nil),           // 13: ringhold.v1.DeleteResponse
+	(*BatchOperation)(nil),           // 14: ringhold.v1.BatchOperation
+	(*BatchRequest)(nil),             // 15: ringhold.v1.BatchRequest
+	(*BatchResponse)(nil),            // 16: ringhold.v1.BatchResponse
+	(*TxnRequest)(nil),               // 17: ringhold.v1.TxnRequest
+	(*TxnResponse)(nil),              // 18: ringhold.v1.TxnResponse
+	(*TurnRequest)(nil),              // 19: ringhold.v1.TurnRequest
+	(*TurnResponse)(nil),             // 20: ringhold.v1.TurnResponse
+	(*ScanRequest)(nil),              // 21: ringhold.v1.ScanRequest
+	(*ScanPage)(nil),                 // 22: ringhold.v1.ScanPage
+	(*EditRequest)(nil),              // 23: ringhold.v1.EditRequest
+	(*EditResponse)(nil),             // 24: ringhold.v1.EditResponse
+	(*GetManyRequest)(nil),           // 25: ringhold.v1.GetManyRequest
+	(*GetManyResponse)(nil),          // 26: ringhold.v1.GetManyResponse
+	(*DeleteManyRequest)(nil),        // 27: ringhold.v1.DeleteManyRequest
+	(*CountRequest)(nil),             // 28: ringhold.v1.CountRequest
+	(*DeleteRangeRequest)(nil),       // 29: ringhold.v1.DeleteRangeRequest
+	(*RangeStep)(nil),                // 30: ringhold.v1.RangeStep
+	(*PipelineRequest)(nil),          // 31: ringhold.v1.PipelineRequest
+	(*PipelineResponse)(nil),         // 32: ringhold.v1.PipelineResponse
+	(*SqlRequest)(nil),               // 33: ringhold.v1.SqlRequest
+	(*SqlResponse)(nil),              // 34: ringhold.v1.SqlResponse
+	(*SqlValue)(nil),                 // 35: ringhold.v1.SqlValue
+	(*ClusterMapRequest)(nil),        // 36: ringhold.v1.ClusterMapRequest
+	(*ClusterMapResponse)(nil),       // 37: ringhold.v1.ClusterMapResponse
+	(*MapRequest)(nil),               // 38: ringhold.v1.MapRequest
+	(*MapResponse)(nil),              // 39: ringhold.v1.MapResponse
+	(*AcquireLeaseRequest)(nil),      // 40: ringhold.v1.AcquireLeaseRequest
+	(*RenewLeaseRequest)(nil),        // 41: ringhold.v1.RenewLeaseRequest
+	(*WatchRequest)(nil),             // 42: ringhold.v1.WatchRequest
+	(*WatchResponse)(nil),            // 43: ringhold.v1.WatchResponse
+	(*Change)(nil),                   // 44: ringhold.v1.Change
+	(*GetSiblingsRequest)(nil),       // 45: ringhold.v1.GetSiblingsRequest
+	(*UpdateRequest)(nil),            // 46: ringhold.v1.UpdateRequest
+	(*Siblings)(nil),                 // 47: ringhold.v1.Siblings
+	(*BatchOperation_Put)(nil),       // 48: ringhold.v1.BatchOperation.Put
+	(*BatchOperation_Delete)(nil),    // 49: ringhold.v1.BatchOperation.Delete
+	(*BatchOperation_Edit)(nil),      // 50: ringhold.v1.BatchOperation.Edit
+	(*TxnRequest_Check)(nil),         // 51: ringhold.v1.TxnRequest.Check
+	(*TxnRequest_Read)(nil),          // 52: ringhold.v1.TxnRequest.Read
+	(*TxnRequest_Write)(nil),         // 53: ringhold.v1.TxnRequest.Write
+	(*EditRequest_Increment)(nil),    // 54: ringhold.v1.EditRequest.Increment
+	(*PipelineRequest_One)(nil),      // 55: ringhold.v1.PipelineRequest.One
+	(*PipelineResponse_One)(nil),     // 56: ringhold.v1.PipelineResponse.One
+	(*SqlResponse_Row)(nil),          // 57: ringhold.v1.SqlResponse.Row
+	(*ClusterMapResponse_Node)(nil),  // 58: ringhold.v1.ClusterMapResponse.Node
+	(*ClusterMapResponse_Shard)(nil), // 59: ringhold.v1.ClusterMapResponse.Shard
+	(*MapResponse_Node)(nil),         // 60: ringhold.v1.MapResponse.Node
+	(*MapResponse_Shard)(nil),        // 61: ringhold.v1.MapResponse.Shard
 }
 var file_ringhold_v1_kv_proto_depIdxs = []int32{
-	4,  // 0: ringhold.v1.Condition.fence:type_name -> ringhold.v1.Fence
-	1,  // 1: ringhold.v1.ReadLevel.session:type_name -> ringhold.v1.Receipt
-	3,  // 2: ringhold.v1.PutRequest.condition:type_name -> ringhold.v1.Condition
-	2,  // 3: ringhold.v1.PutRequest.identity:type_name -> ringhold.v1.RequestIdentity
-	1,  // 4: ringhold.v1.PutResponse.receipt:type_name -> ringhold.v1.Receipt
-	5,  // 5: ringhold.v1.GetRequest.level:type_name -> ringhold.v1.ReadLevel
-	1,  // 6: ringhold.v1.GetResponse.receipt:type_name -> ringhold.v1.Receipt
-	6,  // 7: ringhold.v1.GetResponse.entry:type_name -> ringhold.v1.Entry
-	3,  // 8: ringhold.v1.DeleteRequest.condition:type_name -> ringhold.v1.Condition
-	2,  // 9: ringhold.v1.DeleteRequest.identity:type_name -> ringhold.v1.RequestIdentity
-	1,  // 10: ringhold.v1.DeleteResponse.receipt:type_name -> ringhold.v1.Receipt
-	45, // 11: ringhold.v1.BatchOperation.put:type_name -> ringhold.v1.BatchOperation.Put
-	46, // 12: ringhold.v1.BatchOperation.delete:type_name -> ringhold.v1.BatchOperation.Delete
-	13, // 13: ringhold.v1.BatchRequest.operations:type_name -> ringhold.v1.BatchOperation
-	0,  // 14: ringhold.v1.BatchRequest.scope:type_name -> ringhold.v1.BatchRequest.Scope
-	2,  // 15: ringhold.v1.BatchRequest.identity:type_name -> ringhold.v1.RequestIdentity
-	1,  // 16: ringhold.v1.BatchResponse.receipts:type_name -> ringhold.v1.Receipt
-	47, // 17: ringhold.v1.TxnRequest.checks:type_name -> ringhold.v1.TxnRequest.Check
-	48, // 18: ringhold.v1.TxnRequest.reads:type_name -> ringhold.v1.TxnRequest.Read
-	49, // 19: ringhold.v1.TxnRequest.writes:type_name -> ringhold.v1.TxnRequest.Write
-	2,  // 20: ringhold.v1.TxnRequest.identity:type_name -> ringhold.v1.RequestIdentity
-	10, // 21: ringhold.v1.TxnResponse.reads:type_name -> ringhold.v1.GetResponse
-	1,  // 22: ringhold.v1.TxnResponse.receipts:type_name -> ringhold.v1.Receipt
-	5,  // 23: ringhold.v1.ScanRequest.level:type_name -> ringhold.v1.ReadLevel
-	6,  // 24: ringhold.v1.ScanPage.entries:type_name -> ringhold.v1.Entry
-	1,  // 25: ringhold.v1.ScanPage.receipts:type_name -> ringhold.v1.Receipt
-	3,  // 26: ringhold.v1.EditRequest.condition:type_name -> ringhold.v1.Condition
-	2,  // 27: ringhold.v1.EditRequest.identity:type_name -> ringhold.v1.RequestIdentity
-	50, // 28: ringhold.v1.EditRequest.increment:type_name -> ringhold.v1.EditRequest.Increment
-	1,  // 29: ringhold.v1.EditResponse.receipt:type_name -> ringhold.v1.Receipt
-	5,  // 30: ringhold.v1.GetManyRequest.level:type_name -> ringhold.v1.ReadLevel
-	10, // 31: ringhold.v1.GetManyResponse.answers:type_name -> ringhold.v1.GetResponse
-	2,  // 32: ringhold.v1.DeleteManyRequest.identity:type_name -> ringhold.v1.RequestIdentity
-	4,  // 33: ringhold.v1.DeleteManyRequest.fence:type_name -> ringhold.v1.Fence
-	5,  // 34: ringhold.v1.CountRequest.level:type_name -> ringhold.v1.ReadLevel
-	51, // 35: ringhold.v1.PipelineRequest.requests:type_name -> ringhold.v1.PipelineRequest.One
-	52, // 36: ringhold.v1.PipelineResponse.responses:type_name -> ringhold.v1.PipelineResponse.One
-	32, // 37: ringhold.v1.SqlRequest.parameters:type_name -> ringhold.v1.SqlValue
-	53, // 38: ringhold.v1.SqlResponse.rows:type_name -> ringhold.v1.SqlResponse.Row
-	54, // 39: ringhold.v1.ClusterMapResponse.nodes:type_name -> ringhold.v1.ClusterMapResponse.Node
-	55, // 40: ringhold.v1.ClusterMapResponse.shards:type_name -> ringhold.v1.ClusterMapResponse.Shard
-	56, // 41: ringhold.v1.MapResponse.nodes:type_name -> ringhold.v1.MapResponse.Node
-	57, // 42: ringhold.v1.MapResponse.shards:type_name -> ringhold.v1.MapResponse.Shard
-	2,  // 43: ringhold.v1.AcquireLeaseRequest.identity:type_name -> ringhold.v1.RequestIdentity
-	41, // 44: ringhold.v1.WatchResponse.changes:type_name -> ringhold.v1.Change
-	3,  // 45: ringhold.v1.BatchOperation.Put.condition:type_name -> ringhold.v1.Condition
-	3,  // 46: ringhold.v1.BatchOperation.Delete.condition:type_name -> ringhold.v1.Condition
-	7,  // 47: ringhold.v1.PipelineRequest.One.put:type_name -> ringhold.v1.PutRequest
-	9,  // 48: ringhold.v1.PipelineRequest.One.get:type_name -> ringhold.v1.GetRequest
-	11, // 49: ringhold.v1.PipelineRequest.One.delete:type_name -> ringhold.v1.DeleteRequest
-	42, // 50: ringhold.v1.PipelineRequest.One.get_siblings:type_name -> ringhold.v1.GetSiblingsRequest
-	43, // 51: ringhold.v1.PipelineRequest.One.update:type_name -> ringhold.v1.UpdateRequest
-	20, // 52: ringhold.v1.PipelineRequest.One.edit:type_name -> ringhold.v1.EditRequest
-	16, // 53: ringhold.v1.PipelineRequest.One.txn:type_name -> ringhold.v1.TxnRequest
-	8,  // 54: ringhold.v1.PipelineResponse.One.put:type_name -> ringhold.v1.PutResponse
-	10, // 55: ringhold.v1.PipelineResponse.One.get:type_name -> ringhold.v1.GetResponse
-	12, // 56: ringhold.v1.PipelineResponse.One.delete:type_name -> ringhold.v1.DeleteResponse
-	44, // 57: ringhold.v1.PipelineResponse.One.siblings:type_name -> ringhold.v1.Siblings
-	21, // 58: ringhold.v1.PipelineResponse.One.edit:type_name -> ringhold.v1.EditResponse
-	17, // 59: ringhold.v1.PipelineResponse.One.txn:type_name -> ringhold.v1.TxnResponse
-	32, // 60: ringhold.v1.SqlResponse.Row.values:type_name -> ringhold.v1.SqlValue
-	7,  // 61: ringhold.v1.Kv.Put:input_type -> ringhold.v1.PutRequest
-	9,  // 62: ringhold.v1.Kv.Get:input_type -> ringhold.v1.GetRequest
-	11, // 63: ringhold.v1.Kv.Delete:input_type -> ringhold.v1.DeleteRequest
-	14, // 64: ringhold.v1.Kv.Batch:input_type -> ringhold.v1.BatchRequest
-	16, // 65: ringhold.v1.Kv.Txn:input_type -> ringhold.v1.TxnRequest
-	18, // 66: ringhold.v1.Kv.Scan:input_type -> ringhold.v1.ScanRequest
-	20, // 67: ringhold.v1.Kv.Edit:input_type -> ringhold.v1.EditRequest
-	22, // 68: ringhold.v1.Kv.GetMany:input_type -> ringhold.v1.GetManyRequest
-	24, // 69: ringhold.v1.Kv.DeleteMany:input_type -> ringhold.v1.DeleteManyRequest
-	25, // 70: ringhold.v1.Kv.Count:input_type -> ringhold.v1.CountRequest
-	26, // 71: ringhold.v1.Kv.DeleteRange:input_type -> ringhold.v1.DeleteRangeRequest
-	28, // 72: ringhold.v1.Kv.Pipeline:input_type -> ringhold.v1.PipelineRequest
-	28, // 73: ringhold.v1.Kv.StreamingPipeline:input_type -> ringhold.v1.PipelineRequest
-	30, // 74: ringhold.v1.Kv.Sql:input_type -> ringhold.v1.SqlRequest
-	39, // 75: ringhold.v1.Kv.Watch:input_type -> ringhold.v1.WatchRequest
-	37, // 76: ringhold.v1.Kv.AcquireLease:input_type -> ringhold.v1.AcquireLeaseRequest
-	38, // 77: ringhold.v1.Kv.RenewLease:input_type -> ringhold.v1.RenewLeaseRequest
-	42, // 78: ringhold.v1.Kv.GetSiblings:input_type -> ringhold.v1.GetSiblingsRequest
-	43, // 79: ringhold.v1.Kv.Update:input_type -> ringhold.v1.UpdateRequest
-	33, // 80: ringhold.v1.Kv.ClusterMap:input_type -> ringhold.v1.ClusterMapRequest
-	35, // 81: ringhold.v1.Kv.Map:input_type -> ringhold.v1.MapRequest
-	8,  // 82: ringhold.v1.Kv.Put:output_type -> ringhold.v1.PutResponse
-	10, // 83: ringhold.v1.Kv.Get:output_type -> ringhold.v1.GetResponse
-	12, // 84: ringhold.v1.Kv.Delete:output_type -> ringhold.v1.DeleteResponse
-	15, // 85: ringhold.v1.Kv.Batch:output_type -> ringhold.v1.BatchResponse
-	17, // 86: ringhold.v1.Kv.Txn:output_type -> ringhold.v1.TxnResponse
-	19, // 87: ringhold.v1.Kv.Scan:output_type -> ringhold.v1.ScanPage
-	21, // 88: ringhold.v1.Kv.Edit:output_type -> ringhold.v1.EditResponse
-	23, // 89: ringhold.v1.Kv.GetMany:output_type -> ringhold.v1.GetManyResponse
-	15, // 90: ringhold.v1.Kv.DeleteMany:output_type -> ringhold.v1.BatchResponse
-	27, // 91: ringhold.v1.Kv.Count:output_type -> ringhold.v1.RangeStep
-	27, // 92: ringhold.v1.Kv.DeleteRange:output_type -> ringhold.v1.RangeStep
-	29, // 93: ringhold.v1.Kv.Pipeline:output_type -> ringhold.v1.PipelineResponse
-	29, // 94: ringhold.v1.Kv.StreamingPipeline:output_type -> ringhold.v1.PipelineResponse
-	31, // 95: ringhold.v1.Kv.Sql:output_type -> ringhold.v1.SqlResponse
-	40, // 96: ringhold.v1.Kv.Watch:output_type -> ringhold.v1.WatchResponse
-	8,  // 97: ringhold.v1.Kv.AcquireLease:output_type -> ringhold.v1.PutResponse
-	8,  // 98: ringhold.v1.Kv.RenewLease:output_type -> ringhold.v1.PutResponse
-	44, // 99: ringhold.v1.Kv.GetSiblings:output_type -> ringhold.v1.Siblings
-	44, // 100: ringhold.v1.Kv.Update:output_type -> ringhold.v1.Siblings
-	34, // 101: ringhold.v1.Kv.ClusterMap:output_type -> ringhold.v1.ClusterMapResponse
-	36, // 102: ringhold.v1.Kv.Map:output_type -> ringhold.v1.MapResponse
-	82, // [82:103] is the sub-list for method output_type
-	61, // [61:82] is the sub-list for method input_type
-	61, // [61:61] is the sub-list for extension type_name
-	61, // [61:61] is the sub-list for extension extendee
-	0,  // [0:61] is the sub-list for field type_name
+	5,  // 0: ringhold.v1.Condition.fence:type_name -> ringhold.v1.Fence
+	2,  // 1: ringhold.v1.ReadLevel.session:type_name -> ringhold.v1.Receipt
+	4,  // 2: ringhold.v1.PutRequest.condition:type_name -> ringhold.v1.Condition
+	3,  // 3: ringhold.v1.PutRequest.identity:type_name -> ringhold.v1.RequestIdentity
+	2,  // 4: ringhold.v1.PutResponse.receipt:type_name -> ringhold.v1.Receipt
+	6,  // 5: ringhold.v1.GetRequest.level:type_name -> ringhold.v1.ReadLevel
+	2,  // 6: ringhold.v1.GetResponse.receipt:type_name -> ringhold.v1.Receipt
+	7,  // 7: ringhold.v1.GetResponse.entry:type_name -> ringhold.v1.Entry
+	4,  // 8: ringhold.v1.DeleteRequest.condition:type_name -> ringhold.v1.Condition
+	3,  // 9: ringhold.v1.DeleteRequest.identity:type_name -> ringhold.v1.RequestIdentity
+	2,  // 10: ringhold.v1.DeleteResponse.receipt:type_name -> ringhold.v1.Receipt
+	48, // 11: ringhold.v1.BatchOperation.put:type_name -> ringhold.v1.BatchOperation.Put
+	49, // 12: ringhold.v1.BatchOperation.delete:type_name -> ringhold.v1.BatchOperation.Delete
+	50, // 13: ringhold.v1.BatchOperation.edit:type_name -> ringhold.v1.BatchOperation.Edit
+	14, // 14: ringhold.v1.BatchRequest.operations:type_name -> ringhold.v1.BatchOperation
+	0,  // 15: ringhold.v1.BatchRequest.scope:type_name -> ringhold.v1.BatchRequest.Scope
+	3,  // 16: ringhold.v1.BatchRequest.identity:type_name -> ringhold.v1.RequestIdentity
+	2,  // 17: ringhold.v1.BatchResponse.receipts:type_name -> ringhold.v1.Receipt
+	51, // 18: ringhold.v1.TxnRequest.checks:type_name -> ringhold.v1.TxnRequest.Check
+	52, // 19: ringhold.v1.TxnRequest.reads:type_name -> ringhold.v1.TxnRequest.Read
+	53, // 20: ringhold.v1.TxnRequest.writes:type_name -> ringhold.v1.TxnRequest.Write
+	3,  // 21: ringhold.v1.TxnRequest.identity:type_name -> ringhold.v1.RequestIdentity
+	11, // 22: ringhold.v1.TxnResponse.reads:type_name -> ringhold.v1.GetResponse
+	2,  // 23: ringhold.v1.TxnResponse.receipts:type_name -> ringhold.v1.Receipt
+	1,  // 24: ringhold.v1.TurnRequest.step:type_name -> ringhold.v1.TurnRequest.Step
+	6,  // 25: ringhold.v1.ScanRequest.level:type_name -> ringhold.v1.ReadLevel
+	7,  // 26: ringhold.v1.ScanPage.entries:type_name -> ringhold.v1.Entry
+	2,  // 27: ringhold.v1.ScanPage.receipts:type_name -> ringhold.v1.Receipt
+	4,  // 28: ringhold.v1.EditRequest.condition:type_name -> ringhold.v1.Condition
+	3,  // 29: ringhold.v1.EditRequest.identity:type_name -> ringhold.v1.RequestIdentity
+	54, // 30: ringhold.v1.EditRequest.increment:type_name -> ringhold.v1.EditRequest.Increment
+	2,  // 31: ringhold.v1.EditResponse.receipt:type_name -> ringhold.v1.Receipt
+	6,  // 32: ringhold.v1.GetManyRequest.level:type_name -> ringhold.v1.ReadLevel
+	11, // 33: ringhold.v1.GetManyResponse.answers:type_name -> ringhold.v1.GetResponse
+	3,  // 34: ringhold.v1.DeleteManyRequest.identity:type_name -> ringhold.v1.RequestIdentity
+	5,  // 35: ringhold.v1.DeleteManyRequest.fence:type_name -> ringhold.v1.Fence
+	6,  // 36: ringhold.v1.CountRequest.level:type_name -> ringhold.v1.ReadLevel
+	55, // 37: ringhold.v1.PipelineRequest.requests:type_name -> ringhold.v1.PipelineRequest.One
+	56, // 38: ringhold.v1.PipelineResponse.responses:type_name -> ringhold.v1.PipelineResponse.One
+	35, // 39: ringhold.v1.SqlRequest.parameters:type_name -> ringhold.v1.SqlValue
+	57, // 40: ringhold.v1.SqlResponse.rows:type_name -> ringhold.v1.SqlResponse.Row
+	58, // 41: ringhold.v1.ClusterMapResponse.nodes:type_name -> ringhold.v1.ClusterMapResponse.Node
+	59, // 42: ringhold.v1.ClusterMapResponse.shards:type_name -> ringhold.v1.ClusterMapResponse.Shard
+	60, // 43: ringhold.v1.MapResponse.nodes:type_name -> ringhold.v1.MapResponse.Node
+	61, // 44: ringhold.v1.MapResponse.shards:type_name -> ringhold.v1.MapResponse.Shard
+	3,  // 45: ringhold.v1.AcquireLeaseRequest.identity:type_name -> ringhold.v1.RequestIdentity
+	44, // 46: ringhold.v1.WatchResponse.changes:type_name -> ringhold.v1.Change
+	4,  // 47: ringhold.v1.BatchOperation.Put.condition:type_name -> ringhold.v1.Condition
+	4,  // 48: ringhold.v1.BatchOperation.Delete.condition:type_name -> ringhold.v1.Condition
+	4,  // 49: ringhold.v1.BatchOperation.Edit.condition:type_name -> ringhold.v1.Condition
+	54, // 50: ringhold.v1.BatchOperation.Edit.increment:type_name -> ringhold.v1.EditRequest.Increment
+	8,  // 51: ringhold.v1.PipelineRequest.One.put:type_name -> ringhold.v1.PutRequest
+	10, // 52: ringhold.v1.PipelineRequest.One.get:type_name -> ringhold.v1.GetRequest
+	12, // 53: ringhold.v1.PipelineRequest.One.delete:type_name -> ringhold.v1.DeleteRequest
+	45, // 54: ringhold.v1.PipelineRequest.One.get_siblings:type_name -> ringhold.v1.GetSiblingsRequest
+	46, // 55: ringhold.v1.PipelineRequest.One.update:type_name -> ringhold.v1.UpdateRequest
+	23, // 56: ringhold.v1.PipelineRequest.One.edit:type_name -> ringhold.v1.EditRequest
+	17, // 57: ringhold.v1.PipelineRequest.One.txn:type_name -> ringhold.v1.TxnRequest
+	9,  // 58: ringhold.v1.PipelineResponse.One.put:type_name -> ringhold.v1.PutResponse
+	11, // 59: ringhold.v1.PipelineResponse.One.get:type_name -> ringhold.v1.GetResponse
+	13, // 60: ringhold.v1.PipelineResponse.One.delete:type_name -> ringhold.v1.DeleteResponse
+	47, // 61: ringhold.v1.PipelineResponse.One.siblings:type_name -> ringhold.v1.Siblings
+	24, // 62: ringhold.v1.PipelineResponse.One.edit:type_name -> ringhold.v1.EditResponse
+	18, // 63: ringhold.v1.PipelineResponse.One.txn:type_name -> ringhold.v1.TxnResponse
+	35, // 64: ringhold.v1.SqlResponse.Row.values:type_name -> ringhold.v1.SqlValue
+	8,  // 65: ringhold.v1.Kv.Put:input_type -> ringhold.v1.PutRequest
+	10, // 66: ringhold.v1.Kv.Get:input_type -> ringhold.v1.GetRequest
+	12, // 67: ringhold.v1.Kv.Delete:input_type -> ringhold.v1.DeleteRequest
+	15, // 68: ringhold.v1.Kv.Batch:input_type -> ringhold.v1.BatchRequest
+	17, // 69: ringhold.v1.Kv.Txn:input_type -> ringhold.v1.TxnRequest
+	19, // 70: ringhold.v1.Kv.Turn:input_type -> ringhold.v1.TurnRequest
+	21, // 71: ringhold.v1.Kv.Scan:input_type -> ringhold.v1.ScanRequest
+	23, // 72: ringhold.v1.Kv.Edit:input_type -> ringhold.v1.EditRequest
+	25, // 73: ringhold.v1.Kv.GetMany:input_type -> ringhold.v1.GetManyRequest
+	27, // 74: ringhold.v1.Kv.DeleteMany:input_type -> ringhold.v1.DeleteManyRequest
+	28, // 75: ringhold.v1.Kv.Count:input_type -> ringhold.v1.CountRequest
+	29, // 76: ringhold.v1.Kv.DeleteRange:input_type -> ringhold.v1.DeleteRangeRequest
+	31, // 77: ringhold.v1.Kv.Pipeline:input_type -> ringhold.v1.PipelineRequest
+	31, // 78: ringhold.v1.Kv.StreamingPipeline:input_type -> ringhold.v1.PipelineRequest
+	33, // 79: ringhold.v1.Kv.Sql:input_type -> ringhold.v1.SqlRequest
+	42, // 80: ringhold.v1.Kv.Watch:input_type -> ringhold.v1.WatchRequest
+	40, // 81: ringhold.v1.Kv.AcquireLease:input_type -> ringhold.v1.AcquireLeaseRequest
+	41, // 82: ringhold.v1.Kv.RenewLease:input_type -> ringhold.v1.RenewLeaseRequest
+	45, // 83: ringhold.v1.Kv.GetSiblings:input_type -> ringhold.v1.GetSiblingsRequest
+	46, // 84: ringhold.v1.Kv.Update:input_type -> ringhold.v1.UpdateRequest
+	36, // 85: ringhold.v1.Kv.ClusterMap:input_type -> ringhold.v1.ClusterMapRequest
+	38, // 86: ringhold.v1.Kv.Map:input_type -> ringhold.v1.MapRequest
+	9,  // 87: ringhold.v1.Kv.Put:output_type -> ringhold.v1.PutResponse
+	11, // 88: ringhold.v1.Kv.Get:output_type -> ringhold.v1.GetResponse
+	13, // 89: ringhold.v1.Kv.Delete:output_type -> ringhold.v1.DeleteResponse
+	16, // 90: ringhold.v1.Kv.Batch:output_type -> ringhold.v1.BatchResponse
+	18, // 91: ringhold.v1.Kv.Txn:output_type -> ringhold.v1.TxnResponse
+	20, // 92: ringhold.v1.Kv.Turn:output_type -> ringhold.v1.TurnResponse
+	22, // 93: ringhold.v1.Kv.Scan:output_type -> ringhold.v1.ScanPage
+	24, // 94: ringhold.v1.Kv.Edit:output_type -> ringhold.v1.EditResponse
+	26, // 95: ringhold.v1.Kv.GetMany:output_type -> ringhold.v1.GetManyResponse
+	16, // 96: ringhold.v1.Kv.DeleteMany:output_type -> ringhold.v1.BatchResponse
+	30, // 97: ringhold.v1.Kv.Count:output_type -> ringhold.v1.RangeStep
+	30, // 98: ringhold.v1.Kv.DeleteRange:output_type -> ringhold.v1.RangeStep
+	32, // 99: ringhold.v1.Kv.Pipeline:output_type -> ringhold.v1.PipelineResponse
+	32, // 100: ringhold.v1.Kv.StreamingPipeline:output_type -> ringhold.v1.PipelineResponse
+	34, // 101: ringhold.v1.Kv.Sql:output_type -> ringhold.v1.SqlResponse
+	43, // 102: ringhold.v1.Kv.Watch:output_type -> ringhold.v1.WatchResponse
+	9,  // 103: ringhold.v1.Kv.AcquireLease:output_type -> ringhold.v1.PutResponse
+	9,  // 104: ringhold.v1.Kv.RenewLease:output_type -> ringhold.v1.PutResponse
+	47, // 105: ringhold.v1.Kv.GetSiblings:output_type -> ringhold.v1.Siblings
+	47, // 106: ringhold.v1.Kv.Update:output_type -> ringhold.v1.Siblings
+	37, // 107: ringhold.v1.Kv.ClusterMap:output_type -> ringhold.v1.ClusterMapResponse
+	39, // 108: ringhold.v1.Kv.Map:output_type -> ringhold.v1.MapResponse
+	87, // [87:109] is the sub-list for method output_type
+	65, // [65:87] is the sub-list for method input_type
+	65, // [65:65] is the sub-list for extension type_name
+	65, // [65:65] is the sub-list for extension extendee
+	0,  // [0:65] is the sub-list for field type_name
 }
 
 func init() { file_ringhold_v1_kv_proto_init() }
@@ -5143,22 +5549,24 @@ func file_ringhold_v1_kv_proto_init() {
 		(*ReadLevel_Session)(nil),
 		(*ReadLevel_BoundedMs)(nil),
 		(*ReadLevel_Stale)(nil),
+		(*ReadLevel_Leader)(nil),
 	}
 	file_ringhold_v1_kv_proto_msgTypes[9].OneofWrappers = []any{}
 	file_ringhold_v1_kv_proto_msgTypes[12].OneofWrappers = []any{
 		(*BatchOperation_Put_)(nil),
 		(*BatchOperation_Delete_)(nil),
+		(*BatchOperation_Edit_)(nil),
 	}
-	file_ringhold_v1_kv_proto_msgTypes[17].OneofWrappers = []any{}
-	file_ringhold_v1_kv_proto_msgTypes[18].OneofWrappers = []any{}
-	file_ringhold_v1_kv_proto_msgTypes[19].OneofWrappers = []any{
+	file_ringhold_v1_kv_proto_msgTypes[19].OneofWrappers = []any{}
+	file_ringhold_v1_kv_proto_msgTypes[20].OneofWrappers = []any{}
+	file_ringhold_v1_kv_proto_msgTypes[21].OneofWrappers = []any{
 		(*EditRequest_Increment_)(nil),
 		(*EditRequest_TtlMs)(nil),
 		(*EditRequest_Value)(nil),
 	}
-	file_ringhold_v1_kv_proto_msgTypes[24].OneofWrappers = []any{}
 	file_ringhold_v1_kv_proto_msgTypes[26].OneofWrappers = []any{}
-	file_ringhold_v1_kv_proto_msgTypes[31].OneofWrappers = []any{
+	file_ringhold_v1_kv_proto_msgTypes[28].OneofWrappers = []any{}
+	file_ringhold_v1_kv_proto_msgTypes[33].OneofWrappers = []any{
 		(*SqlValue_Flag)(nil),
 		(*SqlValue_Integer)(nil),
 		(*SqlValue_Real)(nil),
@@ -5166,26 +5574,33 @@ func file_ringhold_v1_kv_proto_init() {
 		(*SqlValue_Binary)(nil),
 		(*SqlValue_Json)(nil),
 	}
-	file_ringhold_v1_kv_proto_msgTypes[38].OneofWrappers = []any{}
 	file_ringhold_v1_kv_proto_msgTypes[40].OneofWrappers = []any{}
-	file_ringhold_v1_kv_proto_msgTypes[42].OneofWrappers = []any{
+	file_ringhold_v1_kv_proto_msgTypes[42].OneofWrappers = []any{}
+	file_ringhold_v1_kv_proto_msgTypes[44].OneofWrappers = []any{
 		(*UpdateRequest_Put)(nil),
 		(*UpdateRequest_Delete)(nil),
 		(*UpdateRequest_Increment)(nil),
 		(*UpdateRequest_Add)(nil),
 		(*UpdateRequest_Remove)(nil),
 	}
-	file_ringhold_v1_kv_proto_msgTypes[46].OneofWrappers = []any{
+	file_ringhold_v1_kv_proto_msgTypes[48].OneofWrappers = []any{
+		(*BatchOperation_Edit_Increment)(nil),
+		(*BatchOperation_Edit_TtlMs)(nil),
+	}
+	file_ringhold_v1_kv_proto_msgTypes[49].OneofWrappers = []any{
 		(*TxnRequest_Check_IfAbsent)(nil),
 		(*TxnRequest_Check_IfVersion)(nil),
 		(*TxnRequest_Check_IfValue)(nil),
 		(*TxnRequest_Check_IfHeld)(nil),
+		(*TxnRequest_Check_IfCount)(nil),
 	}
-	file_ringhold_v1_kv_proto_msgTypes[48].OneofWrappers = []any{
+	file_ringhold_v1_kv_proto_msgTypes[51].OneofWrappers = []any{
 		(*TxnRequest_Write_Put)(nil),
 		(*TxnRequest_Write_Delete)(nil),
+		(*TxnRequest_Write_Increment)(nil),
+		(*TxnRequest_Write_SetTtl)(nil),
 	}
-	file_ringhold_v1_kv_proto_msgTypes[50].OneofWrappers = []any{
+	file_ringhold_v1_kv_proto_msgTypes[53].OneofWrappers = []any{
 		(*PipelineRequest_One_Put)(nil),
 		(*PipelineRequest_One_Get)(nil),
 		(*PipelineRequest_One_Delete)(nil),
@@ -5194,7 +5609,7 @@ func file_ringhold_v1_kv_proto_init() {
 		(*PipelineRequest_One_Edit)(nil),
 		(*PipelineRequest_One_Txn)(nil),
 	}
-	file_ringhold_v1_kv_proto_msgTypes[51].OneofWrappers = []any{
+	file_ringhold_v1_kv_proto_msgTypes[54].OneofWrappers = []any{
 		(*PipelineResponse_One_Put)(nil),
 		(*PipelineResponse_One_Get)(nil),
 		(*PipelineResponse_One_Delete)(nil),
@@ -5208,8 +5623,8 @@ func file_ringhold_v1_kv_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_ringhold_v1_kv_proto_rawDesc), len(file_ringhold_v1_kv_proto_rawDesc)),
-			NumEnums:      1,
-			NumMessages:   57,
+			NumEnums:      2,
+			NumMessages:   60,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

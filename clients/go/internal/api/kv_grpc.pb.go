@@ -48,6 +48,7 @@ const (
 	Kv_Delete_FullMethodName            = "/ringhold.v1.Kv/Delete"
 	Kv_Batch_FullMethodName             = "/ringhold.v1.Kv/Batch"
 	Kv_Txn_FullMethodName               = "/ringhold.v1.Kv/Txn"
+	Kv_Turn_FullMethodName              = "/ringhold.v1.Kv/Turn"
 	Kv_Scan_FullMethodName              = "/ringhold.v1.Kv/Scan"
 	Kv_Edit_FullMethodName              = "/ringhold.v1.Kv/Edit"
 	Kv_GetMany_FullMethodName           = "/ringhold.v1.Kv/GetMany"
@@ -76,11 +77,14 @@ type KvClient interface {
 	Get(ctx context.Context, in *GetRequest, opts ...grpc.CallOption) (*GetResponse, error)
 	// Deletes one key. If the key does not exist, `existed` is false; this is not an error.
 	Delete(ctx context.Context, in *DeleteRequest, opts ...grpc.CallOption) (*DeleteResponse, error)
-	// Applies up to 1,000 puts and deletes: all of them or none, unless its scope says otherwise.
+	// Applies up to 1,000 writes: all of them or none, unless its scope says otherwise.
 	Batch(ctx context.Context, in *BatchRequest, opts ...grpc.CallOption) (*BatchResponse, error)
 	// Checks, reads and writes any keys of STRONG keyspaces in one step: see docs/transactions.md. If a check does not hold, it writes nothing
 	// and fails with CONDITION_FAILED or FENCED. The metadata `operation` is the position of that check.
 	Txn(ctx context.Context, in *TxnRequest, opts ...grpc.CallOption) (*TxnResponse, error)
+	// Waits in the queue of a contested key, or leaves it: see docs/transactions.md. The queue only orders clients that read a key and then
+	// commit. It locks nothing.
+	Turn(ctx context.Context, in *TurnRequest, opts ...grpc.CallOption) (*TurnResponse, error)
 	// Returns the entries of a key range, sorted by key, as a stream of pages.
 	Scan(ctx context.Context, in *ScanRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[ScanPage], error)
 	// Writes one key, depending on what it holds: increments it, changes its time to live, or replaces its value and keeps the time to live.
@@ -175,6 +179,16 @@ func (c *kvClient) Txn(ctx context.Context, in *TxnRequest, opts ...grpc.CallOpt
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(TxnResponse)
 	err := c.cc.Invoke(ctx, Kv_Txn_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *kvClient) Turn(ctx context.Context, in *TurnRequest, opts ...grpc.CallOption) (*TurnResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(TurnResponse)
+	err := c.cc.Invoke(ctx, Kv_Turn_FullMethodName, in, out, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -382,11 +396,14 @@ type KvServer interface {
 	Get(context.Context, *GetRequest) (*GetResponse, error)
 	// Deletes one key. If the key does not exist, `existed` is false; this is not an error.
 	Delete(context.Context, *DeleteRequest) (*DeleteResponse, error)
-	// Applies up to 1,000 puts and deletes: all of them or none, unless its scope says otherwise.
+	// Applies up to 1,000 writes: all of them or none, unless its scope says otherwise.
 	Batch(context.Context, *BatchRequest) (*BatchResponse, error)
 	// Checks, reads and writes any keys of STRONG keyspaces in one step: see docs/transactions.md. If a check does not hold, it writes nothing
 	// and fails with CONDITION_FAILED or FENCED. The metadata `operation` is the position of that check.
 	Txn(context.Context, *TxnRequest) (*TxnResponse, error)
+	// Waits in the queue of a contested key, or leaves it: see docs/transactions.md. The queue only orders clients that read a key and then
+	// commit. It locks nothing.
+	Turn(context.Context, *TurnRequest) (*TurnResponse, error)
 	// Returns the entries of a key range, sorted by key, as a stream of pages.
 	Scan(*ScanRequest, grpc.ServerStreamingServer[ScanPage]) error
 	// Writes one key, depending on what it holds: increments it, changes its time to live, or replaces its value and keeps the time to live.
@@ -451,6 +468,9 @@ func (UnimplementedKvServer) Batch(context.Context, *BatchRequest) (*BatchRespon
 }
 func (UnimplementedKvServer) Txn(context.Context, *TxnRequest) (*TxnResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Txn not implemented")
+}
+func (UnimplementedKvServer) Turn(context.Context, *TurnRequest) (*TurnResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method Turn not implemented")
 }
 func (UnimplementedKvServer) Scan(*ScanRequest, grpc.ServerStreamingServer[ScanPage]) error {
 	return status.Error(codes.Unimplemented, "method Scan not implemented")
@@ -607,6 +627,24 @@ func _Kv_Txn_Handler(srv interface{}, ctx context.Context, dec func(interface{})
 	}
 	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
 		return srv.(KvServer).Txn(ctx, req.(*TxnRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Kv_Turn_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(TurnRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(KvServer).Turn(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Kv_Turn_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(KvServer).Turn(ctx, req.(*TurnRequest))
 	}
 	return interceptor(ctx, in, info, handler)
 }
@@ -893,6 +931,10 @@ var Kv_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "Txn",
 			Handler:    _Kv_Txn_Handler,
+		},
+		{
+			MethodName: "Turn",
+			Handler:    _Kv_Turn_Handler,
 		},
 		{
 			MethodName: "Edit",

@@ -50,16 +50,18 @@ class Fence(_message.Message):
     def __init__(self, lease: _Optional[bytes] = ..., token: _Optional[int] = ..., attach: _Optional[bool] = ...) -> None: ...
 
 class ReadLevel(_message.Message):
-    __slots__ = ("linearizable", "session", "bounded_ms", "stale")
+    __slots__ = ("linearizable", "session", "bounded_ms", "stale", "leader")
     LINEARIZABLE_FIELD_NUMBER: _ClassVar[int]
     SESSION_FIELD_NUMBER: _ClassVar[int]
     BOUNDED_MS_FIELD_NUMBER: _ClassVar[int]
     STALE_FIELD_NUMBER: _ClassVar[int]
+    LEADER_FIELD_NUMBER: _ClassVar[int]
     linearizable: bool
     session: Receipt
     bounded_ms: int
     stale: bool
-    def __init__(self, linearizable: _Optional[bool] = ..., session: _Optional[_Union[Receipt, _Mapping]] = ..., bounded_ms: _Optional[int] = ..., stale: _Optional[bool] = ...) -> None: ...
+    leader: bool
+    def __init__(self, linearizable: _Optional[bool] = ..., session: _Optional[_Union[Receipt, _Mapping]] = ..., bounded_ms: _Optional[int] = ..., stale: _Optional[bool] = ..., leader: _Optional[bool] = ...) -> None: ...
 
 class Entry(_message.Message):
     __slots__ = ("key", "value", "version", "expires_at_ms", "siblings", "leased")
@@ -112,14 +114,16 @@ class GetRequest(_message.Message):
     def __init__(self, keyspace: _Optional[str] = ..., key: _Optional[bytes] = ..., level: _Optional[_Union[ReadLevel, _Mapping]] = ...) -> None: ...
 
 class GetResponse(_message.Message):
-    __slots__ = ("receipt", "entry", "ttl_ms")
+    __slots__ = ("receipt", "entry", "ttl_ms", "ticket")
     RECEIPT_FIELD_NUMBER: _ClassVar[int]
     ENTRY_FIELD_NUMBER: _ClassVar[int]
     TTL_MS_FIELD_NUMBER: _ClassVar[int]
+    TICKET_FIELD_NUMBER: _ClassVar[int]
     receipt: Receipt
     entry: Entry
     ttl_ms: int
-    def __init__(self, receipt: _Optional[_Union[Receipt, _Mapping]] = ..., entry: _Optional[_Union[Entry, _Mapping]] = ..., ttl_ms: _Optional[int] = ...) -> None: ...
+    ticket: int
+    def __init__(self, receipt: _Optional[_Union[Receipt, _Mapping]] = ..., entry: _Optional[_Union[Entry, _Mapping]] = ..., ttl_ms: _Optional[int] = ..., ticket: _Optional[int] = ...) -> None: ...
 
 class DeleteRequest(_message.Message):
     __slots__ = ("keyspace", "key", "condition", "identity")
@@ -144,7 +148,7 @@ class DeleteResponse(_message.Message):
     def __init__(self, receipt: _Optional[_Union[Receipt, _Mapping]] = ..., version: _Optional[int] = ..., existed: _Optional[bool] = ...) -> None: ...
 
 class BatchOperation(_message.Message):
-    __slots__ = ("put", "delete")
+    __slots__ = ("put", "delete", "edit")
     class Put(_message.Message):
         __slots__ = ("key", "value", "condition", "ttl_ms")
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -163,11 +167,24 @@ class BatchOperation(_message.Message):
         key: bytes
         condition: Condition
         def __init__(self, key: _Optional[bytes] = ..., condition: _Optional[_Union[Condition, _Mapping]] = ...) -> None: ...
+    class Edit(_message.Message):
+        __slots__ = ("key", "condition", "increment", "ttl_ms")
+        KEY_FIELD_NUMBER: _ClassVar[int]
+        CONDITION_FIELD_NUMBER: _ClassVar[int]
+        INCREMENT_FIELD_NUMBER: _ClassVar[int]
+        TTL_MS_FIELD_NUMBER: _ClassVar[int]
+        key: bytes
+        condition: Condition
+        increment: EditRequest.Increment
+        ttl_ms: int
+        def __init__(self, key: _Optional[bytes] = ..., condition: _Optional[_Union[Condition, _Mapping]] = ..., increment: _Optional[_Union[EditRequest.Increment, _Mapping]] = ..., ttl_ms: _Optional[int] = ...) -> None: ...
     PUT_FIELD_NUMBER: _ClassVar[int]
     DELETE_FIELD_NUMBER: _ClassVar[int]
+    EDIT_FIELD_NUMBER: _ClassVar[int]
     put: BatchOperation.Put
     delete: BatchOperation.Delete
-    def __init__(self, put: _Optional[_Union[BatchOperation.Put, _Mapping]] = ..., delete: _Optional[_Union[BatchOperation.Delete, _Mapping]] = ...) -> None: ...
+    edit: BatchOperation.Edit
+    def __init__(self, put: _Optional[_Union[BatchOperation.Put, _Mapping]] = ..., delete: _Optional[_Union[BatchOperation.Delete, _Mapping]] = ..., edit: _Optional[_Union[BatchOperation.Edit, _Mapping]] = ...) -> None: ...
 
 class BatchRequest(_message.Message):
     __slots__ = ("keyspace", "operations", "scope", "identity")
@@ -202,20 +219,24 @@ class BatchResponse(_message.Message):
 class TxnRequest(_message.Message):
     __slots__ = ("checks", "reads", "writes", "identity")
     class Check(_message.Message):
-        __slots__ = ("keyspace", "key", "if_absent", "if_version", "if_value", "if_held")
+        __slots__ = ("keyspace", "key", "if_absent", "if_version", "if_value", "if_held", "if_count", "end")
         KEYSPACE_FIELD_NUMBER: _ClassVar[int]
         KEY_FIELD_NUMBER: _ClassVar[int]
         IF_ABSENT_FIELD_NUMBER: _ClassVar[int]
         IF_VERSION_FIELD_NUMBER: _ClassVar[int]
         IF_VALUE_FIELD_NUMBER: _ClassVar[int]
         IF_HELD_FIELD_NUMBER: _ClassVar[int]
+        IF_COUNT_FIELD_NUMBER: _ClassVar[int]
+        END_FIELD_NUMBER: _ClassVar[int]
         keyspace: str
         key: bytes
         if_absent: bool
         if_version: int
         if_value: bytes
         if_held: int
-        def __init__(self, keyspace: _Optional[str] = ..., key: _Optional[bytes] = ..., if_absent: _Optional[bool] = ..., if_version: _Optional[int] = ..., if_value: _Optional[bytes] = ..., if_held: _Optional[int] = ...) -> None: ...
+        if_count: int
+        end: bytes
+        def __init__(self, keyspace: _Optional[str] = ..., key: _Optional[bytes] = ..., if_absent: _Optional[bool] = ..., if_version: _Optional[int] = ..., if_value: _Optional[bytes] = ..., if_held: _Optional[int] = ..., if_count: _Optional[int] = ..., end: _Optional[bytes] = ...) -> None: ...
     class Read(_message.Message):
         __slots__ = ("keyspace", "key")
         KEYSPACE_FIELD_NUMBER: _ClassVar[int]
@@ -224,18 +245,22 @@ class TxnRequest(_message.Message):
         key: bytes
         def __init__(self, keyspace: _Optional[str] = ..., key: _Optional[bytes] = ...) -> None: ...
     class Write(_message.Message):
-        __slots__ = ("keyspace", "key", "put", "delete", "ttl_ms")
+        __slots__ = ("keyspace", "key", "put", "delete", "increment", "set_ttl", "ttl_ms")
         KEYSPACE_FIELD_NUMBER: _ClassVar[int]
         KEY_FIELD_NUMBER: _ClassVar[int]
         PUT_FIELD_NUMBER: _ClassVar[int]
         DELETE_FIELD_NUMBER: _ClassVar[int]
+        INCREMENT_FIELD_NUMBER: _ClassVar[int]
+        SET_TTL_FIELD_NUMBER: _ClassVar[int]
         TTL_MS_FIELD_NUMBER: _ClassVar[int]
         keyspace: str
         key: bytes
         put: bytes
         delete: bool
+        increment: int
+        set_ttl: bool
         ttl_ms: int
-        def __init__(self, keyspace: _Optional[str] = ..., key: _Optional[bytes] = ..., put: _Optional[bytes] = ..., delete: _Optional[bool] = ..., ttl_ms: _Optional[int] = ...) -> None: ...
+        def __init__(self, keyspace: _Optional[str] = ..., key: _Optional[bytes] = ..., put: _Optional[bytes] = ..., delete: _Optional[bool] = ..., increment: _Optional[int] = ..., set_ttl: _Optional[bool] = ..., ttl_ms: _Optional[int] = ...) -> None: ...
     CHECKS_FIELD_NUMBER: _ClassVar[int]
     READS_FIELD_NUMBER: _ClassVar[int]
     WRITES_FIELD_NUMBER: _ClassVar[int]
@@ -259,6 +284,34 @@ class TxnResponse(_message.Message):
     existed: _containers.RepeatedScalarFieldContainer[bool]
     receipts: _containers.RepeatedCompositeFieldContainer[Receipt]
     def __init__(self, transaction: _Optional[str] = ..., reads: _Optional[_Iterable[_Union[GetResponse, _Mapping]]] = ..., versions: _Optional[_Iterable[int]] = ..., existed: _Optional[_Iterable[bool]] = ..., receipts: _Optional[_Iterable[_Union[Receipt, _Mapping]]] = ...) -> None: ...
+
+class TurnRequest(_message.Message):
+    __slots__ = ("keyspace", "key", "ticket", "step")
+    class Step(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+        __slots__ = ()
+        JOIN: _ClassVar[TurnRequest.Step]
+        JOIN_AFTER_CONFLICT: _ClassVar[TurnRequest.Step]
+        LEAVE: _ClassVar[TurnRequest.Step]
+        LEAVE_AFTER_WRITE: _ClassVar[TurnRequest.Step]
+    JOIN: TurnRequest.Step
+    JOIN_AFTER_CONFLICT: TurnRequest.Step
+    LEAVE: TurnRequest.Step
+    LEAVE_AFTER_WRITE: TurnRequest.Step
+    KEYSPACE_FIELD_NUMBER: _ClassVar[int]
+    KEY_FIELD_NUMBER: _ClassVar[int]
+    TICKET_FIELD_NUMBER: _ClassVar[int]
+    STEP_FIELD_NUMBER: _ClassVar[int]
+    keyspace: str
+    key: bytes
+    ticket: int
+    step: TurnRequest.Step
+    def __init__(self, keyspace: _Optional[str] = ..., key: _Optional[bytes] = ..., ticket: _Optional[int] = ..., step: _Optional[_Union[TurnRequest.Step, str]] = ...) -> None: ...
+
+class TurnResponse(_message.Message):
+    __slots__ = ("waiting",)
+    WAITING_FIELD_NUMBER: _ClassVar[int]
+    waiting: bool
+    def __init__(self, waiting: _Optional[bool] = ...) -> None: ...
 
 class ScanRequest(_message.Message):
     __slots__ = ("keyspace", "start", "end", "reverse", "limit", "level", "keys_only", "snapshot")

@@ -552,15 +552,19 @@ components:
             properties:
               put: {$ref: "#/components/schemas/Operation"}
               delete: {$ref: "#/components/schemas/Operation"}
+              increment: {$ref: "#/components/schemas/Operation"}
+              expire: {$ref: "#/components/schemas/Operation"}
+              persist: {$ref: "#/components/schemas/Operation"}
     Operation:
       type: object
-      description: A put needs a key and a value. A delete takes only a key and if_version.
+      description: Besides a key, a put needs a value, an increment by, and an expire ttl_ms. A delete or a persist takes only a key and if_version.
       additionalProperties: false
       properties:
         key: {type: string}
         key_base64: {type: string, format: byte}
         value: {description: "A string is stored as its UTF-8, anything else as its JSON text."}
         value_base64: {type: string, format: byte}
+        by: {type: integer, format: int64}
         if_absent: {type: boolean}
         if_version: {type: integer, minimum: 1}
         ttl_ms: {type: integer, minimum: 1}
@@ -582,6 +586,9 @@ components:
             properties:
               put: {$ref: "#/components/schemas/Put"}
               delete: {$ref: "#/components/schemas/Key"}
+              increment: {$ref: "#/components/schemas/Edit"}
+              expire: {$ref: "#/components/schemas/Edit"}
+              persist: {$ref: "#/components/schemas/Key"}
     Key:
       type: object
       additionalProperties: false
@@ -602,6 +609,19 @@ components:
         if_value: {description: "Compared byte for byte: a string as its UTF-8, anything else as its JSON text."}
         if_value_base64: {type: string, format: byte}
         if_held: {type: integer, minimum: 1, description: The key is a lease with this token.}
+        if_count: {type: integer, minimum: 0, maximum: 1000, description: "So many keys exist from key up to, but without, end. All lie within one {tag}."}
+        end: {type: string}
+        end_base64: {type: string, format: byte}
+    Edit:
+      type: object
+      description: An increment needs by, and its ttl_ms counts only if it creates the key. An expire needs ttl_ms, and takes no by.
+      additionalProperties: false
+      properties:
+        keyspace: {type: string}
+        key: {type: string}
+        key_base64: {type: string, format: byte}
+        by: {type: integer, format: int64}
+        ttl_ms: {type: integer, minimum: 1}
     Put:
       type: object
       additionalProperties: false

@@ -1,7 +1,5 @@
 package io.ringhold.txn;
 
-import static java.util.Objects.requireNonNull;
-
 import io.ringhold.bytes.Bytes;
 import java.util.Collections;
 import java.util.Map;
@@ -14,15 +12,26 @@ public sealed interface Answer {
   /// @param found the keys that it read, without the absent ones. Null if they were too large to be
   ///   recorded
   record Committed(long timeMs, @Nullable Map<Bytes, Value> found) implements Answer {
+    static final Committed NO_VOTES = new Committed(Long.MIN_VALUE, Map.of());
+
     public Committed {
       found = found == null ? null : Collections.unmodifiableSortedMap(new TreeMap<>(found));
     }
 
     /// Of two parts together. The later time is not before the prepare of either.
     Committed and(Committed other) {
-      var both = new TreeMap<>(requireNonNull(found));
-      both.putAll(requireNonNull(other.found));
-      return new Committed(Math.max(timeMs, other.timeMs), both);
+      long laterMs = Math.max(timeMs, other.timeMs);
+      if (found == null || other.found == null) {
+        return new Committed(laterMs, null);
+      }
+      var both = new TreeMap<>(found);
+      both.putAll(other.found);
+      return new Committed(laterMs, both);
+    }
+
+    /// What a shard records of it. Without this limit, reads could fill the disk.
+    Committed recorded(Limits limits) {
+      return bytes() > limits.recordedBytes() ? new Committed(timeMs, null) : this;
     }
   }
 
@@ -55,12 +64,5 @@ public sealed interface Answer {
                   .sum();
       case Failed failed -> failed.key().length();
     };
-  }
-
-  /// What a shard records of it. Without this limit, reads could fill the disk.
-  default Answer recorded(Limits limits) {
-    return this instanceof Committed(var timeMs, var _) && bytes() > limits.recordedBytes()
-        ? new Committed(timeMs, null)
-        : this;
   }
 }

@@ -2,6 +2,7 @@ package io.ringhold.txn;
 
 import io.ringhold.bytes.Bytes;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// What the log of a shard carries for transactions. Each may come twice, late, or never.
 public sealed interface Command {
@@ -18,6 +19,24 @@ public sealed interface Command {
   /// @param keys all of the transaction
   record Decide(Attempt attempt, Answer answer, List<Bytes> keys) implements Command {}
 
+  /// Checks, reads and writes the part of the anchor's shard, and records the answer. It follows
+  /// the prepares of all other shards, so this part needs no intents.
+  ///
+  /// @param votes of the other shards, as far as they are recorded
+  /// @param readBytes of all that the other shards have read
+  /// @param prepared the keys of the other shards
+  record PrepareAndDecide(
+      Attempt attempt, Txn part, Answer.Committed votes, long readBytes, List<Bytes> prepared)
+      implements Command {}
+
+  /// Records that the transaction has failed, if one of these conditions of the anchor's shard is
+  /// false. It neither waits for a lock nor takes one.
+  record Check(Attempt attempt, List<Condition> conditions) implements Command {
+    public Txn part() {
+      return new Txn(conditions, List.of(), List.of());
+    }
+  }
+
   /// Asks for the decision. If there is none, the attempt can never commit from now on.
   record Abort(Attempt attempt) implements Command {}
 
@@ -32,6 +51,9 @@ public sealed interface Command {
     return switch (this) {
       case Commit(var _, var txn) -> txn.keys();
       case Prepare(var _, var part) -> part.keys();
+      case PrepareAndDecide last -> last.part().keys();
+      case Check check ->
+          Stream.concat(Stream.of(attempt().anchor()), check.part().keys().stream()).toList();
       case Resolve resolve -> resolve.keys();
       case Decide _, Abort _, Settle _ -> List.of(attempt().anchor());
     };

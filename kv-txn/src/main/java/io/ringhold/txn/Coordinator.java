@@ -1,8 +1,11 @@
 package io.ringhold.txn;
 
+import static io.ringhold.txn.Answer.Committed.NO_VOTES;
 import static java.util.Objects.requireNonNull;
+import static java.util.function.Predicate.not;
 
 import io.ringhold.bytes.Bytes;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -20,7 +23,19 @@ import org.jspecify.annotations.Nullable;
 /// It begins another attempt, or says "not applied", only if the present one can never commit. A
 /// refusal does not prove that, because another copy of the command may still be under way.
 public final class Coordinator implements Machine {
+  /// How a transaction of several shards is committed. Its calls may differ in this.
+  public enum Plan {
+    /// All shards prepare, and then the anchor's decides. It cannot protect a range.
+    PREPARE_ALL,
+    /// The other shards prepare, and then the anchor's does its part and decides in one entry.
+    ANCHOR_LAST,
+    /// Like [#ANCHOR_LAST], after a check of the conditions in the anchor's shard. It is for a
+    /// transaction that is likely to fail there, which then locks nothing.
+    CHECK_FIRST
+  }
+
   private enum Phase {
+    CHECKING,
     COMMITTING,
     PREPARING,
     DECIDING,
@@ -29,19 +44,21 @@ public final class Coordinator implements Machine {
     DONE
   }
 
-  private static final Answer.Committed NO_VOTES = new Answer.Committed(Long.MIN_VALUE, Map.of());
-
   private final Routes routes;
   private final Limits limits;
   private final Txn txn;
+  private final Plan plan;
   private final List<Bytes> keys;
   private final Set<Bytes> unprepared = new HashSet<>();
   private Attempt attempt;
   private Phase phase = Phase.PREPARING;
   private Answer.Committed votes = NO_VOTES;
 
-  /// Whether this attempt may have locks that its decision does not take away.
-  private boolean mayHoldKeys;
+  /// The keys that this attempt leaves to the entry that decides.
+  private List<Bytes> lastKeys = List.of();
+
+  /// Where this attempt may have locks that its decision does not take away.
+  private List<Bytes> heldKeys = List.of();
 
   /// Whether this attempt has sent a command that commits it.
   private boolean mayCommit;
@@ -55,7 +72,11 @@ public final class Coordinator implements Machine {
   private record Finishing(Answer answer, Resolver resolver, Set<Bytes> unheard) {}
 
   /// @param call no other coordinator of this transaction has had this number, or will
-  public Coordinator(Routes routes, Limits limits, TxnId id, long call, Txn txn) {
+  public Coordinator(Routes routes, Limits limits, TxnId id, long call, Txn txn, Plan plan) {
+    if (plan == Plan.PREPARE_ALL && !txn.ranges().isEmpty()) {
+      throw new IllegalArgumentException("a range cannot be prepared");
+    }
+    this.plan = plan;
     this.routes = routes;
     this.limits = limits;
     this.txn = txn;
@@ -65,18 +86,44 @@ public final class Coordinator implements Machine {
 
   @Override
   public List<Action> start() {
-    if (isInOneShard()) {
+    if (plan == Plan.CHECK_FIRST && !isInOneShard(keys)) {
+      List<Condition> conditions = txn.part(keysAtTheAnchor()).conditions();
+      if (!conditions.isEmpty()) {
+        phase = Phase.CHECKING;
+        return send(new Command.Check(attempt, conditions));
+      }
+    }
+    return beginAttempt();
+  }
+
+  private List<Action> beginAttempt() {
+    votes = NO_VOTES;
+    lastKeys = keysAtTheAnchor();
+    if (lastKeys.size() == keys.size()) {
       phase = Phase.COMMITTING;
-      mayHoldKeys = false;
+      heldKeys = List.of();
       mayCommit = true;
       return send(new Command.Commit(attempt, txn));
     }
+    if (plan == Plan.PREPARE_ALL) {
+      lastKeys = List.of();
+    }
     phase = Phase.PREPARING;
-    mayHoldKeys = true;
+    heldKeys = keys.stream().filter(not(Set.copyOf(lastKeys)::contains)).toList();
     mayCommit = false;
-    votes = NO_VOTES;
-    unprepared.addAll(keys);
-    return prepares(keys).<Action>map(Action.Send::new).toList();
+    unprepared.clear();
+    unprepared.addAll(heldKeys);
+    return prepares(heldKeys).<Action>map(Action.Send::new).toList();
+  }
+
+  /// The ranges belong to them even if the routes change while they are asked.
+  private List<Bytes> keysAtTheAnchor() {
+    Set<Bytes> bound = new HashSet<>(List.of(attempt.anchor()));
+    txn.ranges().forEach(range -> bound.add(range.key()));
+    int shard = routes.shardOf(attempt.anchor());
+    return keys.stream()
+        .filter(key -> bound.contains(key) || routes.shardOf(key) == shard)
+        .toList();
   }
 
   @Override
@@ -86,6 +133,9 @@ public final class Coordinator implements Machine {
     }
     if (!awaits(sent)) {
       return List.of();
+    }
+    if (phase == Phase.CHECKING && !(reply instanceof Reply.Decided)) {
+      return beginAttempt();
     }
     return switch (reply) {
       case Reply.Voted(Answer.Committed vote) -> count(sent.target(), vote);
@@ -114,16 +164,18 @@ public final class Coordinator implements Machine {
     return phase == Phase.DONE || givenUp != null ? List.of() : giveUp(Reason.DEADLINE);
   }
 
-  /// Gives up while it awaits a prepare. Only this coordinator could decide the attempt, so the
-  /// anchor need not record an abort, and shards that no prepare has reached write nothing.
+  /// Gives up when the shell knows that no command that commits has reached a log, or still can.
+  /// Only this coordinator could commit the attempt, so the anchor need not record an abort, and
+  /// shards that no prepare has reached write nothing.
   ///
   /// @param reached the keys of all prepares that a shard may have applied, or may apply later
   public List<Action> withdraw(List<Bytes> reached) {
-    if (phase != Phase.PREPARING) {
+    if (phase == Phase.DECIDING || phase == Phase.RESOLVING || phase == Phase.DONE) {
       throw new IllegalStateException("an attempt cannot be withdrawn while " + phase);
     }
     phase = Phase.DONE;
-    var report = new Action.Report(new Outcome.NotApplied(Reason.DEADLINE));
+    var report =
+        new Action.Report(new Outcome.NotApplied(givenUp == null ? Reason.DEADLINE : givenUp));
     return reached.isEmpty()
         ? List.of(report)
         : List.of(run(new Holder(attempt, reached), new Reply.Aborted()), report);
@@ -133,7 +185,9 @@ public final class Coordinator implements Machine {
   public boolean awaits(Command sent) {
     return sent.attempt().equals(attempt)
         && switch (phase) {
-          case COMMITTING -> sent instanceof Command.Commit;
+          case CHECKING -> sent instanceof Command.Check;
+          case COMMITTING ->
+              sent instanceof Command.Commit || sent instanceof Command.PrepareAndDecide;
           case PREPARING -> sent instanceof Command.Prepare;
           case DECIDING -> sent instanceof Command.Decide;
           case ABORTING -> sent instanceof Command.Abort;
@@ -147,14 +201,24 @@ public final class Coordinator implements Machine {
       return giveUp(Reason.TOO_LARGE);
     }
     prepared.forEach(unprepared::remove);
-    return unprepared.isEmpty() ? decide(votes) : List.of();
+    if (!unprepared.isEmpty()) {
+      return List.of();
+    }
+    if (lastKeys.isEmpty()) {
+      return decide(votes.recorded(limits));
+    }
+    phase = Phase.COMMITTING;
+    mayCommit = true;
+    return send(
+        new Command.PrepareAndDecide(
+            attempt, txn.part(lastKeys), votes.recorded(limits), votes.bytes(), heldKeys));
   }
 
   /// A failed condition is recorded, too: an earlier call may have committed, or a later one could.
   private List<Action> decide(Answer answer) {
     phase = Phase.DECIDING;
     mayCommit = answer instanceof Answer.Committed;
-    return send(new Command.Decide(attempt, answer.recorded(limits), keys));
+    return send(new Command.Decide(attempt, answer, keys));
   }
 
   /// The decision may be that of another attempt, or of an earlier call.
@@ -162,7 +226,13 @@ public final class Coordinator implements Machine {
     var verdict = new Reply.Decided(decision);
     boolean isOwn = decision.attempt().equals(attempt);
     boolean commits = decision.answer() instanceof Answer.Committed;
-    Answer answer = isOwn && commits && phase == Phase.DECIDING ? votes : decision.answer();
+    Answer answer = decision.answer();
+    if (isOwn && answer instanceof Answer.Committed atTheAnchor) {
+      answer =
+          Collections.disjoint(Set.copyOf(lastKeys), txn.reads())
+              ? new Answer.Committed(atTheAnchor.timeMs(), votes.found())
+              : votes.and(atTheAnchor);
+    }
     written.putAll(decision.written());
     var unheard = new TreeSet<>(txn.writesByKey().keySet());
     unheard.removeAll(written.keySet());
@@ -208,7 +278,7 @@ public final class Coordinator implements Machine {
       return prepares(sent.target()).<Action>map(Action.SendLater::new).toList();
     }
     // It may have committed before the split, and that decision knows of no intents to resolve.
-    if (sent instanceof Command.Commit && !isInOneShard()) {
+    if (phase == Phase.COMMITTING && !isInOneShard(lastKeys)) {
       return abort();
     }
     return List.of(new Action.SendLater(sent));
@@ -217,7 +287,7 @@ public final class Coordinator implements Machine {
   private List<Action> tryAgain(Reply.Aborted aborted) {
     List<Action> release = resolveOwn(aborted);
     attempt = attempt.next();
-    return both(release, start());
+    return both(release, beginAttempt());
   }
 
   private List<Action> giveUp(Reason reason) {
@@ -228,7 +298,7 @@ public final class Coordinator implements Machine {
   private List<Action> abort() {
     phase = Phase.ABORTING;
     // One that was to commit in one shard may have claims, which a split has divided.
-    mayHoldKeys = true;
+    heldKeys = keys;
     return send(new Command.Abort(attempt));
   }
 
@@ -245,15 +315,15 @@ public final class Coordinator implements Machine {
   }
 
   private List<Action> resolveOwn(@Nullable Reply verdict) {
-    return mayHoldKeys ? List.of(run(new Holder(attempt, keys), verdict)) : List.of();
+    return heldKeys.isEmpty() ? List.of() : List.of(run(new Holder(attempt, heldKeys), verdict));
   }
 
   private Action run(Holder holder, @Nullable Reply verdict) {
     return new Action.Run(new Resolver(routes, holder, verdict));
   }
 
-  private boolean isInOneShard() {
-    return routes.divide(keys).size() == 1;
+  private boolean isInOneShard(List<Bytes> some) {
+    return routes.divide(some).size() == 1;
   }
 
   private Stream<Command> prepares(List<Bytes> wanted) {

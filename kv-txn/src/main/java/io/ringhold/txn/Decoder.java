@@ -52,6 +52,9 @@ final class Decoder {
       case 5 -> new Command.Resolve(attempt, list(this::key), new Fate.Aborted());
       case 6 -> new Command.Resolve(attempt, list(this::key), new Fate.Committed(in.getLong()));
       case 7 -> new Command.Settle(attempt);
+      case 8 ->
+          new Command.PrepareAndDecide(attempt, txn(), committed(), in.getLong(), list(this::key));
+      case 9 -> new Command.Check(attempt, list(this::condition));
       default -> throw bad("an unknown command");
     };
   }
@@ -120,6 +123,7 @@ final class Decoder {
       case 2 -> new Condition.IfAbsent(key);
       case 3 -> new Condition.IfValue(key, bytes());
       case 4 -> new Condition.IfHeld(key, in.getLong());
+      case 5 -> new Condition.IfCount(key, bytes(), in.getInt());
       default -> throw bad("an unknown condition");
     };
   }
@@ -143,10 +147,14 @@ final class Decoder {
 
   private Answer answer() {
     return switch (in.get()) {
-      case 1 -> new Answer.Committed(in.getLong(), flag() ? map(this::value) : null);
+      case 1 -> committed();
       case 2 -> new Answer.Failed(key(), in.getInt(), in.getLong());
       default -> throw bad("an unknown answer");
     };
+  }
+
+  private Answer.Committed committed() {
+    return new Answer.Committed(in.getLong(), flag() ? map(this::value) : null);
   }
 
   private Value value() {

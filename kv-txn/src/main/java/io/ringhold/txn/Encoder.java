@@ -32,6 +32,9 @@ final class Encoder {
       case Command.Resolve(var _, var some, Fate.Committed(var timeMs)) ->
           u8(6).list(some, this::key).i64(timeMs);
       case Command.Settle _ -> u8(7);
+      case Command.PrepareAndDecide(var _, var part, var votes, var readBytes, var prepared) ->
+          u8(8).txn(part).committed(votes).i64(readBytes).list(prepared, this::key);
+      case Command.Check(var _, var conditions) -> u8(9).list(conditions, this::condition);
     };
   }
 
@@ -98,6 +101,7 @@ final class Encoder {
       case Condition.IfAbsent _ -> u8(2);
       case Condition.IfValue(var _, var value) -> u8(3).bytes(value);
       case Condition.IfHeld(var _, var token) -> u8(4).i64(token);
+      case Condition.IfCount(var _, var end, var count) -> u8(5).bytes(end).i32(count);
     };
   }
 
@@ -123,10 +127,13 @@ final class Encoder {
 
   private Encoder answer(Answer answer) {
     return switch (answer) {
-      case Answer.Committed(var timeMs, var found) ->
-          u8(1).i64(timeMs).optional(found, values -> map(values, this::value));
+      case Answer.Committed committed -> u8(1).committed(committed);
       case Answer.Failed(var key, var place, var version) -> u8(2).key(key).i32(place).i64(version);
     };
+  }
+
+  private Encoder committed(Answer.Committed answer) {
+    return i64(answer.timeMs()).optional(answer.found(), values -> map(values, this::value));
   }
 
   private Encoder value(Value value) {

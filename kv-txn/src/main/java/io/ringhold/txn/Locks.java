@@ -56,8 +56,9 @@ final class Locks {
 
   /// Null if the attempt may have these keys now. Otherwise it has claimed them, if there is room.
   /// Its earlier claims must have been dropped.
-  Reply.@Nullable Blocked queue(Attempt attempt, List<Row.Claim> claims, long nowMs) {
-    if (!mustWait(claims, nowMs)) {
+  Reply.@Nullable Blocked queue(
+      Attempt attempt, List<Row.Claim> claims, boolean heedsClaims, long nowMs) {
+    if (!mustWait(claims, heedsClaims, nowMs)) {
       return null;
     }
     List<Holder> younger = younger(attempt, claims, nowMs).map(this::holder).toList();
@@ -65,11 +66,18 @@ final class Locks {
     return new Reply.Blocked(younger);
   }
 
-  boolean mustWait(List<Row.Claim> claims, long nowMs) {
+  /// @param heedsClaims false to wait only for intents
+  boolean mustWait(List<Row.Claim> claims, boolean heedsClaims, long nowMs) {
     return !byKey.isEmpty()
         && claims.stream()
-            .anyMatch(
-                claim -> awaitsALease(claim) || obstacles(claim, nowMs).findAny().isPresent());
+            .anyMatch(claim ->
+                awaitsALease(claim)
+                    || obstacles(claim, nowMs)
+                        .anyMatch(other -> heedsClaims || other instanceof Row.Intent));
+  }
+
+  boolean hasRoom() {
+    return bytes < bytesMax;
   }
 
   /// A lease that is due gets no new intent, or it might never end.
@@ -109,7 +117,7 @@ final class Locks {
   /// Takes all that their attempt does not have yet, or none if there is no room.
   boolean take(List<? extends Row.Lock> locks) {
     var missing = locks.stream().filter(lock -> !hasIntent(lock)).toList();
-    if (bytes >= bytesMax && !missing.isEmpty()) {
+    if (!hasRoom() && !missing.isEmpty()) {
       return false;
     }
     for (Row.Lock lock : missing) {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -31,6 +32,7 @@ public final class Participant {
   private long nowMs;
   private long timeMs;
   private long elapsedMs;
+  private boolean claimsStopAll;
 
   public Participant(Rows rows, Marks marks, Limits limits) {
     this.rows = rows;
@@ -60,6 +62,13 @@ public final class Participant {
     elapsedMs += sinceLastEntryMs;
   }
 
+  /// Chooses the rule for the present log entry. Normally claims stop only prepares: any other
+  /// write is over in one step, so it delays nobody by passing. Below feature level 12 they stop
+  /// all.
+  public void letClaimsStopAll(boolean stopAll) {
+    claimsStopAll = stopAll;
+  }
+
   public Reply apply(Command command) {
     List<Bytes> target = command.target();
     if (!target.stream().allMatch(rows::owns)) {
@@ -70,6 +79,8 @@ public final class Participant {
     return switch (command) {
       case Command.Commit(var _, var txn) ->
           unlessOver(attempt, anchor, () -> commit(attempt, txn, target));
+      case Command.PrepareAndDecide last -> unlessOver(attempt, anchor, () -> commit(last, target));
+      case Command.Check check -> unlessOver(attempt, anchor, () -> check(attempt, check.part()));
       case Command.Prepare(var _, var part) ->
           unlessOver(attempt, target, () -> prepare(attempt, part, target));
       case Command.Decide(var _, var answer, var keys) ->
@@ -122,13 +133,39 @@ public final class Participant {
   }
 
   private Reply commit(Attempt attempt, Txn txn, List<Bytes> keys) {
-    Vote vote = vote(attempt, txn, keys);
-    if (!(vote.reply() instanceof Reply.Voted(var answer))) {
+    return commit(
+        new Command.PrepareAndDecide(attempt, txn, Answer.Committed.NO_VOTES, 0, List.of()), keys);
+  }
+
+  private Reply commit(Command.PrepareAndDecide last, List<Bytes> keys) {
+    Attempt attempt = last.attempt();
+    Vote vote = vote(attempt, last.part(), keys, claimsStopAll);
+    if (vote.reply() instanceof Reply.Voted(Answer.Failed failed)) {
+      return decide(attempt, failed, List.of());
+    }
+    if (!(vote.reply() instanceof Reply.Voted(Answer.Committed own))) {
       return vote.reply();
     }
+    if (last.readBytes() + own.bytes() > limits.readBytes()) {
+      return new Reply.Refused(Reason.TOO_LARGE);
+    }
+    if (!last.prepared().isEmpty() && open.bytes() >= limits.openBytes()) {
+      return new Reply.Refused(Reason.FULL);
+    }
+    Answer.Committed whole = own.and(last.votes());
+    timeMs = whole.timeMs();
     var written = write(vote.effects(), attempt, timeMs);
-    rows.put(new Row.Decision(attempt, answer.recorded(limits), written, List.of(), elapsedMs));
-    return new Reply.Decided(new Row.Decision(attempt, answer, written, List.of(), elapsedMs));
+    record(new Row.Decision(attempt, whole.recorded(limits), written, last.prepared(), elapsedMs));
+    // The coordinator has what the other shards have read, and gets all that was read here.
+    var told = new Answer.Committed(timeMs, own.found());
+    return new Reply.Decided(new Row.Decision(attempt, told, written, last.prepared(), elapsedMs));
+  }
+
+  private Reply check(Attempt attempt, Txn part) {
+    return !locks.mustWait(claims(attempt, part, part.keys()), false, nowMs)
+            && Condition.firstFailure(part.conditions(), rows) instanceof Answer.Failed failed
+        ? decide(attempt, failed, List.of())
+        : new Reply.Done(Map.of());
   }
 
   private Reply prepare(Attempt attempt, Txn part, List<Bytes> keys) {
@@ -136,7 +173,7 @@ public final class Participant {
     if (locks.hasOutlivedAValue(attempt, nowMs)) {
       return new Reply.Aborted();
     }
-    Vote vote = vote(attempt, part, keys);
+    Vote vote = vote(attempt, part, keys, true);
     if (!(vote.reply() instanceof Reply.Voted(Answer.Committed _))) {
       return vote.reply();
     }
@@ -162,20 +199,28 @@ public final class Participant {
   }
 
   /// Locks come first: behind an intent, even a condition that fails may have seen an old value.
-  private Vote vote(Attempt attempt, Txn txn, List<Bytes> keys) {
+  private Vote vote(Attempt attempt, Txn txn, List<Bytes> keys, boolean heedsClaims) {
     if (hasLocks()
-        && locks.queue(attempt, claims(attempt, keys, txn.writesByKey().keySet()), nowMs)
+        && locks.queue(attempt, claims(attempt, txn, keys), heedsClaims, nowMs)
             instanceof Reply blocked) {
       return Vote.against(blocked);
     }
-    if (firstFailure(txn.conditions()) instanceof Answer.Failed failed) {
+    if (Condition.firstFailure(txn.conditions(), rows) instanceof Answer.Failed failed) {
       return Vote.against(new Reply.Voted(failed));
     }
     List<Write> effects = new ArrayList<>();
+    long editedBytes = 0;
     for (Write write : txn.writes()) {
       switch (write instanceof Write.Edit edit ? rows.effect(edit) : null) {
         case null -> effects.add(write);
-        case Write.Edited edited -> effects.add(edited);
+        case Write.Edited edited -> {
+          effects.add(edited);
+          // Each edit can stage a copy of the largest value.
+          editedBytes += edited.value().length();
+          if (editedBytes > limits.readBytes()) {
+            return Vote.against(new Reply.Refused(Reason.TOO_LARGE));
+          }
+        }
         case Write.Impossible(var cause) -> {
           return Vote.against(
               new Reply.Voted(new Answer.Failed(write.key(), Answer.Failed.CANNOT_EDIT, cause)));
@@ -186,32 +231,6 @@ public final class Participant {
       }
     }
     return new Vote(read(txn.reads()), effects);
-  }
-
-  /// Looks each key up once, however many conditions name it, and holds one value at a time.
-  private Answer.@Nullable Failed firstFailure(List<Condition> conditions) {
-    Map<Bytes, List<Condition>> unchecked =
-        conditions.stream()
-            .collect(Collectors.groupingBy(Condition::key, HashMap::new, Collectors.toList()));
-    Map<Condition, Answer.Failed> failures = new HashMap<>();
-    for (Condition condition : conditions) {
-      Bytes key = condition.key();
-      if (unchecked.remove(key) instanceof List<Condition> ofKey) {
-        Value value = rows.value(key);
-        for (int place = 0; place < ofKey.size(); place++) {
-          if (!ofKey.get(place).holds(value, rows.isLease(key))) {
-            failures.put(
-                ofKey.get(place),
-                new Answer.Failed(key, place, value == null ? 0 : value.version()));
-            break;
-          }
-        }
-      }
-      if (failures.get(condition) instanceof Answer.Failed failed) {
-        return failed;
-      }
-    }
-    return null;
   }
 
   private Vote failed(Bytes key, int place) {
@@ -244,11 +263,15 @@ public final class Participant {
     }
     var written = resolve(attempt, requireNonNull(here.get(true)), answer.fate());
     var decision = new Row.Decision(attempt, answer, written, unresolved, elapsedMs);
+    record(decision);
+    return new Reply.Decided(decision);
+  }
+
+  private void record(Row.Decision decision) {
     rows.put(decision);
     if (!decision.isFinished()) {
       open.add(decision);
     }
-    return new Reply.Decided(decision);
   }
 
   private Map<Bytes, Written> resolve(Attempt attempt, List<Bytes> keys, Fate fate) {
@@ -294,6 +317,13 @@ public final class Participant {
     return written;
   }
 
+  /// A range counts as a read of each key in it that has an intent, whether that key exists or not.
+  private List<Row.Claim> claims(Attempt attempt, Txn txn, List<Bytes> keys) {
+    Set<Bytes> used = new TreeSet<>(keys);
+    txn.ranges().forEach(one -> locks.intents(one.range()).map(Row::key).forEach(used::add));
+    return claims(attempt, used, txn.writesByKey().keySet());
+  }
+
   private List<Row.Claim> claims(Attempt attempt, Collection<Bytes> keys, Set<Bytes> written) {
     return keys.stream()
         .map(key -> new Row.Claim(attempt, key, written.contains(key), elapsedMs))
@@ -307,16 +337,19 @@ public final class Participant {
   public boolean admits(@Nullable Attempt place, Set<Bytes> keys, Set<Bytes> written) {
     if (place == null) {
       var newcomer = new Attempt(NEWCOMER, Bytes.EMPTY, 0, 0);
-      return !locks.mustWait(claims(newcomer, keys, written), nowMs);
+      return !locks.mustWait(claims(newcomer, keys, written), claimsStopAll, nowMs);
     }
     locks.dropClaims(place);
-    return locks.queue(place, claims(place, keys, written), nowMs) == null;
+    return locks.queue(place, claims(place, keys, written), claimsStopAll, nowMs) == null;
   }
 
-  /// Whether it is worth asking again for an attempt that was blocked. False if it has no claims.
-  public boolean isTurnOf(Attempt attempt) {
+  /// Whether it is worth asking again for an attempt that was blocked. One without claims has been
+  /// aborted, and shall learn that at once, unless there was no room for its claims.
+  public boolean isTurnOf(Attempt attempt, boolean prepares) {
     List<Row.Claim> claims = locks.claimsOf(attempt);
-    return !claims.isEmpty() && !locks.mustWait(claims, nowMs);
+    return claims.isEmpty()
+        ? locks.hasRoom()
+        : !locks.mustWait(claims, prepares || claimsStopAll, nowMs);
   }
 
   /// Comes before each linearizable read, in the state that it reads. Empty if the values may be

@@ -1,6 +1,7 @@
 package io.ringhold.txn;
 
 import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +15,9 @@ public interface Rows {
 
   /// Null if the key is absent, or has expired by [Marks#nowMs].
   @Nullable Value value(Bytes key);
+
+  /// How many keys of the range have a [#value]. It stops counting at `atMost`.
+  int count(KeyRange range, int atMost);
 
   boolean isLease(Bytes key);
 

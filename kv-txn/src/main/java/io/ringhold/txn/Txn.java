@@ -1,6 +1,7 @@
 package io.ringhold.txn;
 
 import io.ringhold.bytes.Bytes;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -19,10 +20,6 @@ public record Txn(List<Condition> conditions, List<Bytes> reads, List<Write> wri
     if (writes.stream().map(Write::key).distinct().count() < writes.size()) {
       throw new IllegalArgumentException("a transaction that writes a key twice");
     }
-    // Each could stage a copy of the largest value.
-    if (writes.size() > 1 && writes.stream().anyMatch(Write.Edit.class::isInstance)) {
-      throw new IllegalArgumentException("an edit among other writes");
-    }
     conditions = List.copyOf(conditions);
     reads = List.copyOf(reads);
     writes = List.copyOf(writes);
@@ -38,8 +35,32 @@ public record Txn(List<Condition> conditions, List<Bytes> reads, List<Write> wri
 
   /// The key whose shard decides. It follows from the transaction alone, so that each retry finds
   /// the same decision. It is the shortest, because each row repeats it.
+  ///
+  /// The anchor's shard takes no locks. So the start of a range is preferred, which cannot be
+  /// locked, and then a counter among other writes, which is likely to be busy.
   public Bytes anchor() {
-    return Collections.min(keys(), Comparator.comparingInt(Bytes::length));
+    List<Bytes> preferred = ranges().stream().map(Condition::key).sorted().toList();
+    if (preferred.isEmpty() && writes.size() > 1) {
+      preferred =
+          writes.stream()
+              .filter(Write.Increment.class::isInstance)
+              .map(Write::key)
+              .sorted()
+              .toList();
+    }
+    return Collections.min(
+        preferred.isEmpty() ? keys() : preferred, Comparator.comparingInt(Bytes::length));
+  }
+
+  /// They must always lie in the shard of the anchor.
+  public List<Condition.IfCount> ranges() {
+    List<Condition.IfCount> ranges = new ArrayList<>();
+    for (Condition condition : conditions) {
+      if (condition instanceof Condition.IfCount range) {
+        ranges.add(range);
+      }
+    }
+    return ranges;
   }
 
   Map<Bytes, Write> writesByKey() {

@@ -1,6 +1,7 @@
 package io.ringhold.txn;
 
 import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -33,7 +34,7 @@ final class Client {
       return;
     }
     var id = new TxnId(stage.clockMs() + skewMs, name, left--);
-    Bytes key = stage.world.any(Cluster.KEYS);
+    Bytes key = anyKeyOf(stage.world.any(Cluster.TAGS));
     switch (stage.world.between(0, 5)) {
       case 0 -> get(issue(id, new Txn(List.of(), List.of(key), List.of())), null);
       case 1 -> put(issue(id, new Txn(List.of(), List.of(), List.of(anyWrite(id, key)))), null);
@@ -138,7 +139,7 @@ final class Client {
   }
 
   private Txn anyTxn(TxnId id) {
-    var keys = new ArrayList<>(Cluster.KEYS);
+    var keys = new ArrayList<>(Cluster.TAGS.stream().map(this::anyKeyOf).toList());
     Collections.shuffle(keys, stage.world.random);
     boolean onlyReads = stage.world.chance(20);
     List<Condition> conditions = new ArrayList<>();
@@ -148,7 +149,7 @@ final class Client {
       boolean isWritten = !onlyReads && stage.world.chance(60);
       boolean isChecked = stage.world.chance(25);
       if (isWritten) {
-        writes.add(anyWrite(id, key));
+        writes.add(stage.world.chance(25) ? anyEdit(id, key) : anyWrite(id, key));
       }
       if (isChecked) {
         conditions.add(anyCondition(key));
@@ -157,10 +158,26 @@ final class Client {
         reads.add(key);
       }
     }
-    if (writes.size() == 1 && stage.world.chance(40)) {
-      writes.set(0, anyEdit(id, writes.getFirst().key()));
+    if (stage.world.chance(20)) {
+      conditions.add(anyRange());
     }
     return new Txn(conditions, reads, writes);
+  }
+
+  private Bytes anyKeyOf(Bytes tag) {
+    return stage.world.any(Cluster.keysOf(List.of(tag)));
+  }
+
+  private Condition anyRange() {
+    Bytes start = Bytes.utf8(stage.world.any(List.of("f", "f", "f1")));
+    Bytes end = Bytes.utf8(stage.world.any(List.of("f2", "g", "g")));
+    long count =
+        Cluster.KEYS.stream()
+            .filter(key -> Examples.isIn(new KeyRange(start, end), key))
+            .map(stage.ledger::changesOf)
+            .filter(changes -> !changes.isEmpty() && changes.getLast().value() != null)
+            .count();
+    return new Condition.IfCount(start, end, (int) count);
   }
 
   /// Most hold when they are made, and some are out of date.
@@ -183,13 +200,15 @@ final class Client {
   }
 
   private Write anyEdit(TxnId id, Bytes key) {
-    return stage.world.chance(50)
-        ? new Write.SetValue(key, valueOf(id))
-        : new Write.SetTtl(key, anyTtlMs());
+    return switch (stage.world.between(0, 2)) {
+      case 0 -> new Write.SetValue(key, valueOf(id));
+      case 1 -> new Write.SetTtl(key, anyTtlMs());
+      default -> new Write.Increment(key, stage.world.between(1, 9), 0);
+    };
   }
 
   private Bytes valueOf(TxnId id) {
-    return Bytes.utf8(name + "." + id.request());
+    return Bytes.utf8(name + "0" + id.request());
   }
 
   private int anyTtlMs() {

@@ -13,7 +13,11 @@ import java.util.stream.Stream;
 
 /// The shards as they are now. After any log entry one may restart, move or be split.
 final class Cluster {
-  static final List<Bytes> KEYS = Stream.of("a", "b", "c", "d", "e", "f").map(Bytes::utf8).toList();
+  /// Keys with the same first letter stay in one shard, as those of one `{tag}` do.
+  static final List<Bytes> TAGS = Stream.of("a", "b", "c", "d", "e", "f").map(Bytes::utf8).toList();
+
+  static final List<Bytes> KEYS =
+      Stream.concat(TAGS.stream(), Stream.of("f1", "f2").map(Bytes::utf8)).toList();
 
   private final Stage stage;
   private final List<Shard> shards = new ArrayList<>();
@@ -24,12 +28,21 @@ final class Cluster {
   Cluster(Stage stage, int count) {
     this.stage = stage;
     // As with hashes, the order of the keys says nothing about their shards.
-    var ring = new ArrayList<>(KEYS);
+    var ring = new ArrayList<>(TAGS);
     Collections.shuffle(ring, stage.world.random);
     for (int id = 0; id < count; id++) {
       int from = id * ring.size() / count;
-      shards.add(Shard.found(stage, id, ring.subList(from, (id + 1) * ring.size() / count)));
+      shards.add(
+          Shard.found(stage, id, keysOf(ring.subList(from, (id + 1) * ring.size() / count))));
     }
+  }
+
+  static List<Bytes> keysOf(List<Bytes> tags) {
+    return tags.stream().flatMap(tag -> KEYS.stream().filter(key -> key.startsWith(tag))).toList();
+  }
+
+  private static List<Bytes> tagsOf(Shard shard) {
+    return shard.keys.stream().filter(TAGS::contains).toList();
   }
 
   List<Shard> shards() {
@@ -67,13 +80,14 @@ final class Cluster {
       if (stage.flaw != Flaw.SPLIT_SHARD_KEEPS_ALL_KEYS) {
         shards.set(shard.id, shard.successor(shard.id, shard.keys));
       }
-    } else if (shard.keys.size() > 1 && stage.strikes(share)) {
+    } else if (tagsOf(shard).size() > 1 && stage.strikes(share)) {
       split(shard);
     }
   }
 
   private void split(Shard shard) {
-    int border = stage.world.between(1, shard.keys.size() - 1);
+    List<Bytes> tags = tagsOf(shard);
+    int border = shard.keys.indexOf(tags.get(stage.world.between(1, tags.size() - 1)));
     Shard parent = shard.successor(shard.id, shard.keys.subList(0, border));
     Shard child = shard.successor(shards.size(), shard.keys.subList(border, shard.keys.size()));
     shards.set(shard.id, parent);

@@ -30,6 +30,26 @@ class ControlsTest {
   }
 
   @Test
+  void anAnchorThatIgnoresIntentsIsCaught() {
+    assertCaught(Flaw.ANCHOR_IGNORES_INTENTS, Finding.NOT_SERIALIZABLE);
+  }
+
+  @Test
+  void anEarlyCheckThatIgnoresIntentsIsCaught() {
+    assertNotSerializableAcrossManyShards(Flaw.EARLY_CHECK_IGNORES_INTENTS, 51);
+  }
+
+  @Test
+  void aPhantomInARangeThatIsNotCheckedIsCaught() {
+    assertCaught(Flaw.RANGE_NOT_CHECKED, Finding.NOT_SERIALIZABLE);
+  }
+
+  @Test
+  void aPhantomThatIsStillAnIntentIsCaught() {
+    assertNotSerializableAcrossManyShards(Flaw.RANGE_IGNORES_INTENTS, 306);
+  }
+
+  @Test
   void aGetThatIgnoresIntentsIsCaught() {
     assertNotSerializableAcrossManyShards(Flaw.GET_IGNORES_INTENTS);
   }
@@ -41,7 +61,7 @@ class ControlsTest {
 
   @Test
   void aValueThatExpiresUnderAReaderIsCaught() {
-    assertNotSerializableAcrossManyShards(Flaw.READERS_IGNORE_EXPIRY);
+    assertNotSerializableAcrossManyShards(Flaw.READERS_IGNORE_EXPIRY, 15);
   }
 
   @Test
@@ -156,7 +176,13 @@ class ControlsTest {
 
   /// These show only between two shards' steps of one transaction, and so seldom with few shards.
   private static void assertNotSerializableAcrossManyShards(Flaw flaw) {
-    assertCaught(seed -> History.amongFleetingValues(seed, flaw), Finding.NOT_SERIALIZABLE);
+    assertNotSerializableAcrossManyShards(flaw, 0);
+  }
+
+  /// @param firstSeed is known to show a rare flaw, and only saves the search
+  private static void assertNotSerializableAcrossManyShards(Flaw flaw, long firstSeed) {
+    assertCaught(
+        seed -> History.amongFleetingValues(firstSeed + seed, flaw), Finding.NOT_SERIALIZABLE);
   }
 
   private static void assertCaught(Flaw flaw, Finding expected) {

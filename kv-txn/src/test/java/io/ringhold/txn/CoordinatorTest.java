@@ -15,6 +15,7 @@ import static io.ringhold.txn.Examples.version;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringhold.bytes.Bytes;
+import io.ringhold.txn.Coordinator.Plan;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -209,9 +210,47 @@ class CoordinatorTest {
         .endsWith(new Action.Report(new Outcome.NotApplied(Reason.DEADLINE)));
   }
 
+  @Test
+  void theAnchorsShardCommitsLastInOneCommand() {
+    var last = new Command.PrepareAndDecide(FIRST, putting("x", A), committedAt(4), 0, List.of(B));
+    Coordinator cheap = coordinator(TXN, Plan.ANCHOR_LAST);
+
+    assertThat(cheap.start()).containsExactly(send(PREPARE_B));
+    assertThat(cheap.on(PREPARE_B, new Reply.Voted(committedAt(4)))).containsExactly(send(last));
+    assertThat(cheap.on(last, decided(FIRST, committedAt(9), AT_A, B)))
+        .containsExactly(send(RESOLVE_B));
+    assertThat(cheap.on(RESOLVE_B, new Reply.Done(AT_B))).endsWith(answered(committedAt(9)));
+  }
+
+  @Test
+  void aCheckThatIsAlreadyFalseLocksNothing() {
+    List<Condition> absent = List.of(new Condition.IfAbsent(A));
+    var check = new Command.Check(FIRST, absent);
+    var failed = new Answer.Failed(A, 0, 7);
+    Coordinator wary = coordinator(new Txn(absent, List.of(), TXN.writes()), Plan.CHECK_FIRST);
+
+    assertThat(wary.start()).containsExactly(send(check));
+    assertThat(wary.on(check, decided(FIRST, failed)))
+        .containsExactly(new Action.Report(new Outcome.Answered(failed, Map.of())));
+  }
+
+  /// A released build may have decided such a transaction under its shortest key.
+  @Test
+  void aCounterIsTheAnchorOnlyAmongOtherWrites() {
+    var count = new Write.Increment(B, 1, 0);
+    assertThat(new Txn(List.of(new Condition.IfHeld(A, 1)), List.of(), List.of(count)).anchor())
+        .isEqualTo(A);
+    assertThat(new Txn(List.of(), List.of(), List.of(new Write.Delete(A), count)).anchor())
+        .isEqualTo(B);
+  }
+
   private Coordinator coordinator(Txn txn) {
+    return coordinator(txn, Plan.PREPARE_ALL);
+  }
+
+  private Coordinator coordinator(Txn txn, Plan plan) {
     return new Coordinator(
-        key -> key.equals(B) ? shardOfB : 0, LIMITS, FIRST.txn(), FIRST.call(), txn);
+        key -> key.equals(B) ? shardOfB : 0, LIMITS, FIRST.txn(), FIRST.call(), txn, plan);
   }
 
   private Command retryUpToTheResolve() {
@@ -258,7 +297,8 @@ class CoordinatorTest {
   void theAnchorIsTheShortestKey() {
     var txn = Examples.reading(Bytes.utf8("a".repeat(4_000)), Examples.B, Examples.C);
     var limits = new Limits(1, 1, 1, 1, 1);
-    assertThat(new Coordinator(_ -> 0, limits, Examples.issuedAt(1), 1, txn).start())
+    assertThat(
+            new Coordinator(_ -> 0, limits, Examples.issuedAt(1), 1, txn, Plan.ANCHOR_LAST).start())
         .containsExactly(
             new Action.Send(
                 new Command.Commit(new Attempt(Examples.issuedAt(1), Examples.B, 1, 0), txn)));

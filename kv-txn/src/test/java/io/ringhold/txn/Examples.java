@@ -1,6 +1,9 @@
 package io.ringhold.txn;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -56,5 +59,9 @@ final class Examples {
 
   static Action send(Command command) {
     return new Action.Send(command);
+  }
+
+  static boolean isIn(KeyRange range, Bytes key) {
+    return key.compareTo(range.from()) >= 0 && key.compareTo(requireNonNull(range.to())) < 0;
   }
 }

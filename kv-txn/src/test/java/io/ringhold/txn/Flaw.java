@@ -16,6 +16,10 @@ enum Flaw {
   READ_KEYS_NOT_LOCKED,
   CONDITION_FAILS_BEHIND_AN_INTENT,
   ONE_SHARD_COMMIT_IGNORES_INTENTS,
+  ANCHOR_IGNORES_INTENTS,
+  EARLY_CHECK_IGNORES_INTENTS,
+  RANGE_NOT_CHECKED,
+  RANGE_IGNORES_INTENTS,
   DECISION_NOT_RECORDED,
   ANSWER_NOT_KEPT,
   FAILURE_NOT_RECORDED,
@@ -47,6 +51,10 @@ enum Flaw {
     return switch (command) {
       case Command.Prepare(var attempt, var part) when this == CONDITIONS_NOT_CHECKED ->
           new Command.Prepare(attempt, new Txn(List.of(), part.keys(), part.writes()));
+      case Command.PrepareAndDecide(var attempt, var part, var votes, var bytes, var prepared)
+          when this == RANGE_NOT_CHECKED && part.conditions().equals(part.ranges()) ->
+          new Command.PrepareAndDecide(
+              attempt, new Txn(List.of(), part.keys(), part.writes()), votes, bytes, prepared);
       case Command.Resolve(var attempt, var keys, Fate.Committed _)
           when this == EACH_SHARD_ITS_OWN_TIME ->
           new Command.Resolve(attempt, keys, new Fate.Committed(shardTimeMs));
@@ -55,15 +63,31 @@ enum Flaw {
     };
   }
 
-  /// Whether the participant does not see the locks of others while it applies the command.
-  boolean hidesLocksFrom(Command command, Rows rows) {
+  /// Whether the participant does not see this lock while it applies the command.
+  boolean hides(Row lock, Command command, Rows rows) {
     return switch (command) {
+      case Command.PrepareAndDecide _ ->
+          this == ANCHOR_IGNORES_INTENTS
+              || (this == RANGE_IGNORES_INTENTS && !command.target().contains(lock.key()));
+      case Command.Check _ -> this == EARLY_CHECK_IGNORES_INTENTS;
       case Command.Commit _ -> this == ONE_SHARD_COMMIT_IGNORES_INTENTS;
       case Command.Prepare(var _, var part) ->
           this == CONDITION_FAILS_BEHIND_AN_INTENT
               && !part.conditions().stream()
-                  .allMatch(one -> one.holds(rows.value(one.key()), false));
+                  .allMatch(one -> one.holds(rows.value(one.key()), rows));
       case Command _ -> false;
+    };
+  }
+
+  boolean hidesLocks() {
+    return switch (this) {
+      case ONE_SHARD_COMMIT_IGNORES_INTENTS,
+          CONDITION_FAILS_BEHIND_AN_INTENT,
+          ANCHOR_IGNORES_INTENTS,
+          EARLY_CHECK_IGNORES_INTENTS,
+          RANGE_IGNORES_INTENTS ->
+          true;
+      default -> false;
     };
   }
 
@@ -101,13 +125,11 @@ enum Flaw {
 
   /// What the store keeps of the marks behind an entry.
   Marks distort(Marks before, Marks after, boolean wrote) {
-    boolean putsLocksBack =
-        this == ONE_SHARD_COMMIT_IGNORES_INTENTS || this == CONDITION_FAILS_BEHIND_AN_INTENT;
     return new Marks(
         after.nowMs(),
         this == TIME_NOT_RAISED_AT_READ_KEYS && !wrote ? before.timeMs() : after.timeMs(),
         after.elapsedMs(),
-        putsLocksBack ? Long.MIN_VALUE : after.openFromMs());
+        hidesLocks() ? Long.MIN_VALUE : after.openFromMs());
   }
 
   Limits distort(Limits limits) {

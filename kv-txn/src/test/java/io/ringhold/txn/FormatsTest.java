@@ -66,6 +66,12 @@ class FormatsTest {
         new Command.Resolve(ATTEMPT, List.of(A), new Fate.Committed(10)),
         "06 00000001 00000000 000000000000000a");
     assertStored(new Command.Settle(ATTEMPT), "07");
+    assertStored(
+        new Command.PrepareAndDecide(ATTEMPT, txn, new Answer.Committed(10, null), 3, List.of(B)),
+        "08" + work + "000000000000000a 00  0000000000000003  00000001 00000001");
+    assertStored(
+        new Command.Check(ATTEMPT, List.of(new Condition.IfCount(A, X, 2))),
+        "09 00000001  00000000 05 00000001 78 00000002");
   }
 
   @Test

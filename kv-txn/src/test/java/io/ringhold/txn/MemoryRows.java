@@ -1,6 +1,7 @@
 package io.ringhold.txn;
 
 import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -85,6 +86,15 @@ final class MemoryRows implements Rows {
   }
 
   @Override
+  public int count(KeyRange range, int atMost) {
+    return (int)
+        latest.keySet().stream()
+            .filter(key -> Examples.isIn(range, key) && value(key) != null)
+            .limit(atMost)
+            .count();
+  }
+
+  @Override
   public boolean isLease(Bytes key) {
     return leases.contains(key);
   }
@@ -109,7 +119,11 @@ final class MemoryRows implements Rows {
           old == null
               ? new Write.Impossible(0)
               : new Write.Edited(key, old.bytes(), ttlMs, Value.NEVER, 0);
-      case Write.Increment _ -> throw new UnsupportedOperationException("no value is a number");
+      case Write.Increment(var key, var by, var _) -> {
+        long sum = by + (old == null ? 0 : Long.parseLong(old.bytes().toString()));
+        long expiresAtMs = old == null ? Value.NEVER : old.expiresAtMs();
+        yield new Write.Edited(key, Bytes.utf8(Long.toString(sum)), 0, expiresAtMs, sum);
+      }
     };
   }
 

@@ -1,6 +1,7 @@
 package io.ringhold.txn;
 
 import io.ringhold.bytes.Bytes;
+import io.ringhold.txn.Coordinator.Plan;
 import io.ringhold.txn.Tally.Event;
 import java.util.List;
 import java.util.Optional;
@@ -34,7 +35,12 @@ final class Node implements Routes {
   }
 
   void coordinate(TxnId id, long call, Txn txn, Consumer<Outcome> client) {
-    var coordinator = new Coordinator(this, stage.weather.limits(), id, call, txn);
+    // During an upgrade, the calls of one transaction follow different plans.
+    Plan plan = stage.world.any(List.of(Plan.values()));
+    if (plan == Plan.PREPARE_ALL && !txn.ranges().isEmpty()) {
+      plan = Plan.ANCHOR_LAST;
+    }
+    var coordinator = new Coordinator(this, stage.weather.limits(), id, call, txn, plan);
     var run = new Run(coordinator, client);
     stage.world.after(stage.weather.deadlineMs(), () -> run.step(coordinator::expire));
     run.step(coordinator::start);

@@ -66,7 +66,7 @@ final class Oracle {
     List<Write> written =
         request.changes.stream()
             .map(Change::write)
-            .map(write -> write instanceof Write.Edited ? request.txn.writes().getFirst() : write)
+            .map(write -> write instanceof Write.Edited ? request.askedAt(write.key()) : write)
             .toList();
     require(Set.copyOf(written).size() == written.size(), Finding.APPLIED_TWICE, request);
     require(

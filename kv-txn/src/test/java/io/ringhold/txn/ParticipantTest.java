@@ -80,9 +80,9 @@ class ParticipantTest {
             new Condition.IfValue(A, Bytes.EMPTY),
             new Condition.IfAbsent(A));
 
-    assertThat(conditions.stream().map(one -> one.holds(value, false)))
+    assertThat(conditions.stream().map(one -> one.holds(value, rows)))
         .containsExactly(true, true, false, false, false);
-    assertThat(conditions.stream().map(one -> one.holds(null, false)))
+    assertThat(conditions.stream().map(one -> one.holds(null, rows)))
         .containsExactly(false, false, false, false, true);
   }
 
@@ -186,7 +186,8 @@ class ParticipantTest {
   }
 
   @Test
-  void atItsFirstTryAPlainWriteLeavesNothingAndOvertakesNoClaim() {
+  void belowLevel12AFirstTryOfAPlainWriteLeavesNothingAndOvertakesNoClaim() {
+    shard.letClaimsStopAll(true);
     prepare(OLD, reading(B));
     assertThat(admitsAWriteOfB(null)).isFalse();
     assertThat(rows.own()).hasSize(1);
@@ -214,7 +215,7 @@ class ParticipantTest {
     assertThat(admitsAWriteOfB(MIDDLE)).isFalse();
     resolve(OLD, B, ABORTED);
 
-    assertThat(without().isTurnOf(MIDDLE)).isTrue();
+    assertThat(without().isTurnOf(MIDDLE, true)).isTrue();
     assertThat(admitsAWriteOfB(MIDDLE)).isTrue();
     assertThat(without().isAtRest()).isTrue();
   }
@@ -224,11 +225,11 @@ class ParticipantTest {
     prepare(OLD, putting("x", B));
     prepare(YOUNG, putting("x", B));
     prepare(MIDDLE, putting("x", B));
-    List<Attempt> all = List.of(OLD, MIDDLE, YOUNG);
-    assertThat(all.stream().filter(shard::isTurnOf)).isEmpty();
+    List<Attempt> all = List.of(MIDDLE, YOUNG);
+    assertThat(all.stream().filter(one -> shard.isTurnOf(one, true))).isEmpty();
 
     resolve(OLD, B, ABORTED);
-    assertThat(all.stream().filter(shard::isTurnOf)).containsExactly(MIDDLE);
+    assertThat(all.stream().filter(one -> shard.isTurnOf(one, true))).containsExactly(MIDDLE);
   }
 
   @Test
@@ -334,12 +335,12 @@ class ParticipantTest {
 
     assertThat(admitsAWriteOfB(null)).isFalse();
     assertThat(prepare(MIDDLE, reading(A))).isEqualTo(WAIT);
-    assertThat(shard.isTurnOf(MIDDLE)).isFalse();
+    assertThat(shard.isTurnOf(MIDDLE, true)).isFalse();
     assertThat(prepare(OLD, reading(A))).isInstanceOf(Reply.Voted.class);
 
     resolve(OLD, A, ABORTED);
     rows.due.clear();
-    assertThat(shard.isTurnOf(MIDDLE)).isTrue();
+    assertThat(shard.isTurnOf(MIDDLE, true)).isTrue();
   }
 
   /// In another shard, the younger may wait for the older.
@@ -499,6 +500,53 @@ class ParticipantTest {
 
     assertThat(commit(MIDDLE, reading(A, A))).isInstanceOf(Reply.Decided.class);
     assertThat(commit(YOUNG, reading(A, B))).isEqualTo(new Reply.Refused(Reason.TOO_LARGE));
+  }
+
+  @Test
+  void whenTheIntentHasGoneAllPlainWritesGoOnButNoYoungerPrepare() {
+    prepare(OLD, putting("x", B));
+    assertThat(admitsAWriteOfB(MIDDLE)).isFalse();
+    assertThat(admitsAWriteOfB(YOUNG)).isFalse();
+    resolve(OLD, B, ABORTED);
+
+    assertThat(shard.isTurnOf(YOUNG, false)).isTrue();
+    assertThat(admitsAWriteOfB(null)).isTrue();
+    assertThat(commit(attempt(4), putting("y", B))).isInstanceOf(Reply.Decided.class);
+    assertThat(prepare(attempt(5), putting("y", B))).isEqualTo(WAIT);
+
+    shard.letClaimsStopAll(true);
+    assertThat(shard.isTurnOf(YOUNG, false)).isFalse();
+    assertThat(admitsAWriteOfB(null)).isFalse();
+  }
+
+  @Test
+  void anAttemptThatIsAbortedWhileItWaitsIsWoken() {
+    prepare(OLD, putting("x", B));
+    prepare(YOUNG, putting("x", B));
+    assertThat(shard.isTurnOf(YOUNG, true)).isFalse();
+
+    abort(YOUNG);
+    assertThat(shard.isTurnOf(YOUNG, true)).isTrue();
+  }
+
+  @Test
+  void aRangeWaitsForAKeyThatIsAboutToBeCreated() {
+    Txn isEmpty = checking(new Condition.IfCount(A, C, 0));
+    prepare(OLD, putting("x", B));
+    assertThat(commit(YOUNG, isEmpty)).isEqualTo(WAIT);
+
+    resolve(OLD, B, new Fate.Committed(0));
+    assertThat(commit(YOUNG, isEmpty))
+        .isEqualTo(Examples.decided(YOUNG, new Answer.Failed(A, 0, 0)));
+  }
+
+  @Test
+  void editsThatWouldCopyTooMuchAreRefused() {
+    commit(OLD, putting("x".repeat(11), A, B));
+    List<Write> edits = List.of(new Write.SetTtl(A, 1), new Write.SetTtl(B, 1));
+
+    assertThat(commit(YOUNG, new Txn(List.of(), List.of(), edits)))
+        .isEqualTo(new Reply.Refused(Reason.TOO_LARGE));
   }
 
   /// Made anew from the rows and marks, as after a split or, without any key, a restart.

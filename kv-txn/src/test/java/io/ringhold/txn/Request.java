@@ -1,5 +1,7 @@
 package io.ringhold.txn;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ringhold.bytes.Bytes;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -54,6 +56,10 @@ final class Request {
     this.txn = txn;
     this.issuedAtMs = issuedAtMs;
     this.began = began;
+  }
+
+  Write askedAt(Bytes key) {
+    return requireNonNull(txn.writesByKey().get(key));
   }
 
   List<Answer> answers() {

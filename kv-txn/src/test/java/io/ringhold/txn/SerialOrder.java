@@ -114,15 +114,17 @@ final class SerialOrder {
                 .allMatch(key -> Objects.equals(requireNonNull(found).get(key), value(key))));
   }
 
-  /// An edit is the only write of its request.
   private boolean keepsWhatItShould(Request request, Change change) {
     Value old = value(change.write().key());
     Bytes written = change.write().value();
-    return switch (request.txn.writes().getFirst()) {
+    return switch (request.askedAt(change.write().key())) {
       case Write.SetValue(var _, var bytes) ->
           Objects.equals(bytes, written)
               && change.expiresAtMs() == (old == null ? Value.NEVER : old.expiresAtMs());
       case Write.SetTtl _ -> old != null && Objects.equals(old.bytes(), written);
+      case Write.Increment increment ->
+          Long.parseLong(String.valueOf(written))
+              == increment.by() + (old == null ? 0 : Long.parseLong(old.bytes().toString()));
       case Write _ -> true;
     };
   }
@@ -141,6 +143,12 @@ final class SerialOrder {
 
   /// Not by [Condition#holds], which is under test.
   private boolean holds(Condition condition) {
+    if (condition instanceof Condition.IfCount is) {
+      return is.count()
+          == Cluster.KEYS.stream()
+              .filter(key -> Examples.isIn(is.range(), key) && value(key) != null)
+              .count();
+    }
     Bytes key = condition.key();
     return value(key) instanceof Value(var bytes, var version, var _)
         ? condition.equals(new Condition.IfVersion(key, version))

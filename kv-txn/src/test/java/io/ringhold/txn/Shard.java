@@ -78,7 +78,7 @@ final class Shard {
     Marks before = participant.marks();
     long version = rows.version();
     Reply reply =
-        stage.flaw.hidesLocksFrom(command, rows)
+        stage.flaw.hidesLocks()
             ? applyBlindly(command)
             : participant.apply(stage.flaw.distort(command, before.timeMs()));
     stage.ledger.replied(command, reply, nowMs);
@@ -89,7 +89,10 @@ final class Shard {
   }
 
   private Reply applyBlindly(Command command) {
-    List<Row> locks = rows.own().stream().filter(Row.Lock.class::isInstance).toList();
+    List<Row> locks =
+        rows.own().stream()
+            .filter(row -> row instanceof Row.Lock && stage.flaw.hides(row, command, rows))
+            .toList();
     rows.removeIf(locks::contains);
     participant = open(participant.marks());
     Reply reply = participant.apply(command);
@@ -138,6 +141,8 @@ final class Shard {
   private long beginEntry() {
     long nowMs = stage.clockMs() + skewMs;
     participant.advance(nowMs, stage.world.now() - lastEntryMs);
+    // Leaders learn of a new feature level at different times.
+    participant.letClaimsStopAll(stage.strikes(stage.weather.lost()));
     lastEntryMs = stage.world.now();
     for (Change change : rows.advance(nowMs)) {
       stage.ledger.expired(change);

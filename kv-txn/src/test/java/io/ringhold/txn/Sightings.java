@@ -22,7 +22,9 @@ final class Sightings {
           case Reply.Blocked(var younger) ->
               younger.isEmpty() ? Event.WAITED_FOR_AN_OLDER : Event.WOUNDED_A_YOUNGER;
           case Reply.Aborted _ when sent instanceof Command.Prepare -> Event.PREPARE_AFTER_ITS_END;
-          case Reply.Aborted _ when sent instanceof Command.Decide -> Event.DECIDE_AFTER_ITS_ABORT;
+          case Reply.Aborted _
+              when sent instanceof Command.Decide || sent instanceof Command.PrepareAndDecide ->
+              Event.DECIDE_AFTER_ITS_ABORT;
           case Reply.Refused(var reason) ->
               switch (reason) {
                 case FULL -> Event.REFUSED_AS_FULL;
@@ -39,7 +41,14 @@ final class Sightings {
       return Event.ANSWER_OF_ANOTHER_CALL;
     }
     if (decision.answer() instanceof Answer.Failed) {
-      return sent instanceof Command.Decide ? Event.FAILED_ACROSS_SHARDS : null;
+      return switch (sent) {
+        case Command.Decide _ -> Event.FAILED_ACROSS_SHARDS;
+        case Command.Check _ -> Event.FAILED_BEFORE_ANY_LOCK;
+        case Command _ -> null;
+      };
+    }
+    if (sent instanceof Command.PrepareAndDecide last && !last.part().ranges().isEmpty()) {
+      return Event.RANGE_HELD_ACROSS_SHARDS;
     }
     if (decision.attempt().number() > 0) {
       return Event.COMMITTED_AT_A_LATER_ATTEMPT;
@@ -53,7 +62,8 @@ final class Sightings {
     return Optional.ofNullable(
         switch (action) {
           case Action.Send(Command.Prepare _) -> Event.KILLED_BEFORE_A_PREPARE;
-          case Action.Send(Command.Decide _) -> Event.KILLED_BEFORE_THE_DECISION;
+          case Action.Send(Command.Decide _), Action.Send(Command.PrepareAndDecide _) ->
+              Event.KILLED_BEFORE_THE_DECISION;
           case Action.Send(Command.Resolve _) -> Event.KILLED_BEFORE_A_RESOLVE;
           case Action.Send(Command.Settle _) -> Event.KILLED_BEFORE_SETTLING;
           case Action.Report _ -> Event.KILLED_BEFORE_THE_REPORT;

@@ -53,7 +53,11 @@ public enum Feature {
   SINGLE_SHARD_READS(12),
   /// A shard records the history of only those keyspaces that are watched. Older builds cannot read
   /// the log entry that asks for it.
-  KEYSPACE_HISTORY(12);
+  KEYSPACE_HISTORY(12),
+
+  /// The anchor's shard commits in one entry, transactions have ranges and any number of edits, and
+  /// clients queue for contested keys. Older builds know neither these log entries nor the queues.
+  ANCHOR_COMMITS_LAST(12);
 
   private final int level;
 

@@ -11,6 +11,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -178,11 +179,19 @@ public final class Errors {
           "the key is a lease, or is attached to one, and lives as long as that; nothing was changed. Renew the lease, write an attached key with a fence that attaches, or replace the key with a plain put");
     }
     String now = version == 0 ? "the key does not exist" : "the key is at version " + version;
+    return checkFailed(failed, now, Map.of());
+  }
+
+  /// @param now says what was found instead
+  /// @param more is added to the metadata
+  public static Failure checkFailed(
+      Outcome.ConditionFailed failed, String now, Map<String, String> more) {
     return judged(
         failed,
         CONDITION_FAILED,
         "the condition of operation %d does not hold: %s; nothing was changed"
-            .formatted(failed.operation(), now));
+            .formatted(failed.operation(), now),
+        more);
   }
 
   /// @param write position in the transaction
@@ -195,12 +204,18 @@ public final class Errors {
   }
 
   private static Failure judged(Outcome.ConditionFailed failed, String reason, String message) {
-    Map<String, String> metadata =
+    return judged(failed, reason, message, Map.of());
+  }
+
+  private static Failure judged(
+      Outcome.ConditionFailed failed, String reason, String message, Map<String, String> more) {
+    Map<String, String> metadata = new HashMap<>(more);
+    metadata.putAll(
         Map.of(
             "operation", Integer.toString(failed.operation()),
             "current_version", Long.toString(failed.currentVersion()),
             "shard", Integer.toString(failed.receipt().shard()),
-            "index", Long.toString(failed.receipt().index()));
+            "index", Long.toString(failed.receipt().index())));
     return new Failure(
         new Failure.Facts(Kind.FAILED_PRECONDITION, reason, message, metadata, null, failed));
   }

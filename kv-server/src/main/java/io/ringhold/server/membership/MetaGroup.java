@@ -191,7 +191,7 @@ public final class MetaGroup {
   private Read read(Replica replica, ReadLevel level, Deadline deadline)
       throws InterruptedException {
     return switch (replica.read(new Query.Get(KEY), level, deadline)) {
-      case Answer.Value(var _, Versioned(var value, var version, var _)) -> {
+      case Answer.Value(var _, Versioned(var value, var version, var _), var _) -> {
         Read.Found before = newest;
         if (before != null && before.version() == version) {
           yield before;

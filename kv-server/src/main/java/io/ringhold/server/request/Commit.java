@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Lists;
 import io.ringhold.bytes.Bytes;
+import io.ringhold.server.cluster.Feature;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
@@ -11,14 +12,18 @@ import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Receipt;
 import io.ringhold.server.shard.RequestIdentity;
 import io.ringhold.server.shard.Transactions;
+import io.ringhold.server.shard.Turn;
 import io.ringhold.server.transaction.Coordinators;
 import io.ringhold.txn.Answer;
 import io.ringhold.txn.Condition;
 import io.ringhold.txn.Txn;
 import io.ringhold.txn.TxnId;
 import io.ringhold.txn.Value;
+import io.ringhold.txn.Write.Edit;
+import io.ringhold.txn.Write.SetTtl;
 import io.ringhold.txn.Written;
 import java.util.List;
+import java.util.Map;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +39,10 @@ record Commit(Requests requests, Txn txn, @Nullable RequestIdentity identity) {
   /// @param ofWrite the same for a write
   Transaction.Done run(Caller caller, IntUnaryOperator ofCheck, IntUnaryOperator ofWrite)
       throws InterruptedException {
+    if (!txn.ranges().isEmpty()
+        || (txn.writes().size() > 1 && txn.writes().stream().anyMatch(Edit.class::isInstance))) {
+      requests.keyspaces().requireRangesAndManyEdits();
+    }
     Coordinators coordinators = requests.strong().coordinators();
     // One that writes nothing may run again, so its retry does not look for the first answer.
     if (identity != null && !txn.writes().isEmpty()) {
@@ -59,7 +68,16 @@ record Commit(Requests requests, Txn txn, @Nullable RequestIdentity identity) {
       TxnId id, Caller caller, IntUnaryOperator ofCheck, IntUnaryOperator ofWrite)
       throws InterruptedException {
     Memory memory = caller.line().memory();
-    var answered = requests.strong().coordinators().commit(id, txn, caller.trip(), memory::finds);
+    var answered =
+        requests
+            .strong()
+            .coordinators()
+            .commit(
+                id,
+                txn,
+                requests.keyspaces().allows(Feature.ANCHOR_COMMITS_LAST),
+                caller.trip(),
+                memory::finds);
     return switch (answered.answer()) {
       case Answer.Failed failed ->
           throw failure(failed, receipt(answered, failed.key()), ofCheck, ofWrite);
@@ -77,9 +95,17 @@ record Commit(Requests requests, Txn txn, @Nullable RequestIdentity identity) {
                 written.stream().map(Written::version).toList(),
                 answered.receipts(),
                 written.stream().map(Written::existed).toList(),
-                written.stream().mapToLong(Written::number).findFirst().orElse(0)));
+                number(written)));
       }
     };
+  }
+
+  /// See [Write.Done#number].
+  private long number(List<Written> written) {
+    return IntStream.range(0, written.size())
+        .filter(at -> written.size() == 1 || txn.writes().get(at) instanceof SetTtl)
+        .mapToLong(at -> written.get(at).number())
+        .sum();
   }
 
   private TxnId idOf(RequestIdentity identity, Caller caller) throws InterruptedException {
@@ -151,11 +177,28 @@ record Commit(Requests requests, Txn txn, @Nullable RequestIdentity identity) {
     if (isWrite) {
       return Errors.endsLease(receipt, ofWrite.applyAsInt(place));
     }
-    long version =
-        txn.conditions().get(place) instanceof Condition.IfHeld
-            ? Outcome.ConditionFailed.LEASE_ENDED
-            : failed.version();
-    return Errors.conditionFailed(
-        new Outcome.ConditionFailed(receipt, ofCheck.applyAsInt(place), version));
+    Condition check = txn.conditions().get(place);
+    int position = ofCheck.applyAsInt(place);
+    if (check instanceof Condition.IfHeld) {
+      return Errors.conditionFailed(
+          new Outcome.ConditionFailed(receipt, position, Outcome.ConditionFailed.LEASE_ENDED));
+    }
+    // The start of an empty range may be a key that the caller must not read.
+    long version = check instanceof Condition.IfCount ? 0 : failed.version();
+    return Errors.checkFailed(
+        new Outcome.ConditionFailed(receipt, position, version),
+        finding(check, version),
+        requests.keyspaces().allows(Feature.ANCHOR_COMMITS_LAST)
+            ? Map.of("ticket", Long.toString(Turn.newTicket(requests.nowMs().getAsLong())))
+            : Map.of());
+  }
+
+  /// A long key is cut short, because gRPC has little room for an error.
+  private static String finding(Condition check, long version) {
+    String key = "'%.100s'".formatted(Keyspace.userKey(check.key()));
+    if (check instanceof Condition.IfCount range) {
+      return "the number of keys in the range from %s is not %d".formatted(key, range.count());
+    }
+    return "the key " + key + (version == 0 ? " does not exist" : " is at version " + version);
   }
 }

@@ -15,13 +15,18 @@ import org.jspecify.annotations.Nullable;
 public record Entry(
     Bytes key, Bytes value, List<Bytes> siblings, long version, long expiresAtMs, boolean leased) {
   /// @param entry null when the key does not exist
-  public record Found(@Nullable Entry entry, Receipt receipt) {
+  public record Found(@Nullable Entry entry, Receipt receipt, boolean isContested) {
+    public Found(@Nullable Entry entry, Receipt receipt) {
+      this(entry, receipt, false);
+    }
+
     public static Found of(Bytes key, Answer.Value answer) {
       return new Found(
           answer.value() instanceof Versioned(var value, var version, var expiresAtMs)
               ? new Entry(key, value, List.of(), version, expiresAtMs, false)
               : null,
-          answer.receipt());
+          answer.receipt(),
+          answer.isContested());
     }
 
     long bytes() {

@@ -65,6 +65,12 @@ public record Keyspaces(String node, Supplier<ClusterState> state, Refresh refre
         "transactions, snapshots, and atomic batches and fences without a {tag}");
   }
 
+  void requireRangesAndManyEdits() {
+    require(
+        Feature.ANCHOR_COMMITS_LAST,
+        "ranges, increments and changes of a time to live in transactions and batches");
+  }
+
   boolean allows(Feature feature) {
     return state.get().allows(feature);
   }

@@ -69,7 +69,7 @@ public final class Limits {
     };
   }
 
-  private static void check(Keyspace keyspace, Rewrite rewrite) {
+  static void check(Keyspace keyspace, Rewrite rewrite) {
     switch (rewrite) {
       case Rewrite.Increment(var _, var ttlMs) -> {
         requireTtl(ttlMs);

@@ -20,6 +20,7 @@ import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.RequestIdentity;
 import io.ringhold.server.shard.Rewrite;
+import io.ringhold.server.shard.Turn;
 import io.ringhold.server.time.Time;
 import io.ringhold.server.transaction.Cut;
 import java.time.Duration;
@@ -149,6 +150,16 @@ public record Requests(
     return Result.of(() -> new TransactionCall(this, caller).run(transaction));
   }
 
+  /// Returns whether the transaction may go on.
+  public Result<Boolean> takeTurn(Caller caller, String name, Turn asked) {
+    return Result.of(() -> {
+      Keyspace keyspace = keyspaces.named(caller, name, Verb.TRANSACTION);
+      var turn = new Turn(Limits.storageKey(keyspace, asked.key()), asked.ticket(), asked.step());
+      Attempt<Boolean> work = () -> strong.leaders().take(keyspace, turn, caller.trip());
+      return gate.pass(caller.who(), Use.read(turn.key()), asked.key().length(), work, _ -> 0);
+    });
+  }
+
   /// Takes a thread only to wait for an election or for a lock.
   private CompletableFuture<Result<Write.Done>> begin(
       Caller caller, Keyspace keyspace, Command.Write command) {
@@ -247,9 +258,11 @@ public record Requests(
   private Result<Write.Done> conclude(
       Caller caller, Command.Write command, Attempt<Write.Done> work) {
     Result<Write.Done> result = gate.logged(caller.who(), Use.of(command), work);
-    // Only the shard knows how long the value is that it has written again.
-    if (command.operations().getFirst() instanceof Operation.Edit(var _, Rewrite.Ttl _, var _)
-        && result instanceof Result.Done<Write.Done>(var done)) {
+    // Only the shard knows how long the values are that it has written again.
+    if (result instanceof Result.Done<Write.Done>(var done)
+        && (command.operations().size() > 1
+            || command.operations().getFirst()
+                instanceof Operation.Edit(var _, Rewrite.Ttl _, var _))) {
       gate.charge(caller.who(), 0, done::number);
     }
     return result;

@@ -1,10 +1,15 @@
 package io.ringhold.server.request;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.collect.Lists;
 import io.ringhold.available.Verb;
 import io.ringhold.bytes.Bytes;
+import io.ringhold.bytes.KeyRange;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.failure.Errors;
+import io.ringhold.server.shard.Rewrite;
+import io.ringhold.server.shard.StorageKeys;
 import io.ringhold.txn.Condition;
 import io.ringhold.txn.Txn;
 import io.ringhold.txn.Write;
@@ -22,7 +27,7 @@ record TransactionCall(Requests requests, Caller caller) {
     gate.permit(caller.who(), uses);
     requests.keyspaces().requireTransactions();
     for (var write : asked.writes()) {
-      if (write.what() instanceof Write.Put) {
+      if (write.what() instanceof Write.Put || write.what() instanceof Write.Increment) {
         Requests.requireRoom(keyspace(write));
       }
     }
@@ -33,7 +38,8 @@ record TransactionCall(Requests requests, Caller caller) {
         gate.logged(caller.who(), uses, () -> commit.run(caller, place -> place, place -> place))
             .orThrow();
     long readBytes = done.reads().stream().mapToLong(Entry.Found::bytes).sum();
-    gate.charge(caller.who(), 0, () -> readBytes);
+    boolean copies = txn.writes().stream().anyMatch(Write.SetTtl.class::isInstance);
+    gate.charge(caller.who(), 0, () -> readBytes + (copies ? done.writes().number() : 0));
     caller.line().memory().shrinksTo(0);
     caller.line().memory().sends(readBytes);
     return done;
@@ -64,7 +70,21 @@ record TransactionCall(Requests requests, Caller caller) {
     var txn = new Txn(checks, reads, writes);
     Limits.require(
         "the transaction", bytes(txn), Limits.BATCH_BYTES_MAX, "bytes of keys and values");
+    requireFewInOneTag(txn.ranges());
     return txn;
+  }
+
+  private static void requireFewInOneTag(List<Condition.IfCount> ranges) {
+    long keys = 0;
+    for (Condition.IfCount range : ranges) {
+      if (StorageKeys.hash(range.key()) != StorageKeys.hash(ranges.getFirst().key())) {
+        throw Errors.invalid(
+            "INVALID_RANGE",
+            "the ranges of a transaction must all have the same {tag}, because only one shard can check ranges at the commit; nothing was changed. Read the other keys one by one");
+      }
+      keys += Integer.toUnsignedLong(range.count());
+    }
+    Limits.require("the transaction", keys, Limits.BATCH_OPERATIONS_MAX, "keys in its ranges");
   }
 
   private static void requireFew(List<?> items, String what) {
@@ -88,32 +108,67 @@ record TransactionCall(Requests requests, Caller caller) {
   }
 
   private static Condition stored(Keyspace keyspace, Condition check) {
-    Bytes key = Limits.storageKey(keyspace, check.key());
     return switch (check) {
-      case Condition.IfAbsent _ -> new Condition.IfAbsent(key);
-      case Condition.IfVersion(var _, var version) -> new Condition.IfVersion(key, version);
-      case Condition.IfValue(var _, var value) -> new Condition.IfValue(key, value);
-      case Condition.IfHeld(var _, var token) -> new Condition.IfHeld(key, token);
+      case Condition.IfAbsent(var key) -> new Condition.IfAbsent(Limits.storageKey(keyspace, key));
+      case Condition.IfVersion(var key, var version) ->
+          new Condition.IfVersion(Limits.storageKey(keyspace, key), version);
+      case Condition.IfValue(var key, var value) ->
+          new Condition.IfValue(Limits.storageKey(keyspace, key), value);
+      case Condition.IfHeld(var key, var token) ->
+          new Condition.IfHeld(Limits.storageKey(keyspace, key), token);
+      case Condition.IfCount(var start, var end, var count) -> {
+        KeyRange range = Limits.range(keyspace, start, end);
+        if (!StorageKeys.shareTag(range)) {
+          throw Errors.invalid(
+              "INVALID_RANGE",
+              "a transaction can read a range only within one {tag}, because other keys are spread over all shards; nothing was changed. Give the keys from '%.100s' a common tag, as in '{jobs}/1'"
+                  .formatted(start));
+        }
+        yield new Condition.IfCount(range.from(), requireNonNull(range.to()), count);
+      }
     };
   }
 
   private static Write stored(Keyspace keyspace, Write write) {
     Bytes key = Limits.storageKey(keyspace, write.key());
-    if (!(write instanceof Write.Put(var _, var value, var ttlMs))) {
-      return new Write.Delete(key);
-    }
-    Limits.require("the value", value.length(), keyspace.valueBytesMax(), "bytes");
-    Limits.requireTtl(ttlMs);
-    return new Write.Put(key, value, ttlMs);
+    return switch (write) {
+      case Write.Put(var _, var value, var ttlMs) -> {
+        Limits.require("the value", value.length(), keyspace.valueBytesMax(), "bytes");
+        Limits.requireTtl(ttlMs);
+        yield new Write.Put(key, value, ttlMs);
+      }
+      case Write.Delete _ -> new Write.Delete(key);
+      case Write.Increment(var _, var by, var ttlMs) -> {
+        Limits.check(keyspace, new Rewrite.Increment(by, ttlMs));
+        yield new Write.Increment(key, by, ttlMs);
+      }
+      case Write.SetTtl(var _, var ttlMs) -> {
+        Limits.requireTtl(ttlMs);
+        yield new Write.SetTtl(key, ttlMs);
+      }
+      case Write.SetValue _, Write.Edited _ ->
+          throw new IllegalArgumentException("no protocol can ask for " + write);
+    };
   }
 
   private static List<Use> uses(Txn txn) {
     List<Use> uses = new ArrayList<>();
-    txn.conditions().forEach(check -> uses.add(Use.check(check.key())));
+    for (Condition check : txn.conditions()) {
+      uses.add(
+          check instanceof Condition.IfCount is
+              ? Use.read("check", is.range())
+              : Use.check(check.key()));
+    }
     txn.reads().forEach(key -> uses.add(Use.read(key)));
     for (Write write : txn.writes()) {
-      boolean deletes = write instanceof Write.Delete;
-      uses.add(Use.write(deletes ? "delete" : "put", write.key(), deletes));
+      String verb =
+          switch (write) {
+            case Write.Put _, Write.SetValue _, Write.Edited _ -> "put";
+            case Write.Delete _ -> "delete";
+            case Write.Increment _ -> "increment";
+            case Write.SetTtl _ -> "ttl";
+          };
+      uses.add(Use.write(verb, write.key(), !(write instanceof Write.Put)));
     }
     return uses;
   }
@@ -123,6 +178,7 @@ record TransactionCall(Requests requests, Caller caller) {
     long bytes = txn.keys().stream().mapToLong(key -> key.length() - Integer.BYTES).sum();
     for (Condition check : txn.conditions()) {
       bytes += check instanceof Condition.IfValue(var _, var value) ? value.length() : 0;
+      bytes += check instanceof Condition.IfCount range ? range.end().length() : 0;
     }
     for (Write write : txn.writes()) {
       bytes += write instanceof Write.Put put ? put.value().length() : 0;

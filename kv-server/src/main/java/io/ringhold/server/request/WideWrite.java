@@ -29,7 +29,8 @@ import java.util.SequencedMap;
 
 /// A write whose keys or leases can lie in different shards, and which is therefore a transaction.
 /// It is one also while they lie in the same, so that a retry after a split finds its answer. A put
-/// that keeps an expiry is one, too: a plain put can only count from when it is applied.
+/// that keeps an expiry is one, too: a plain put can only count from when it is applied. So is a
+/// batch with an edit, for which a plain write has no format.
 final class WideWrite {
   private final List<io.ringhold.txn.Condition> checks = new ArrayList<>();
   private final List<Integer> operationOfCheck = new ArrayList<>();
@@ -44,7 +45,14 @@ final class WideWrite {
     List<Operation> operations = command.operations();
     for (int place = 0; place < operations.size(); place++) {
       check(place, operations.get(place).key(), operations.get(place).condition());
-      operationOfKey.put(operations.get(place).key(), place);
+      if (operationOfKey.put(operations.get(place).key(), place) instanceof Integer earlier
+          && (operations.get(earlier) instanceof Operation.Edit
+              || operations.get(place) instanceof Operation.Edit)) {
+        throw Errors.invalid(
+            "DUPLICATE_KEY",
+            "operations %d and %d write the same key, and one of them depends on its value; nothing was changed. Make one operation of them"
+                .formatted(earlier, place));
+      }
     }
   }
 
@@ -55,6 +63,7 @@ final class WideWrite {
   static boolean isWide(Command.Write command, Write.Scope scope) {
     for (Operation operation : command.operations()) {
       if (hasDistantLease(operation)
+          || (operation instanceof Operation.Edit && scope != Write.Scope.SINGLE)
           || (operation instanceof Operation.Put put && put.keptExpiryMs() != 0)) {
         return true;
       }
@@ -80,7 +89,7 @@ final class WideWrite {
       case Condition.IfHeld _, Condition.Acquire _ ->
           throw Errors.invalid(
               "INVALID_LEASE",
-              "operation %d attaches its key to a lease, so all keys of the batch need the {tag} of that lease; nothing was changed"
+              "operation %d attaches its key to a lease, so all keys of the batch need the {tag} of that lease, and it can only put and delete; nothing was changed"
                   .formatted(place));
     }
   }

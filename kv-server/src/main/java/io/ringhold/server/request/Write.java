@@ -27,7 +27,8 @@ public record Write(
 
   /// @param receipts one for each shard
   /// @param eachExisted for each operation that is a delete, whether its key did
-  /// @param number of an edit, see [Rewrite.Stored]
+  /// @param number of a single edit, see [Rewrite.Stored]. With several operations, it is the bytes
+  ///   of the values whose time to live has changed
   public record Done(
       List<Long> versions, List<Receipt> receipts, List<Boolean> eachExisted, long number) {
     public static Done of(Outcome.Written written) {

@@ -1,6 +1,9 @@
 package io.ringhold.server.routing;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.collect.Lists;
+import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
@@ -8,6 +11,7 @@ import io.ringhold.api.peer.v1.AskShardsRequest;
 import io.ringhold.api.peer.v1.AskShardsResponse;
 import io.ringhold.api.peer.v1.PeerGrpc;
 import io.ringhold.server.wire.ErrorReader;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -25,7 +29,8 @@ final class AskShardsCall implements StreamObserver<AskShardsResponse> {
       String node,
       PeerGrpc.PeerBlockingStub peer,
       AskShardsRequest.One request,
-      CompletableFuture<Optional<AskShardsResponse>> response) {
+      CompletableFuture<Optional<AskShardsResponse>> response)
+      implements ForwardQueue.Request {
     boolean isSmall() {
       return request.getSerializedSize() <= REQUEST_BYTES_MAX;
     }
@@ -49,9 +54,16 @@ final class AskShardsCall implements StreamObserver<AskShardsResponse> {
     this.parts = parts;
   }
 
-  /// Does not block. The requests are for one node, and have nearly the same deadline.
+  /// Does not block. The requests are for one node, and a call has the deadline of its last one.
   static void send(List<Part> parts) {
     Lists.partition(parts, REQUESTS_MAX).forEach(some -> new AskShardsCall(some).start());
+  }
+
+  /// Like [#send], for requests of different callers, none of which may wait beyond its deadline.
+  static void sendByEarliestDeadline(List<Part> parts) {
+    Comparator<Part> byDeadline =
+        Comparator.comparing(part -> requireNonNull(part.peer().getCallOptions().getDeadline()));
+    Context.ROOT.run(() -> send(parts.stream().sorted(byDeadline.reversed()).toList()));
   }
 
   private void start() {

@@ -4,6 +4,8 @@ import io.ringhold.server.time.Burst;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -12,9 +14,13 @@ import java.util.function.LongSupplier;
 /// While few are under way, each is sent at once. Otherwise they gather until the last batch gets
 /// its first answer, but only for half of the time that such an answer has lately taken. So batches
 /// grow when the nodes are busy, and nobody waits for a write that has met a lock.
-final class ForwardQueue {
+final class ForwardQueue<R extends ForwardQueue.Request> {
   static final int UNDER_WAY_WITHOUT_LINGER = 4;
   static final Duration LINGER_MAX = Duration.ofMillis(10);
+
+  interface Request {
+    CompletableFuture<?> response();
+  }
 
   interface Timer {
     void after(long nanos, Runnable task);
@@ -22,8 +28,8 @@ final class ForwardQueue {
 
   private final LongSupplier nanos;
   private final Timer timer;
-  private final Consumer<List<PointRequest>> sender;
-  private List<PointRequest> waiting = new ArrayList<>();
+  private final Consumer<List<R>> sender;
+  private List<R> waiting = new ArrayList<>();
   private int underWay;
   private long lingerNanos = LINGER_MAX.toNanos();
   private Batch last = new Batch(0);
@@ -38,13 +44,23 @@ final class ForwardQueue {
   }
 
   /// @param sender must not block, and must see to it that each request ends
-  ForwardQueue(LongSupplier nanos, Timer timer, Consumer<List<PointRequest>> sender) {
+  ForwardQueue(LongSupplier nanos, Timer timer, Consumer<List<R>> sender) {
     this.nanos = nanos;
     this.timer = timer;
     this.sender = sender;
   }
 
-  void add(PointRequest request) {
+  /// A queue that goes by the system's clock.
+  static <R extends Request> ForwardQueue<R> of(Consumer<List<R>> sender) {
+    return new ForwardQueue<>(
+        System::nanoTime,
+        (nanos, task) ->
+            CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS, Runnable::run)
+                .execute(task),
+        sender);
+  }
+
+  void add(R request) {
     Batch previous;
     long waitNanos;
     synchronized (this) {
@@ -68,7 +84,7 @@ final class ForwardQueue {
 
   /// Does nothing if another batch has followed that one already.
   private void sendAfter(Batch previous) {
-    List<PointRequest> requests;
+    List<R> requests;
     Batch batch;
     synchronized (this) {
       if (!last.equals(previous) || waiting.isEmpty()) {
@@ -80,7 +96,7 @@ final class ForwardQueue {
       batch = new Batch(nanos.getAsLong());
       last = batch;
     }
-    for (PointRequest request : requests) {
+    for (R request : requests) {
       var _ = request.response().whenComplete((_, _) -> answered(batch));
     }
     sender.accept(requests);

@@ -9,6 +9,7 @@ import io.ringhold.server.shard.History;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.ReadLevel;
+import io.ringhold.server.shard.Turn;
 import io.ringhold.server.time.Deadline;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -82,4 +83,7 @@ public interface Forwarding {
       return neverSent;
     }
   }
+
+  /// Returns whether the transaction may go on.
+  boolean take(String node, Keyspace keyspace, Turn turn, Deadline deadline) throws NoAnswer;
 }

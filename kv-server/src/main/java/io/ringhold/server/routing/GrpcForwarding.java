@@ -20,6 +20,7 @@ import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.ReadLevel;
+import io.ringhold.server.shard.Turn;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.wire.ErrorReader;
 import io.ringhold.server.wire.ForwardedRequests;
@@ -28,6 +29,7 @@ import io.ringhold.server.wire.RequestReader;
 import io.ringhold.server.wire.Responses;
 import io.ringhold.server.wire.ShardPages;
 import io.ringhold.txn.Formats;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,7 +43,11 @@ import java.util.function.UnaryOperator;
 /// Passes requests on through the other nodes' gRPC services, and reads their responses and errors
 /// back into outcomes and answers.
 public final class GrpcForwarding implements Forwarding {
+  /// A step with less time would cut short the others of its call.
+  private static final Duration SHARED_STEP_TIME_MIN = Duration.ofMillis(500);
+
   private final PeerClients peers;
+  private final Map<String, ForwardQueue<AskShardsCall.Part>> steps = new ConcurrentHashMap<>();
   private final Map<String, PeerPipeline> pipelines = new ConcurrentHashMap<>();
 
   public GrpcForwarding(PeerClients peers) {
@@ -146,10 +152,37 @@ public final class GrpcForwarding implements Forwarding {
             .setOnlyReads(use == DiskUse.TEMPORARY)
             .setOnlyDeletes(use == DiskUse.FREES)
             .build();
-    var response = whole(() -> peers.peer(node, deadline).transact(request));
+    var response =
+        whole(() ->
+            withOtherSteps(node, request, deadline)
+                .map(AskShardsResponse::getTransact)
+                .orElseGet(() -> peers.peer(node, deadline).transact(request)));
     return new Outcome.Replied(
         Responses.receipt(response.getReceipt()),
         Formats.reply(RequestReader.bytes(response.getReply())));
+  }
+
+  /// Sends a step together with those of other transactions. Empty if it has to go alone.
+  private Optional<AskShardsResponse> withOtherSteps(
+      String node, TransactRequest step, Deadline deadline) {
+    var request = AskShardsRequest.One.newBuilder().setTransact(step).build();
+    var part =
+        new AskShardsCall.Part(
+            node, peers.peer(node, deadline), request, new CompletableFuture<>());
+    if (!part.isSmall() || deadline.remainingNanos() < SHARED_STEP_TIME_MIN.toNanos()) {
+      return Optional.empty();
+    }
+    steps
+        .computeIfAbsent(node, _ -> ForwardQueue.of(AskShardsCall::sendByEarliestDeadline))
+        .add(part);
+    return part.await();
+  }
+
+  @Override
+  public boolean take(String node, Keyspace keyspace, Turn turn, Deadline deadline)
+      throws NoAnswer {
+    var request = ForwardedRequests.turn(keyspace, turn);
+    return !whole(() -> peers.kv(node, deadline).turn(request)).getWaiting();
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.History;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.shard.Turn;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Time;
 import java.time.Duration;
@@ -18,6 +19,9 @@ import java.util.concurrent.TimeUnit;
 /// Leases, histories and the steps of transactions, which only the leader of a shard serves.
 public final class LeaderCalls {
   private static final long WAIT_MS_MAX = 5_000;
+
+  /// A client asks again after this time, long before it would lose its place.
+  private static final Duration TURN_WAIT_MAX = Duration.ofMillis(500);
 
   private final ShardCalls shards;
   private final Time time;
@@ -71,6 +75,16 @@ public final class LeaderCalls {
           return Errors.replied(replica.write(step, trip.deadline()));
         },
         (others, node) -> others.transact(node, shard, step, use, trip.deadline()));
+  }
+
+  /// Waits a while in the queue of a key, or leaves it. Returns whether the transaction may go on.
+  public boolean take(Keyspace keyspace, Turn turn, Trip trip) throws InterruptedException {
+    long nanos = Math.min(TURN_WAIT_MAX.toNanos(), time.until(trip.deadline()) / 2);
+    return shards.onLeader(
+        shards.shardOfStored(turn.key()),
+        trip.endsHere(),
+        replica -> replica.take(turn).completeOnTimeout(false, nanos, TimeUnit.NANOSECONDS).join(),
+        (others, node) -> others.take(node, keyspace, turn, trip.deadline()));
   }
 
   /// The time of a shard, which stays ahead of the clocks after they were set back.

@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 
 /// Sends requests to the key-value service of one other node, and never blocks. Puts, deletes and
@@ -32,21 +31,12 @@ final class PeerPipeline {
   private final String node;
 
   // Reads are answered much sooner than writes, so each kind is sent at its own pace.
-  private final ForwardQueue reads = queue();
-  private final ForwardQueue writes = queue();
+  private final ForwardQueue<PointRequest> reads = ForwardQueue.of(this::send);
+  private final ForwardQueue<PointRequest> writes = ForwardQueue.of(this::send);
 
   PeerPipeline(PeerClients peers, String node) {
     this.peers = peers;
     this.node = node;
-  }
-
-  private ForwardQueue queue() {
-    return new ForwardQueue(
-        System::nanoTime,
-        (nanos, task) ->
-            CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS, Runnable::run)
-                .execute(task),
-        this::send);
   }
 
   /// @param message a put, a delete or a get

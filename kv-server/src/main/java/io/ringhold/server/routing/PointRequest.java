@@ -16,7 +16,8 @@ record PointRequest(
     PipelineRequest.One message,
     Deadline deadline,
     Context caller,
-    CompletableFuture<PipelineResponse.One> response) {
+    CompletableFuture<PipelineResponse.One> response)
+    implements ForwardQueue.Request {
   static final int CALL_REQUESTS_MAX = 256;
 
   /// A node that is short of memory keeps room for small calls. A shared call stays that small, so

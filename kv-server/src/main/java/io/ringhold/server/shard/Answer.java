@@ -9,7 +9,12 @@ import org.jspecify.annotations.Nullable;
 
 /// The answer to a [Query].
 public sealed interface Answer {
-  record Value(Receipt receipt, @Nullable Versioned value) implements Answer {}
+  /// @param isContested whether transactions queue for the key; only [ReadLevel.Leader] tells that
+  record Value(Receipt receipt, @Nullable Versioned value, boolean isContested) implements Answer {
+    public Value(Receipt receipt, @Nullable Versioned value) {
+      this(receipt, value, false);
+    }
+  }
 
   record Page(Receipt receipt, List<Row> rows, boolean more) implements Answer {
     public Page {
@@ -53,7 +58,7 @@ public sealed interface Answer {
   /// When something in it is not to be seen any more; [Versioned#NEVER].
   default long expiresAtMs() {
     return switch (this) {
-      case Value(var _, var value) -> value == null ? Versioned.NEVER : value.expiresAtMs();
+      case Value(var _, var value, var _) -> value == null ? Versioned.NEVER : value.expiresAtMs();
       case Page(var _, var rows, var _) ->
           rows.stream().mapToLong(Row::expiresAtMs).min().orElse(Versioned.NEVER);
       case Refused _, Locked _ -> Versioned.NEVER;

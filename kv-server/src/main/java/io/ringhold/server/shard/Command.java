@@ -41,6 +41,8 @@ public sealed interface Command {
       return switch (step) {
         case io.ringhold.txn.Command.Commit commit -> commit.txn();
         case io.ringhold.txn.Command.Prepare prepare -> prepare.part();
+        case io.ringhold.txn.Command.PrepareAndDecide last -> last.part();
+        case io.ringhold.txn.Command.Check check -> check.part();
         default -> null;
       };
     }

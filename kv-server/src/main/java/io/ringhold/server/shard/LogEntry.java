@@ -9,17 +9,18 @@ import org.jspecify.annotations.Nullable;
 /// @param limitsAnswers whether the answers that the shard remembers are limited in bytes from here
 ///   on. Nodes of older builds do not: a leader says so once none is left
 /// @param clocks null while a node of the cluster could not read them
-/// @param countsChecks whether all values that transactions look up count towards what the entry
-///   may read. Nodes of older builds count only those that are returned or edited
+/// @param hasRulesOfLevel12 whether all values that transactions look up count towards what the
+///   entry may read, and claims stop only prepares. Nodes of older builds count only the values
+///   that are returned or edited, and let claims stop all writes
 public record LogEntry(
     long timestampMs,
     List<Command> commands,
     boolean limitsAnswers,
     @Nullable Clocks clocks,
-    boolean countsChecks) {
+    boolean hasRulesOfLevel12) {
   public LogEntry {
-    if (countsChecks && clocks == null) {
-      throw new IllegalArgumentException("no format counts checks without having clocks");
+    if (hasRulesOfLevel12 && clocks == null) {
+      throw new IllegalArgumentException("no format has the rules of level 12 without clocks");
     }
     if (clocks != null && !limitsAnswers) {
       throw new IllegalArgumentException("no format has clocks without the limit of answers");

@@ -19,7 +19,7 @@ public final class LogEntryCodec {
   private static final byte FORMAT = 1;
   private static final byte FORMAT_THAT_LIMITS_ANSWERS = 2;
   private static final byte FORMAT_WITH_CLOCKS = 3;
-  private static final byte FORMAT_THAT_COUNTS_CHECKS = 4;
+  private static final byte FORMAT_OF_LEVEL_12 = 4;
   private static final byte WRITE = 1;
   private static final byte WRITE_WITH_IDENTITY = 2;
   private static final byte DIGEST_MARK = 3;
@@ -104,7 +104,7 @@ public final class LogEntryCodec {
     }
     ByteBuffer out = ByteBuffer.allocate(bytes);
     if (entry.clocks() instanceof LogEntry.Clocks(var doubtMs, var elapsedMs, var term)) {
-      out.put(entry.countsChecks() ? FORMAT_THAT_COUNTS_CHECKS : FORMAT_WITH_CLOCKS);
+      out.put(entry.hasRulesOfLevel12() ? FORMAT_OF_LEVEL_12 : FORMAT_WITH_CLOCKS);
       out.putLong(doubtMs).putLong(elapsedMs).putLong(term);
     } else {
       out.put(entry.limitsAnswers() ? FORMAT_THAT_LIMITS_ANSWERS : FORMAT);
@@ -227,10 +227,10 @@ public final class LogEntryCodec {
 
   private static LogEntry decodeEntry(ByteBuffer in) {
     byte format = in.get();
-    if (format < FORMAT || format > FORMAT_THAT_COUNTS_CHECKS) {
+    if (format < FORMAT || format > FORMAT_OF_LEVEL_12) {
       throw new IllegalArgumentException(
           "log entry of format %d, known are %d to %d"
-              .formatted(format, FORMAT, FORMAT_THAT_COUNTS_CHECKS));
+              .formatted(format, FORMAT, FORMAT_OF_LEVEL_12));
     }
     LogEntry.Clocks clocks =
         format >= FORMAT_WITH_CLOCKS
@@ -239,7 +239,7 @@ public final class LogEntryCodec {
     long timestampMs = in.getLong();
     List<Command> commands = getList(in, () -> decodeCommand(in));
     return new LogEntry(
-        timestampMs, commands, format != FORMAT, clocks, format == FORMAT_THAT_COUNTS_CHECKS);
+        timestampMs, commands, format != FORMAT, clocks, format == FORMAT_OF_LEVEL_12);
   }
 
   private static Command decodeCommand(ByteBuffer in) {

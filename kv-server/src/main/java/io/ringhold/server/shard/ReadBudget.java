@@ -18,7 +18,7 @@ final class ReadBudget {
 
   private long bytes;
 
-  /// @param countsChecks see [LogEntry]
+  /// @param countsChecks see [LogEntry#hasRulesOfLevel12]
   ReadBudget(boolean countsChecks) {
     this.countsChecks = countsChecks;
   }

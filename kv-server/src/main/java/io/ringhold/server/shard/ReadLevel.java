@@ -2,7 +2,7 @@ package io.ringhold.server.shard;
 
 import java.time.Duration;
 
-/// How fresh an answer must be. Any replica may serve each level.
+/// How fresh an answer must be. Any replica may serve each level but [Leader].
 public sealed interface ReadLevel {
   record Linearizable() implements ReadLevel {}
 
@@ -11,6 +11,9 @@ public sealed interface ReadLevel {
 
   /// The replica has applied everything that was acknowledged this long before the read.
   record Bounded(Duration age) implements ReadLevel {}
+
+  /// The replica believes that it leads. A commit will check what was read.
+  record Leader() implements ReadLevel {}
 
   record Stale() implements ReadLevel {}
 }

@@ -124,7 +124,7 @@ public final class ShardMachine {
       // A holder counts the time that really passes, wherever the shard's time jumps.
       leases.shift(nowMs - beforeMs - elapsedMs);
     }
-    transactions.beginEntry(moment, elapsedMs, entry.countsChecks());
+    transactions.beginEntry(moment, elapsedMs, entry.hasRulesOfLevel12());
     Receipt receipt = new Receipt(shard, term, index);
     List<Outcome> outcomes = new ArrayList<>(entry.commands().size());
     // A split changes no key: the new shard begins from the state before its entry.

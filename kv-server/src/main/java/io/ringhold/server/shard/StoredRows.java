@@ -32,6 +32,8 @@ final class StoredRows implements Rows {
 
     @Nullable Value value(Bytes key);
 
+    int count(KeyRange range, int atMost);
+
     long nowMs();
 
     Write.Effect effect(Write.Edit edit);
@@ -75,6 +77,11 @@ final class StoredRows implements Rows {
   @Override
   public @Nullable Value value(Bytes key) {
     return keys.value(key);
+  }
+
+  @Override
+  public int count(KeyRange range, int atMost) {
+    return keys.count(range, atMost);
   }
 
   @Override

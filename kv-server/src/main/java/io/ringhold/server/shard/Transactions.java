@@ -6,8 +6,11 @@ import com.google.common.hash.Hashing;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
 import io.ringhold.ring.Arc;
+import io.ringhold.storage.Cursor;
+import io.ringhold.storage.Direction;
 import io.ringhold.storage.LogPosition;
 import io.ringhold.storage.Shard;
+import io.ringhold.storage.Snapshot;
 import io.ringhold.storage.Versioned;
 import io.ringhold.storage.WriteBatch;
 import io.ringhold.txn.Attempt;
@@ -48,6 +51,7 @@ public final class Transactions implements StoredRows.Keys {
   private final StoredRows rows;
   private @Nullable Participant participant;
   private Moment moment;
+  private boolean claimsStopAll;
   private ReadBudget budget = new ReadBudget(false);
   private volatile long freeSince;
   private volatile long completeAtMs;
@@ -85,6 +89,9 @@ public final class Transactions implements StoredRows.Keys {
 
   private void open(@Nullable Marks marks) {
     participant = marks == null ? null : new Participant(rows, marks, LIMITS);
+    if (participant != null) {
+      participant.letClaimsStopAll(claimsStopAll);
+    }
   }
 
   /// Null until the first transaction.
@@ -100,10 +107,12 @@ public final class Transactions implements StoredRows.Keys {
     open(marks());
   }
 
-  void beginEntry(Moment now, long elapsedMs, boolean countsChecks) {
+  void beginEntry(Moment now, long elapsedMs, boolean hasRulesOfLevel12) {
     moment = now;
-    budget = new ReadBudget(countsChecks);
+    budget = new ReadBudget(hasRulesOfLevel12);
+    claimsStopAll = !hasRulesOfLevel12;
     if (participant != null) {
+      participant.letClaimsStopAll(claimsStopAll);
       participant.advance(now.nowMs(), elapsedMs);
     }
   }
@@ -223,6 +232,11 @@ public final class Transactions implements StoredRows.Keys {
   private boolean dependsOnTheTime(Txn work) {
     return work.writes().stream()
             .anyMatch(write -> rows.owns(write.key()) && beginsTtlMs(write) != 0)
+        || work.ranges().stream()
+            .anyMatch(is ->
+                rows.owns(is.key())
+                    && count(is.range(), is.count() + 1)
+                        != countAt(moment.latestMs(), is.range(), is.count() + 1))
         || work.keys().stream()
             .anyMatch(key ->
                 rows.owns(key)
@@ -242,6 +256,23 @@ public final class Transactions implements StoredRows.Keys {
     }
     budget.lookedUp(key, found.value().length());
     return new Value(found.value(), found.version(), found.expiresAtMs());
+  }
+
+  @Override
+  public int count(KeyRange range, int atMost) {
+    return countAt(moment.nowMs(), range, atMost);
+  }
+
+  private int countAt(long atMs, KeyRange range, int atMost) {
+    int count = 0;
+    try (Snapshot snapshot = store.snapshot();
+        Cursor cursor = snapshot.scan(range, Direction.FORWARD, atMs)) {
+      while (count < atMost && cursor.next()) {
+        budget.lookedUp(cursor.key(), cursor.value().length());
+        count++;
+      }
+    }
+    return count;
   }
 
   @Override

@@ -31,10 +31,15 @@ final class Call {
   /// After a refusal, the other prepares get only this long, because some may have locked keys.
   private static final Duration WITHDRAWAL_WITHIN = Duration.ofMillis(100);
 
+  /// A commit is not sent again this shortly before the call gives up, so that none is under way
+  /// then.
+  private static final Duration LAST_TRY_WITHIN = Duration.ofMillis(200);
+
   private final Coordinator coordinator;
   private final Resolvers resolvers;
   private final Steps steps;
   private final Time time;
+  private final Deadline givesUp;
   private final Trip trip;
   private final Map<Integer, Receipt> receipts = new TreeMap<>();
 
@@ -44,7 +49,7 @@ final class Call {
   private @Nullable Outcome outcome;
   private @Nullable Failure trouble;
 
-  /// How many `Commit` and `Decide` commands may have committed. [Steps.Way] never sends one twice,
+  /// How many of the commands that were sent may have committed. [Steps.Way] never sends one twice,
   /// so at 0 an unknown outcome is certainly not applied.
   private int inDoubt;
 
@@ -59,13 +64,13 @@ final class Call {
     // So that the answer reaches a caller who still waits.
     long nanos = time.until(trip.deadline()) / 20 * 19;
     this.steps = new Steps(way, time, time.after(Duration.ofNanos(nanos)));
+    long tryingNanos = Math.min(TRYING_MAX.toNanos(), time.until(trip.deadline()) / 4 * 3);
+    this.givesUp = time.after(Duration.ofNanos(tryingNanos));
   }
 
   /// @param findsRoom takes memory for all values that the shards have read so far, if there is
   ///   some
   Ended run(LongPredicate findsRoom) throws InterruptedException {
-    long nanos = Math.min(TRYING_MAX.toNanos(), time.until(trip.deadline()) / 4 * 3);
-    Deadline givesUp = time.after(Duration.ofNanos(nanos));
     act(coordinator.start());
     boolean isLate = false;
     long readBytes = 0;
@@ -123,6 +128,15 @@ final class Call {
         withdrawAfter(heard.sent());
         return;
       }
+      // An anchor that is full or down must not keep the keys of the other shards locked.
+      boolean isLastTry =
+          heard.sent() instanceof Command.Abort
+              || (heard.sent() instanceof Command.PrepareAndDecide
+                  && (isFull || time.until(givesUp) < LAST_TRY_WITHIN.toNanos()));
+      if (isLastTry && inDoubt == 0 && !prepares.isEmpty() && coordinator.awaits(heard.sent())) {
+        withdraw();
+        return;
+      }
     }
     act(coordinator.on(heard.sent(), heard.reply()));
   }
@@ -150,18 +164,20 @@ final class Call {
       }
     }
     if (coordinator.awaits(refused)) {
-      act(
-          coordinator.withdraw(
-              prepares.stream()
-                  .flatMap(one -> one.target().stream())
-                  .distinct()
-                  .sorted()
-                  .toList()));
+      withdraw();
     }
   }
 
+  private void withdraw() {
+    act(
+        coordinator.withdraw(
+            prepares.stream().flatMap(one -> one.target().stream()).distinct().sorted().toList()));
+  }
+
   private static boolean commits(Command command) {
-    return command instanceof Command.Commit || command instanceof Command.Decide;
+    return command instanceof Command.Commit
+        || command instanceof Command.Decide
+        || command instanceof Command.PrepareAndDecide;
   }
 
   private void act(List<Action> actions) {

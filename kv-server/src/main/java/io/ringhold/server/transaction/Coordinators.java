@@ -8,6 +8,7 @@ import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
 import io.ringhold.server.raft.replica.Replica;
 import io.ringhold.server.routing.LeaderCalls;
+import io.ringhold.server.routing.Route;
 import io.ringhold.server.routing.ShardCalls;
 import io.ringhold.server.routing.Trip;
 import io.ringhold.server.shard.Command.Transact;
@@ -19,7 +20,9 @@ import io.ringhold.server.shard.Transactions;
 import io.ringhold.server.time.Time;
 import io.ringhold.txn.Answer;
 import io.ringhold.txn.Command;
+import io.ringhold.txn.Condition;
 import io.ringhold.txn.Coordinator;
+import io.ringhold.txn.Coordinator.Plan;
 import io.ringhold.txn.Outcome;
 import io.ringhold.txn.Reason;
 import io.ringhold.txn.Resolver;
@@ -37,6 +40,9 @@ import org.jspecify.annotations.Nullable;
 /// Carries out the transactions that this node is asked for, and ends those that others have left.
 public final class Coordinators {
   private static final Duration ENTRY_WITHIN = Duration.ofMillis(250);
+
+  /// Each look copies a value, outside of any budget.
+  private static final int CHECKS_LOOKED_AT_MAX = 8;
 
   /// @param written empty unless it has committed
   public record Answered(Answer answer, Map<Bytes, Written> written, List<Receipt> receipts) {}
@@ -99,12 +105,19 @@ public final class Coordinators {
   }
 
   /// @param txn with storage keys
+  /// @param anchorMayCommitLast whether all nodes know that plan
   /// @param findsRoom see [Call#run]
   /// @throws Failure when it has no answer
-  public Answered commit(TxnId id, Txn txn, Trip trip, LongPredicate findsRoom)
+  public Answered commit(
+      TxnId id, Txn txn, boolean anchorMayCommitLast, Trip trip, LongPredicate findsRoom)
       throws InterruptedException {
+    Plan plan = Plan.PREPARE_ALL;
+    if (anchorMayCommitLast) {
+      plan = seemsOutdated(txn) ? Plan.CHECK_FIRST : Plan.ANCHOR_LAST;
+    }
     long call = ThreadLocalRandom.current().nextLong();
-    var coordinator = new Coordinator(shards::shardOfStored, Transactions.LIMITS, id, call, txn);
+    var coordinator =
+        new Coordinator(shards::shardOfStored, Transactions.LIMITS, id, call, txn, plan);
     Call.Ended ended =
         new Call(coordinator, resolvers, way(trip.endsHere(), DiskUse.of(txn)), time, trip)
             .run(findsRoom);
@@ -116,6 +129,28 @@ public final class Coordinators {
       case Outcome.Unknown(var reason) -> throw notApplied(reason, txn, trip, ended.trouble());
       case Outcome.NotApplied(var reason) -> throw notApplied(reason, txn, trip, ended.trouble());
     };
+  }
+
+  /// Whether this node leads the anchor's shard, and sees there that a check across shards is
+  /// false.
+  private boolean seemsOutdated(Txn txn) {
+    int shard = shards.shardOfStored(txn.anchor());
+    return txn.keys().stream().anyMatch(key -> shards.shardOfStored(key) != shard)
+        && shards.routes().forWrite(shard, false) instanceof Route.Local(Replica replica)
+        && txn.conditions().stream()
+            .filter(check -> shards.shardOfStored(check.key()) == shard)
+            .limit(CHECKS_LOOKED_AT_MAX)
+            .anyMatch(check ->
+                switch (check) {
+                  case Condition.IfAbsent(var key) -> replica.peek(key).isPresent();
+                  case Condition.IfVersion(var key, var version) ->
+                      replica.peek(key).filter(found -> found.version() == version).isEmpty();
+                  case Condition.IfHeld(var key, var token) ->
+                      replica.peek(key).filter(found -> found.version() == token).isEmpty();
+                  case Condition.IfValue(var key, var value) ->
+                      replica.peek(key).filter(found -> found.value().equals(value)).isEmpty();
+                  case Condition.IfCount _ -> false;
+                });
   }
 
   private static Failure unknown(Reason reason, @Nullable Failure trouble) {

@@ -10,6 +10,7 @@ import io.ringhold.api.v1.Fence;
 import io.ringhold.api.v1.GetRequest;
 import io.ringhold.api.v1.PutRequest;
 import io.ringhold.api.v1.RenewLeaseRequest;
+import io.ringhold.api.v1.TurnRequest;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.shard.Command;
@@ -18,6 +19,7 @@ import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.RequestIdentity;
 import io.ringhold.server.shard.Rewrite;
+import io.ringhold.server.shard.Turn;
 import java.util.function.Consumer;
 
 /// Writes and reads as a client sends them, for the node that leads their shard: what
@@ -149,12 +151,22 @@ public final class ForwardedRequests {
         .build();
   }
 
+  public static TurnRequest turn(Keyspace keyspace, Turn turn) {
+    return TurnRequest.newBuilder()
+        .setKeyspace(keyspace.name())
+        .setKey(Responses.wrap(Keyspace.userKey(turn.key())))
+        .setTicket(turn.ticket())
+        .setStep(TurnRequest.Step.valueOf(turn.step().name()))
+        .build();
+  }
+
   static io.ringhold.api.v1.ReadLevel level(ReadLevel level) {
     io.ringhold.api.v1.ReadLevel.Builder asked = io.ringhold.api.v1.ReadLevel.newBuilder();
     return switch (level) {
       case ReadLevel.Linearizable() -> asked.setLinearizable(true).build();
       case ReadLevel.Session(var receipt) -> asked.setSession(Responses.receipt(receipt)).build();
       case ReadLevel.Bounded(var age) -> asked.setBoundedMs(age.toMillis()).build();
+      case ReadLevel.Leader() -> asked.setLeader(true).build();
       case ReadLevel.Stale() -> asked.setStale(true).build();
     };
   }

@@ -60,10 +60,24 @@ public final class RequestReader {
               condition(put.getCondition()),
               put.getTtlMs());
       case DELETE -> new Operation.Delete(bytes(delete.getKey()), condition(delete.getCondition()));
+      case EDIT -> operation(one.getEdit());
       case OPERATION_NOT_SET ->
           throw Errors.invalid(
-              "EMPTY_OPERATION", "an operation of the batch is neither put nor delete");
+              "EMPTY_OPERATION", "an operation of the batch is no put, delete or edit");
     };
+  }
+
+  private static Operation operation(BatchOperation.Edit edit) {
+    Rewrite rewrite =
+        switch (edit.getChangeCase()) {
+          case INCREMENT ->
+              new Rewrite.Increment(edit.getIncrement().getBy(), edit.getIncrement().getTtlMs());
+          case TTL_MS -> new Rewrite.Ttl(edit.getTtlMs());
+          case CHANGE_NOT_SET ->
+              throw Errors.invalid(
+                  "EMPTY_OPERATION", "an edit of the batch has no change; set increment or ttl_ms");
+        };
+    return new Operation.Edit(bytes(edit.getKey()), rewrite, condition(edit.getCondition()));
   }
 
   public static Condition condition(DeleteManyRequest delete) {
@@ -113,6 +127,7 @@ public final class RequestReader {
       case LEVEL_NOT_SET, LINEARIZABLE -> new ReadLevel.Linearizable();
       case SESSION -> new ReadLevel.Session(Responses.receipt(level.getSession()));
       case BOUNDED_MS -> new ReadLevel.Bounded(Duration.ofMillis(level.getBoundedMs()));
+      case LEADER -> new ReadLevel.Leader();
       case STALE -> new ReadLevel.Stale();
     };
   }

@@ -56,7 +56,8 @@ public final class Responses {
         receipt(response.getReceipt()),
         response.hasEntry()
             ? new Versioned(RequestReader.bytes(entry.getValue()), entry.getVersion(), expiresAtMs)
-            : null);
+            : null,
+        response.getTicket() != 0);
   }
 
   static long expiresAtMs(long wire) {

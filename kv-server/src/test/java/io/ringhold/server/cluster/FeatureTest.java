@@ -29,7 +29,8 @@ class FeatureTest {
             "12 DISK_MARKS",
             "12 COUNTED_CHECKS",
             "12 SINGLE_SHARD_READS",
-            "12 KEYSPACE_HISTORY");
+            "12 KEYSPACE_HISTORY",
+            "12 ANCHOR_COMMITS_LAST");
   }
 
   @Test

@@ -161,6 +161,7 @@ final class Requests {
         key + "ttl_ms: 3600000",
         new Verb(STRONG, READS_AND_WRITES, NEW_KEY, "put"));
     grpc("RenewLease", key + "token: $TOKEN", new Verb(STRONG, RENEWS, LEASE, "put"));
+    grpc("Turn", key + "ticket: 1 step: LEAVE", new Verb(STRONG, READS, VALUE, "get"));
     grpc("GetSiblings", key, new Verb(AVAILABLE, READS, VALUE, "get"));
     update("put", "'new'", WRITES, VALUE);
     update("delete", "true", READS_AND_WRITES, VALUE);
@@ -245,6 +246,10 @@ final class Requests {
         "checks {keyspace: '$SPACE' key: '$KEY' if_absent: true}",
         "{\"checks\": [{\"key\": \"$KEY\", \"if_absent\": true}]}",
         new Verb(STRONG, READS, NEW_KEY, "check"));
+    txn(
+        "writes {keyspace: '$SPACE' key: '$KEY' increment: 1}",
+        "{\"writes\": [{\"increment\": {\"key\": \"$KEY\", \"by\": 1}}]}",
+        new Verb(STRONG, READS_AND_WRITES, NEW_KEY, "increment"));
     txn(
         "reads {keyspace: '$SPACE' key: '$KEY'}",
         "{\"reads\": [{\"key\": \"$KEY\"}]}",

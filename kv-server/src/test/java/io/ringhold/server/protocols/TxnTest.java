@@ -70,6 +70,46 @@ class TxnTest extends OnSecureNode {
   }
 
   @Test
+  void incrementsAndTimesToLiveAreAppliedTogetherOrNotAtAll() throws Exception {
+    for (String form : List.of("POST txn {'writes': [%s]}", "POST kv/batch {'operations': [%s]}")) {
+      var keys = new Pair("edits-" + form.length() + "/");
+      String add = "{'increment': {'key': '$A', 'by': -2}}, ";
+      String expire = form.formatted(add + "{'expire': {'key': '$B', 'ttl_ms': 3600000}}");
+      assertThat(expect(404, keys, expire)).contains("NO_SUCH_KEY");
+      expect(200, keys, "PUT kv/$B text");
+      assertThat(expect(409, keys, form.formatted(add + "{'increment': {'key': '$B', 'by': 1}}")))
+          .contains("NOT_A_NUMBER");
+      assertThat(expect(400, keys, form.formatted(add + "{'delete': {'key': '$A'}}")))
+          .contains("DUPLICATE_KEY");
+      expect(400, keys, form.formatted("{'expire': {'key': '$B'}}"));
+
+      expect(200, keys, expire);
+      assertThat(txn(keys, "reads {key: '$B'}").getReads(0).getTtlMs()).isPositive();
+      expect(200, keys, form.formatted(add + "{'persist': {'key': '$B'}}"));
+      assertThat(txn(keys, "reads {key: '$B'}").getReads(0).getTtlMs()).isZero();
+      assertThat(expect(200, keys, "GET kv/$A")).isEqualTo("-4");
+      assertThat(expect(200, keys, "GET kv/$B")).isEqualTo("text");
+    }
+  }
+
+  @Test
+  void aRangeIsCheckedWithinOneTagAndRefusedElsewhere() throws Exception {
+    var keys = new Pair("range-txn/");
+    String isEmpty = "{'key': '$P{t}', 'end': '$P{t~', 'if_count': 0}";
+    String form = "POST txn {'checks': [$CHECKS], 'writes': " + PUT_BOTH + "}";
+    expect(200, keys, form.replace("$CHECKS", isEmpty));
+    txn(keys, "writes {key: '$P{t}phantom' put: ''}");
+
+    assertThat(expect(412, keys, form.replace("$CHECKS", isEmpty))).contains("range-txn/{t}");
+    expect(200, keys, form.replace("$CHECKS", isEmpty.replace('0', '1')));
+    assertThat(expect(400, keys, form.replace("$CHECKS", isEmpty.replace("{t", "t"))))
+        .contains("INVALID_RANGE", "within one {tag}");
+    assertThat(
+            expect(400, keys, form.replace("$CHECKS", isEmpty + "," + isEmpty.replace("{t", "{u"))))
+        .contains("INVALID_RANGE", "the same {tag}");
+  }
+
+  @Test
   void aRetryIsAppliedOnceAndAKeyThatCannotEnsureThatIsRefused() throws Exception {
     var keys = new Pair("retried-txn/");
     long token = lease(keys);

@@ -450,7 +450,7 @@ final class ElasticCluster implements AutoCloseable {
         new Query.Get(Bytes.utf8(key)),
         new ReadLevel.Linearizable(),
         Deadline.in(Duration.ofSeconds(2)))) {
-      case Answer.Value(var _, var value) ->
+      case Answer.Value(var _, var value, var _) ->
           Optional.of(
               value == null ? "" : new String(value.value().toArray(), StandardCharsets.UTF_8));
       default -> Optional.empty();

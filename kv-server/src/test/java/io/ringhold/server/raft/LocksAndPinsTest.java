@@ -213,7 +213,7 @@ class LocksAndPinsTest {
       Callable<Coordinators.Answered> commit =
           () ->
               coordinators.commit(
-                  coordinators.newId(txn, behindMs), txn, new Trip(soon(), false), _ -> true);
+                  coordinators.newId(txn, behindMs), txn, true, new Trip(soon(), false), _ -> true);
       assertThatExceptionOfType(Failure.class)
           .as("before it has looked at them")
           .isThrownBy(commit::call)

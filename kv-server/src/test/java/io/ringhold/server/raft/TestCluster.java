@@ -400,7 +400,7 @@ public final class TestCluster implements AutoCloseable {
 
   /// What an answer holds, as text; null when it holds nothing or was refused.
   public static @Nullable String text(Answer answer) {
-    return answer instanceof Answer.Value(var _, var value) && value != null
+    return answer instanceof Answer.Value(var _, var value, var _) && value != null
         ? new String(value.value().toArray(), StandardCharsets.UTF_8)
         : null;
   }

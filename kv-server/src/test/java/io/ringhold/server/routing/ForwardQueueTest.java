@@ -16,8 +16,8 @@ class ForwardQueueTest {
   private final List<Long> delays = new ArrayList<>();
   private final List<Runnable> timers = new ArrayList<>();
   private long now;
-  private final ForwardQueue queue =
-      new ForwardQueue(
+  private final ForwardQueue<PointRequest> queue =
+      new ForwardQueue<>(
           () -> now,
           (nanos, task) -> {
             delays.add(nanos);

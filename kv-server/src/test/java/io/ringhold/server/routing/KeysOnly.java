@@ -10,6 +10,7 @@ import io.ringhold.server.shard.History;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.ReadLevel;
+import io.ringhold.server.shard.Turn;
 import io.ringhold.server.time.Deadline;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +21,11 @@ import java.util.function.BooleanSupplier;
 /// A replica, or other nodes, that a test asks for no lease and no history.
 public interface KeysOnly {
   interface Replica extends ShardReplica {
+    @Override
+    default CompletableFuture<Boolean> take(Turn turn) {
+      throw new UnsupportedOperationException();
+    }
+
     @Override
     default long appliedAtMs() {
       throw new UnsupportedOperationException();
@@ -51,6 +57,11 @@ public interface KeysOnly {
   }
 
   interface Nodes extends Forwarding {
+    @Override
+    default boolean take(String node, Keyspace keyspace, Turn turn, Deadline deadline) {
+      throw new UnsupportedOperationException();
+    }
+
     @Override
     default CompletableFuture<Outcome> offerWrite(
         String node, Keyspace keyspace, Command.Write write, Deadline deadline) {

@@ -290,7 +290,8 @@ class ShardMachineTest {
 
   /// The version that a reader gets; 0 = none.
   private long seen(String key) {
-    return machine.answer(new Query.Get(Bytes.utf8(key))) instanceof Answer.Value(var _, var value)
+    return machine.answer(new Query.Get(Bytes.utf8(key)))
+                instanceof Answer.Value(var _, var value, var _)
             && value != null
         ? value.version()
         : 0;

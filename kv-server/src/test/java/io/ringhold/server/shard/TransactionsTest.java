@@ -163,7 +163,8 @@ class TransactionsTest {
 
   private String get(Bytes key) {
     return switch (machine.answerUnlessLocked(new Query.Get(key), null)) {
-      case Answer.Value(var _, var value) -> value == null ? "absent" : value.value().toString();
+      case Answer.Value(var _, var value, var _) ->
+          value == null ? "absent" : value.value().toString();
       case Answer other -> other.getClass().getSimpleName();
     };
   }

@@ -43,6 +43,7 @@ class CallTest {
   private final List<String> sent = new CopyOnWriteArrayList<>();
 
   private final TimeInTurns time = new TimeInTurns();
+  private Coordinator.Plan plan = Coordinator.Plan.PREPARE_ALL;
 
   private static Failure refusal(Refusal.Reason reason) {
     return Errors.refused(Refusal.of(reason, "no"));
@@ -62,7 +63,7 @@ class CallTest {
         };
     var txn = new Txn(List.of(), List.of(), Stream.of(keys).<Write>map(Write.Delete::new).toList());
     var coordinator =
-        new Coordinator(key -> key.at(0), Transactions.LIMITS, new TxnId(1, A, 1), 1, txn);
+        new Coordinator(key -> key.at(0), Transactions.LIMITS, new TxnId(1, A, 1), 1, txn, plan);
     var trip = new Trip(time.after(Duration.ofSeconds(60)), endsHere);
     try {
       return new Call(coordinator, new Resolvers(way, time), way, time, trip).run(_ -> false);
@@ -161,5 +162,35 @@ class CallTest {
     assertThatExceptionOfType(Failure.class)
         .isThrownBy(() -> call(_ -> notLeader, true, A))
         .isSameAs(notLeader);
+  }
+
+  @Test
+  void aLostCommitOfTheAnchorLeavesItUnknown() throws InterruptedException {
+    plan = Coordinator.Plan.ANCHOR_LAST;
+    lostPreparesLeaveNoDoubtButALostDecisionDoes();
+    assertThat(sent).contains("PrepareAndDecide");
+    assertThat(sent.subList(sent.indexOf("PrepareAndDecide"), sent.size()))
+        .doesNotContain("Resolve");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"DISK_FULL", "OVERLOADED", "NO_LEADER"})
+  void anAnchorThatRefusesIsNotNeededToFreeTheOtherShards(Refusal.Reason reason)
+      throws InterruptedException {
+    plan = Coordinator.Plan.ANCHOR_LAST;
+    Failure refused = refusal(reason);
+    Function<Command, Object> shards =
+        command ->
+            switch (command) {
+              case Command.Prepare _ -> new Reply.Voted(new Answer.Committed(1, Map.of()));
+              case Command.Resolve _ -> new Reply.Done(Map.of());
+              default -> refused;
+            };
+
+    Call.Ended ended = call(shards, false, A, B);
+
+    assertThat(ended.outcome()).isInstanceOf(Outcome.NotApplied.class);
+    assertThat(ended.trouble()).isSameAs(refused);
+    assertThat(sent).containsOnlyOnce("Resolve").doesNotContain("Abort");
   }
 }

@@ -115,7 +115,13 @@ class RefusedPreparesTest {
         };
     var txn = new Txn(List.of(), List.of(A, B), List.of());
     var coordinator =
-        new Coordinator(key -> key.at(0), Transactions.LIMITS, new TxnId(1, A, 1), 1, txn);
+        new Coordinator(
+            key -> key.at(0),
+            Transactions.LIMITS,
+            new TxnId(1, A, 1),
+            1,
+            txn,
+            Coordinator.Plan.PREPARE_ALL);
     Time time = new Ticking(new AtomicLong(), tick);
     var trip = new Trip(time.after(Duration.ofMinutes(1)), false);
     return new Call(coordinator, new Resolvers(way, time), way, time, trip).run(_ -> true);

@@ -1,7 +1,5 @@
 package io.ringhold.server.edge.calls;
 
-import java.util.function.Supplier;
-import java.util.concurrent.CompletableFuture;
 import static java.util.Objects.requireNonNull;
 
 import io.grpc.Context;
@@ -22,7 +20,9 @@ import io.ringhold.server.node.NodeHolder;
 import io.ringhold.server.wire.ErrorReader;
 import jakarta.inject.Singleton;
 import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Gives an HTTP request what the interceptors give a gRPC call: login, memory, metrics and audit.

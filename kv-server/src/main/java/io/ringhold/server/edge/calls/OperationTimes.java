@@ -45,7 +45,7 @@ public class OperationTimes implements ServerInterceptor {
   private static final int SUBJECT_CHARS_MAX = 200;
 
   /// These take long on purpose, and would hide how fast the node is.
-  private static final Set<String> WAITING = Set.of("watch", "acquirelease");
+  private static final Set<String> WAITING = Set.of("watch", "acquirelease", "turn");
 
   private static final Duration[] BUCKETS =
       DoubleStream.of(0.25, 0.5, 1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 10_000)

@@ -45,7 +45,10 @@ public interface Subject {
       case BatchRequest batch when batch.getOperationsCount() > 0 -> {
         var one = batch.getOperations(0);
         yield first(
-            batch.getKeyspace(), one.hasPut() ? one.getPut().getKey() : one.getDelete().getKey());
+            batch.getKeyspace(),
+            one.hasPut()
+                ? one.getPut().getKey()
+                : one.hasEdit() ? one.getEdit().getKey() : one.getDelete().getKey());
       }
       case TxnRequest txn when txn.getChecksCount() > 0 ->
           first(txn.getChecks(0).getKeyspace(), txn.getChecks(0).getKey());

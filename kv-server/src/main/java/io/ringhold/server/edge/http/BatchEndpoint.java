@@ -6,10 +6,11 @@ import io.ringhold.server.request.Requests;
 import io.ringhold.server.request.Write;
 import io.ringhold.server.shard.Condition;
 import io.ringhold.server.shard.Operation;
+import io.ringhold.server.shard.Rewrite;
 import java.util.List;
 import java.util.Map;
 
-/// Several puts and deletes, each written like a line for `kv batch`.
+/// Several writes. Puts and deletes are written like a line for `kv batch`.
 record BatchEndpoint(NodeHolder nodes) implements Endpoint.Handler {
   private static final String[] PUT_MEMBERS = {
     "key", "key_base64", "value", "value_base64", "if_absent", "if_version", "ttl_ms"
@@ -54,7 +55,33 @@ record BatchEndpoint(NodeHolder nodes) implements Endpoint.Handler {
       var delete = Fields.of(inner, "a delete", "key", "key_base64", "if_version");
       return new Operation.Delete(delete.bytes("key"), request.fenced(condition(delete)));
     }
-    throw Problems.invalid("an operation must be an object with one member, put or delete");
+    if (members.size() == 1 && members.get("increment") instanceof JsonText inner) {
+      var add =
+          Fields.of(
+              inner,
+              "an increment",
+              "key",
+              "key_base64",
+              "if_absent",
+              "if_version",
+              "by",
+              "ttl_ms");
+      return edit(add, new Rewrite.Increment(add.number("by"), add.positive("ttl_ms")), request);
+    }
+    if (members.size() == 1 && members.get("expire") instanceof JsonText inner) {
+      var expire = Fields.of(inner, "an expire", "key", "key_base64", "if_version", "ttl_ms");
+      return edit(expire, new Rewrite.Ttl(expire.requiredPositive("ttl_ms")), request);
+    }
+    if (members.size() == 1 && members.get("persist") instanceof JsonText inner) {
+      var persist = Fields.of(inner, "a persist", "key", "key_base64", "if_version");
+      return edit(persist, new Rewrite.Ttl(0), request);
+    }
+    throw Problems.invalid(
+        "an operation must be an object with one member: put, delete, increment, expire or persist");
+  }
+
+  private static Operation edit(Fields edit, Rewrite rewrite, Request request) {
+    return new Operation.Edit(edit.bytes("key"), rewrite, request.fenced(condition(edit)));
   }
 
   private static Condition condition(Fields operation) {

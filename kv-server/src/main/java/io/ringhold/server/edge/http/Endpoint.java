@@ -1,8 +1,8 @@
 package io.ringhold.server.edge.http;
 
-import java.util.concurrent.CompletableFuture;
 import io.grpc.MethodDescriptor;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /// One method on one path.
 ///

@@ -69,6 +69,22 @@ record Fields(Map<String, JsonText> members) {
     return number == null ? 0 : Long.parseLong(number.toString());
   }
 
+  long number(String name) {
+    try {
+      return Long.parseLong(String.valueOf(members.get(name)));
+    } catch (NumberFormatException _) {
+      throw Problems.invalid("'%s' must be a whole number of 64 bits".formatted(name));
+    }
+  }
+
+  /// Like [#positive], for a member that must be there.
+  long requiredPositive(String name) {
+    if (!members.containsKey(name)) {
+      throw Problems.invalid("'%s' is missing".formatted(name));
+    }
+    return positive(name);
+  }
+
   /// The UTF-8 of the string `name`, or the bytes of `name_base64`.
   Bytes bytes(String name) {
     String given = plainOrEncoded(name);

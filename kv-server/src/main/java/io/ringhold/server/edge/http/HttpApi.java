@@ -66,7 +66,8 @@ class HttpApi {
     var leases = new LeaseEndpoints(nodes);
     var cluster = new ClusterEndpoints(nodes);
     addNonBlocking("GET kv/*?key&keyspace&level&pointer&r", KvGrpc.getGetMethod(), keys::get);
-    addNonBlocking("PUT kv/*?key&keyspace&ttl&fence&attach&w&replace", KvGrpc.getPutMethod(), keys::put);
+    addNonBlocking(
+        "PUT kv/*?key&keyspace&ttl&fence&attach&w&replace", KvGrpc.getPutMethod(), keys::put);
     add("POST kv/*?key&keyspace&w&increment&add&remove", KvGrpc.getUpdateMethod(), siblings::post);
     add("PATCH kv/*?key&keyspace&ttl", KvGrpc.getPutMethod(), keys::patch);
     addNonBlocking("DELETE kv/*?key&keyspace&fence&w", KvGrpc.getDeleteMethod(), keys::delete);

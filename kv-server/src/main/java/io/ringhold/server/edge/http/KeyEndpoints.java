@@ -1,15 +1,13 @@
 package io.ringhold.server.edge.http;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-import java.util.function.Supplier;
-import io.ringhold.server.failure.Attempt;
-import java.util.concurrent.CompletableFuture;
 import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.ringhold.bytes.Bytes;
 import io.ringhold.json.JsonText;
 import io.ringhold.json.MergePatch;
 import io.ringhold.server.edge.load.CallMemory;
+import io.ringhold.server.failure.Attempt;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
 import io.ringhold.server.node.NodeHolder;
@@ -25,6 +23,8 @@ import io.ringhold.server.time.Deadline;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /// Reads and writes one key. It passes the keys of AVAILABLE keyspaces on.
 record KeyEndpoints(NodeHolder nodes, SiblingEndpoints siblings) {

@@ -42,12 +42,22 @@ record TxnEndpoint(NodeHolder nodes) implements Endpoint.Handler {
   }
 
   private static In<Condition> check(JsonText json, Request request) {
+    if (json.members().containsKey("if_count")) {
+      Fields range = item(json, "a check of a range", List.of("end", "end_base64", "if_count"));
+      long count = range.number("if_count");
+      if (count < 0 || count > Integer.MAX_VALUE) {
+        throw Problems.invalid("'if_count' must be a number of keys, not " + count);
+      }
+      return new In<>(
+          keyspace(range, request),
+          new Condition.IfCount(range.bytes("key"), range.bytes("end"), (int) count));
+    }
     Fields check = item(json, "a check", CONDITIONS);
     Bytes key = check.bytes("key");
     List<String> given = CONDITIONS.stream().filter(check.members()::containsKey).toList();
     if (given.size() != 1 || (given.contains("if_absent") && !check.flag("if_absent"))) {
       throw Problems.invalid(
-          "a check needs exactly one of if_absent (true), if_version, if_value and if_held");
+          "a check needs exactly one of if_absent (true), if_version, if_value, if_held and if_count");
     }
     Condition condition =
         switch (given.getFirst()) {
@@ -76,7 +86,24 @@ record TxnEndpoint(NodeHolder nodes) implements Endpoint.Handler {
       Fields delete = item(inner, "a delete", List.of());
       return new In<>(keyspace(delete, request), new Write.Delete(delete.bytes("key")));
     }
-    throw Problems.invalid("a write must be an object with one member, put or delete");
+    if (members.size() == 1 && members.get("increment") instanceof JsonText inner) {
+      Fields add = item(inner, "an increment", List.of("by", "ttl_ms"));
+      return new In<>(
+          keyspace(add, request),
+          new Write.Increment(add.bytes("key"), add.number("by"), add.positive("ttl_ms")));
+    }
+    if (members.size() == 1 && members.get("expire") instanceof JsonText inner) {
+      Fields expire = item(inner, "an expire", List.of("ttl_ms"));
+      return new In<>(
+          keyspace(expire, request),
+          new Write.SetTtl(expire.bytes("key"), expire.requiredPositive("ttl_ms")));
+    }
+    if (members.size() == 1 && members.get("persist") instanceof JsonText inner) {
+      Fields persist = item(inner, "a persist", List.of());
+      return new In<>(keyspace(persist, request), new Write.SetTtl(persist.bytes("key"), 0));
+    }
+    throw Problems.invalid(
+        "a write must be an object with one member: put, delete, increment, expire or persist");
   }
 
   private static Fields item(JsonText json, String what, List<String> own) {

@@ -51,6 +51,7 @@ import io.ringhold.server.request.Scan;
 import io.ringhold.server.request.Values;
 import io.ringhold.server.request.Watcher;
 import io.ringhold.server.request.Write;
+import io.ringhold.server.shard.Turn;
 import io.ringhold.server.time.Timing;
 import io.ringhold.server.wire.RequestReader;
 import java.time.Duration;
@@ -88,6 +89,7 @@ public class KeyValueService implements BindableService, KvGrpc.AsyncService {
                 KvGrpc.getBatchMethod(),
                 (batch, answer) -> write(answer, () -> Questions.write(batch), Answers::batch))
             .raw(KvGrpc.getTxnMethod(), this::txn)
+            .unary(KvGrpc.getTurnMethod(), TxnCalls::turn)
             .raw(KvGrpc.getGetMethod(), this::get)
             .raw(KvGrpc.getGetSiblingsMethod(), this::getSiblings)
             .raw(KvGrpc.getUpdateMethod(), this::update)
@@ -157,7 +159,12 @@ public class KeyValueService implements BindableService, KvGrpc.AsyncService {
     var level = RequestReader.askedLevel(get.getLevel());
     return requests
         .beginGet(Calls.caller(), get.getKeyspace(), bytes(get.getKey()), level)
-        .thenApply(found -> Answers.get(found.orThrow(), requests::ttlMsUntil));
+        .thenApply(found -> {
+          GetResponse response = Answers.get(found.orThrow(), requests::ttlMsUntil);
+          return found.orThrow().isContested()
+              ? response.toBuilder().setTicket(Turn.newTicket(requests.nowMs().getAsLong())).build()
+              : response;
+        });
   }
 
   @Override

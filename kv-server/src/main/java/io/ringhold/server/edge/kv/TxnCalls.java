@@ -2,11 +2,16 @@ package io.ringhold.server.edge.kv;
 
 import static io.ringhold.server.wire.RequestReader.bytes;
 
+import io.ringhold.api.v1.TurnRequest;
+import io.ringhold.api.v1.TurnResponse;
 import io.ringhold.api.v1.TxnRequest;
 import io.ringhold.api.v1.TxnResponse;
 import io.ringhold.bytes.Bytes;
+import io.ringhold.server.edge.calls.Calls;
 import io.ringhold.server.failure.Errors;
+import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.request.Transaction;
+import io.ringhold.server.shard.Turn;
 import io.ringhold.server.wire.RequestReader;
 import io.ringhold.server.wire.Responses;
 import io.ringhold.txn.Condition;
@@ -37,10 +42,12 @@ final class TxnCalls {
       case IF_VERSION -> new Condition.IfVersion(key, check.getIfVersion());
       case IF_VALUE -> new Condition.IfValue(key, bytes(check.getIfValue()));
       case IF_HELD -> new Condition.IfHeld(key, check.getIfHeld());
+      case IF_COUNT -> new Condition.IfCount(key, bytes(check.getEnd()), check.getIfCount());
       case IF_ABSENT, KIND_NOT_SET -> {
         if (!check.getIfAbsent()) {
           throw Errors.invalid(
-              "EMPTY_OPERATION", "a check needs if_absent, if_version, if_value or if_held");
+              "EMPTY_OPERATION",
+              "a check needs if_absent, if_version, if_value, if_held or if_count");
         }
         yield new Condition.IfAbsent(key);
       }
@@ -51,8 +58,14 @@ final class TxnCalls {
     if (write.hasPut()) {
       return new Write.Put(bytes(write.getKey()), bytes(write.getPut()), write.getTtlMs());
     }
+    if (write.hasIncrement()) {
+      return new Write.Increment(bytes(write.getKey()), write.getIncrement(), write.getTtlMs());
+    }
+    if (write.getSetTtl()) {
+      return new Write.SetTtl(bytes(write.getKey()), write.getTtlMs());
+    }
     if (!write.getDelete()) {
-      throw Errors.invalid("EMPTY_OPERATION", "a write is neither put nor delete");
+      throw Errors.invalid("EMPTY_OPERATION", "a write needs put, delete, increment or set_ttl");
     }
     return new Write.Delete(bytes(write.getKey()));
   }
@@ -65,5 +78,21 @@ final class TxnCalls {
         .addAllExisted(done.writes().eachExisted())
         .addAllReceipts(done.writes().receipts().stream().map(Responses::receipt).toList())
         .build();
+  }
+
+  static TurnResponse turn(ServingNode node, TurnRequest request) {
+    Turn.Step step =
+        switch (request.getStep()) {
+          case JOIN -> Turn.Step.JOIN;
+          case JOIN_AFTER_CONFLICT -> Turn.Step.JOIN_AFTER_CONFLICT;
+          case LEAVE -> Turn.Step.LEAVE;
+          case LEAVE_AFTER_WRITE -> Turn.Step.LEAVE_AFTER_WRITE;
+          case UNRECOGNIZED ->
+              throw Errors.invalid("EMPTY_OPERATION", "this node does not know the turn's step");
+        };
+    var turn = new Turn(bytes(request.getKey()), request.getTicket(), step);
+    boolean mayGoOn =
+        node.requests().takeTurn(Calls.caller(), request.getKeyspace(), turn).orThrow();
+    return TurnResponse.newBuilder().setWaiting(!mayGoOn).build();
   }
 }

@@ -31,7 +31,7 @@ public class Overload implements ServerBuilderCustomizer<VertxServerBuilder> {
   private static final long PERIOD_MS = 100;
 
   /// Not the map, by which a client finds another node; not leases, whose holders would lose their
-  /// locks; and not watches, which last.
+  /// locks; and not watches and turns, which wait.
   private static final Set<String> LIMITED =
       Stream.<MethodDescriptor<?, ?>>of(
               KvGrpc.getPutMethod(),

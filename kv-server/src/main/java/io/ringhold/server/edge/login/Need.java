@@ -22,6 +22,7 @@ public enum Need {
           Map.entry(KvGrpc.SERVICE_NAME + "/Delete", USER),
           Map.entry(KvGrpc.SERVICE_NAME + "/Batch", USER),
           Map.entry(KvGrpc.SERVICE_NAME + "/Txn", USER),
+          Map.entry(KvGrpc.SERVICE_NAME + "/Turn", USER),
           Map.entry(KvGrpc.SERVICE_NAME + "/Scan", USER),
           Map.entry(KvGrpc.SERVICE_NAME + "/Edit", USER),
           Map.entry(KvGrpc.SERVICE_NAME + "/GetMany", USER),

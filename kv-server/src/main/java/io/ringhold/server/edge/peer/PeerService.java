@@ -20,6 +20,8 @@ import io.ringhold.api.peer.v1.ReadIndexRequest;
 import io.ringhold.api.peer.v1.ReadIndexResponse;
 import io.ringhold.api.peer.v1.ScanShardRequest;
 import io.ringhold.api.peer.v1.ScanShardResponse;
+import io.ringhold.api.peer.v1.TransactRequest;
+import io.ringhold.api.peer.v1.TransactResponse;
 import io.ringhold.server.edge.calls.Calls;
 import io.ringhold.server.edge.calls.Methods;
 import io.ringhold.server.node.NodeHolder;
@@ -41,12 +43,14 @@ public class PeerService implements BindableService {
             .raw(PeerGrpc.getReadIndexMethod(), this::readIndex)
             .raw(PeerGrpc.getCandidacyMethod(), PeerService::candidacy)
             .raw(PeerGrpc.getScanShardMethod(), this::scanShard)
-            .unary(PeerGrpc.getTransactMethod(), TransactionCalls::transact)
+            .raw(PeerGrpc.getTransactMethod(), this::transact)
             .unary(PeerGrpc.getShardTimeMethod(), TransactionCalls::shardTime)
             .raw(PeerGrpc.getPinShardMethod(), this::pinShard)
             .rawStream(
                 PeerGrpc.getAskShardsMethod(),
-                new ShardRequests(this::scanShard, this::pinShard, this::readHistory)::serve)
+                new ShardRequests(
+                        this::scanShard, this::pinShard, this::readHistory, this::transact)
+                    ::serve)
             .unary(PeerGrpc.getIntroduceMethod(), DocumentCalls::introduce)
             .unary(PeerGrpc.getReportDamageMethod(), DocumentCalls::reportDamage)
             .unary(PeerGrpc.getReadStateMethod(), DocumentCalls::readState)
@@ -104,6 +108,10 @@ public class PeerService implements BindableService {
   private static void candidacy(
       CandidacyRequest request, StreamObserver<CandidacyResponse> answer) {
     ServerCalls.asyncUnimplementedUnaryCall(PeerGrpc.getCandidacyMethod(), answer);
+  }
+
+  private void transact(TransactRequest request, StreamObserver<TransactResponse> answer) {
+    Calls.unary(answer, () -> TransactionCalls.transact(nodes.serving(), request));
   }
 
   private void pinShard(PinShardRequest request, StreamObserver<PinShardResponse> answer) {

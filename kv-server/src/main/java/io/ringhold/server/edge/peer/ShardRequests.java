@@ -14,6 +14,8 @@ import io.ringhold.api.peer.v1.PinShardRequest;
 import io.ringhold.api.peer.v1.PinShardResponse;
 import io.ringhold.api.peer.v1.ScanShardRequest;
 import io.ringhold.api.peer.v1.ScanShardResponse;
+import io.ringhold.api.peer.v1.TransactRequest;
+import io.ringhold.api.peer.v1.TransactResponse;
 import io.ringhold.server.edge.load.CallMemory;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.wire.GrpcErrors;
@@ -26,7 +28,8 @@ import java.util.function.Consumer;
 record ShardRequests(
     UnaryMethod<ScanShardRequest, ScanShardResponse> scan,
     UnaryMethod<PinShardRequest, PinShardResponse> pin,
-    UnaryMethod<ReadHistoryRequest, HistoryPage> history) {
+    UnaryMethod<ReadHistoryRequest, HistoryPage> history,
+    UnaryMethod<TransactRequest, TransactResponse> transact) {
   void serve(AskShardsRequest request, StreamObserver<AskShardsResponse> caller) {
     if (request.getRequestsCount() == 0) {
       caller.onCompleted();
@@ -47,6 +50,8 @@ record ShardRequests(
       case SCAN -> scan.invoke(one.getScan(), replies.observer(reply, reply::setScan));
       case PIN -> pin.invoke(one.getPin(), replies.observer(reply, reply::setPin));
       case HISTORY -> history.invoke(one.getHistory(), replies.observer(reply, reply::setHistory));
+      case TRANSACT ->
+          transact.invoke(one.getTransact(), replies.observer(reply, reply::setTransact));
       case REQUEST_NOT_SET -> {
         String why = "the request is empty, or of a kind that this node does not know";
         replies

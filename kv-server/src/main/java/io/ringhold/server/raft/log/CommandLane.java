@@ -9,6 +9,7 @@ import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.time.Burst;
 import io.ringhold.server.time.Deadline;
+import io.ringhold.txn.Command.Settle;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -39,6 +40,10 @@ public final class CommandLane implements AutoCloseable {
   /// the lane.
   private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
+  /// Nobody waits for a transaction's clean-up, so it waits this long for an entry of other
+  /// commands.
+  private static final long CLEAN_UP_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
   /// Proposes an entry to the shard's log.
   public interface Proposer {
     /// What goes wrong is an outcome, the same for each command of the entry.
@@ -51,6 +56,10 @@ public final class CommandLane implements AutoCloseable {
       long sinceNanos,
       Deadline deadline,
       CompletableFuture<Outcome> outcome) {
+    boolean isCleanUp() {
+      return command instanceof Command.Transact(Settle _);
+    }
+
     void answer(Outcome answer) {
       outcome.complete(answer);
     }
@@ -65,6 +74,10 @@ public final class CommandLane implements AutoCloseable {
   private final Hold hold = new Hold(System.nanoTime());
   private final ArrayDeque<Waiting> queue = new ArrayDeque<>();
   private long queuedBytes;
+
+  /// The queued commands that are no clean-up.
+  private int awaited;
+
   private long arrivedAtNanos;
 
   /// Whether an entry is in the log that was not applied yet, and whose commands it carries.
@@ -139,8 +152,9 @@ public final class CommandLane implements AutoCloseable {
         renewal = waiting;
       }
       queuedBytes += waiting.bytes();
+      awaited += waiting.isCleanUp() ? 0 : 1;
       arrivedAtNanos = waiting.sinceNanos();
-      boolean mayBeDue = !isBusy && (queue.size() == 1 || isRenewal || delay.isFull(queue.size()));
+      boolean mayBeDue = !isBusy && (awaited <= 1 || isRenewal || delay.isFull(awaited));
       // Else the first write of a burst would take an entry for itself.
       if (mayBeDue && !Burst.afterwards(this::wake)) {
         changed.signal();
@@ -229,9 +243,13 @@ public final class CommandLane implements AutoCloseable {
     if (renewal != null && !renewal.outcome().isDone()) {
       return 0;
     }
+    long cleanUpDueInNanos = queue.getFirst().sinceNanos() + CLEAN_UP_DELAY_NANOS - now;
+    if (awaited == 0 && cleanUpDueInNanos > 0) {
+      return cleanUpDueInNanos;
+    }
     return pausedUntilNanos - now > 0
         ? Math.min(LOOK_NANOS, pausedUntilNanos - now)
-        : delay.remainingNanos(queue.size(), arrivedAtNanos, now);
+        : delay.remainingNanos(awaited, arrivedAtNanos, now);
   }
 
   /// Tells those whose deadline has passed.
@@ -255,7 +273,7 @@ public final class CommandLane implements AutoCloseable {
     if (!waiting.deadline().isOver()) {
       return false;
     }
-    queuedBytes -= waiting.bytes();
+    dequeued(waiting);
     waiting.answer(
         refused(
             Refusal.Reason.DEADLINE,
@@ -263,12 +281,17 @@ public final class CommandLane implements AutoCloseable {
     return true;
   }
 
+  private void dequeued(Waiting waiting) {
+    queuedBytes -= waiting.bytes();
+    awaited -= waiting.isCleanUp() ? 0 : 1;
+  }
+
   private void fill(List<Waiting> group) {
     int bytes = 0;
     while (!queue.isEmpty() && fits(group, bytes, queue.getFirst())) {
       Waiting next = queue.removeFirst();
       if (!isOverdue(next)) {
-        queuedBytes -= next.bytes();
+        dequeued(next);
         bytes += next.bytes();
         group.add(next);
       }
@@ -293,7 +316,7 @@ public final class CommandLane implements AutoCloseable {
     var _ =
         outcomes(group.stream().map(Waiting::command).toList())
             .whenComplete((outcomes, error) -> {
-              applied(group.size(), proposedAtNanos);
+              applied(group, proposedAtNanos);
               Burst.of(() -> {
                 for (int i = 0; i < group.size(); i++) {
                   group.get(i).answer(error == null ? outcomes.get(i) : unknown(error));
@@ -317,13 +340,17 @@ public final class CommandLane implements AutoCloseable {
             .formatted(shard, RatisFailures.message(error)));
   }
 
-  private void applied(int commands, long proposedAtNanos) {
+  private void applied(List<Waiting> group, long proposedAtNanos) {
+    int commands = 0;
+    for (Waiting waiting : group) {
+      commands += waiting.isCleanUp() ? 0 : 1;
+    }
     lock.lock();
     try {
       isBusy = false;
       underWay = List.of();
       appliedAtNanos = System.nanoTime();
-      int expected = Math.min(COMMANDS_PER_ENTRY_MAX, commands + queue.size());
+      int expected = Math.min(COMMANDS_PER_ENTRY_MAX, commands + awaited);
       delay.applied(expected, proposedAtNanos, appliedAtNanos);
       idle.signalAll();
       if (!queue.isEmpty()) { // else the next command wakes the lane
@@ -385,6 +412,7 @@ public final class CommandLane implements AutoCloseable {
       refused = List.copyOf(queue);
       queue.clear();
       queuedBytes = 0;
+      awaited = 0;
       changed.signal();
     } finally {
       lock.unlock();

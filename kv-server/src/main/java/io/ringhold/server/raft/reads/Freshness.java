@@ -2,6 +2,7 @@ package io.ringhold.server.raft.reads;
 
 import io.ringhold.server.raft.group.Peers;
 import io.ringhold.server.raft.group.Seat;
+import io.ringhold.server.raft.group.Standing;
 import io.ringhold.server.raft.log.AppliedIndex;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Refusal;
@@ -43,6 +44,11 @@ public final class Freshness {
       case ReadLevel.Linearizable() -> cohort.once(this, deadline, () -> awaitConfirmed(deadline));
       case ReadLevel.Session(var receipt) -> awaitApplied(receipt.index(), deadline);
       case ReadLevel.Bounded(var age) -> awaitBounded(age, deadline);
+      case ReadLevel.Leader() ->
+          switch (seat.standing()) {
+            case Standing.Claim claim -> awaitApplied(claim.readIndex(), deadline);
+            case Standing.NotLeading(var refusal) -> refusal;
+          };
       case ReadLevel.Stale() -> seat.problem() == null ? null : seat.unavailable();
     };
   }

@@ -11,6 +11,7 @@ import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Time;
 import io.ringhold.txn.Attempt;
 import io.ringhold.txn.Command.Abort;
+import io.ringhold.txn.Command.Prepare;
 import io.ringhold.txn.Reply;
 import io.ringhold.txn.TxnId;
 import java.time.Duration;
@@ -91,11 +92,15 @@ final class LockWaits {
   private Outcome inTurn(
       Leader leader, Command command, Attempt attempt, Outcome first, Deadline deadline)
       throws InterruptedException {
+    boolean prepares = command instanceof Command.Transact(Prepare _);
     Outcome outcome = first;
     while (isBlocked(outcome)
         && !(outcome instanceof Outcome.Replied(_, Reply.Blocked(var younger))
             && !younger.isEmpty())
-        && await(leader, () -> machine.ask(shard -> shard.isTurnOf(attempt), true), deadline)) {
+        && await(
+            leader,
+            () -> machine.ask(shard -> shard.isTurnOf(attempt, prepares), true),
+            deadline)) {
       outcome = leader.writeOnce(command, deadline);
     }
     return outcome;

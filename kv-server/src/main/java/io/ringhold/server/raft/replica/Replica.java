@@ -36,6 +36,7 @@ import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.shard.ShardMachine;
+import io.ringhold.server.shard.Turn;
 import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Time;
 import io.ringhold.storage.Shard;
@@ -78,6 +79,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
   private final DemandMeter meter;
   private final LeaseHandover handover;
   private final LockWaits waits;
+  private final TurnQueues turns = new TurnQueues(System::nanoTime);
   private final CommandLane lane;
   private final RefusedWrites refusedWrites;
   private final ReentrantLock votersChange = new ReentrantLock();
@@ -209,9 +211,24 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
       return new Answer.Refused(refusal);
     }
     meter.count(query);
-    if (!(level instanceof ReadLevel.Linearizable)) {
-      return answer(query);
-    }
+    return switch (level) {
+      case ReadLevel.Linearizable _ -> answerAsOfNow(query, deadline);
+      case ReadLevel.Leader _ -> {
+        Answer answer = answerAsOfNow(query, deadline);
+        yield answer instanceof Answer.Value found && turns.isContested(query.range().from())
+            ? new Answer.Value(found.receipt(), found.value(), true)
+            : answer;
+      }
+      case ReadLevel.Session _, ReadLevel.Bounded _, ReadLevel.Stale _ -> answer(query);
+    };
+  }
+
+  @Override
+  public CompletableFuture<Boolean> take(Turn turn) {
+    return turns.take(turn);
+  }
+
+  private Answer answerAsOfNow(Query query, Deadline deadline) throws InterruptedException {
     Answer answer = answerInTurn(query, deadline);
     return answer.expiresAtMs() == Versioned.NEVER ? answer : atThisTime(query, answer, deadline);
   }
@@ -238,9 +255,14 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
 
   @Override
   public boolean isTaken(Bytes key) {
-    return leads()
-        && answer(new Query.Get(key)) instanceof Answer.Value found
-        && found.value() != null;
+    return leads() && peek(key).isPresent();
+  }
+
+  /// The value as this replica has it, which may be out of date.
+  public Optional<Versioned> peek(Bytes key) {
+    return answer(new Query.Get(key)) instanceof Answer.Value found
+        ? Optional.ofNullable(found.value())
+        : Optional.empty();
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.ringhold.server.shard.History;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.ReadLevel;
+import io.ringhold.server.shard.Turn;
 import io.ringhold.server.time.Deadline;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -33,6 +34,9 @@ public interface ShardReplica {
   /// @throws io.ringhold.server.failure.Failure when the caller has gone, and nothing was written
   Outcome acquire(Command.Write write, Deadline wait, Deadline deadline, BooleanSupplier hasGone)
       throws InterruptedException;
+
+  /// Completes with true when the transaction may go on; see [TurnQueues#take].
+  CompletableFuture<Boolean> take(Turn turn);
 
   /// The next page of the shard's history. The shard goes on recording for a while.
   ///

@@ -261,7 +261,8 @@ class CallsPerNodeTest {
         new ShardRequests(
             CallsPerNodeTest.this::answerScan,
             (_, answer) -> Calls.unary(answer, PinShardResponse::getDefaultInstance),
-            CallsPerNodeTest.this::answerHistory);
+            CallsPerNodeTest.this::answerHistory,
+            this::transact);
 
     @Override
     public void askShards(AskShardsRequest request, StreamObserver<AskShardsResponse> answer) {
