@@ -72,7 +72,7 @@ func (s Store[V]) DeletePrefix(ctx context.Context, prefix string, options ...Op
 	}
 	s.keys.client.bindTerms(ctx, t)
 	// DeleteRange has no identity: a late attempt of it could delete keys that are written after this returns.
-	for page, err := range s.pages(ctx, Range{}, onlyKeys) {
+	for page, err := range s.pages(ctx, Range{}, onlyKeys, 0) {
 		if err != nil {
 			return deleted, halfway(deleted, err)
 		}

@@ -121,7 +121,7 @@ func (m *Mirror[V]) load() (*Watch[V], error) {
 		return nil, err
 	}
 	entries := map[string]*api.Entry{}
-	for page, err := range m.store.pages(watch.responses.life, Range{}, withValues) {
+	for page, err := range m.store.pages(watch.responses.life, Range{}, withValues, 0) {
 		if err != nil {
 			watch.Close()
 			return nil, err

@@ -1,6 +1,10 @@
 package ringhold
 
 import (
+	"bytes"
+	"cmp"
+	"slices"
+
 	"google.golang.org/protobuf/proto"
 
 	"ringhold.io/ringhold/internal/api"
@@ -13,19 +17,40 @@ func routingKey(request proto.Message) []byte {
 	case interface{ GetKey() []byte }:
 		return r.GetKey()
 	case *api.BatchRequest:
-		if len(r.Operations) == 0 {
-			return nil
+		var counters, others [][]byte
+		for _, one := range r.Operations {
+			if one.GetEdit().GetIncrement() != nil {
+				counters = append(counters, one.GetEdit().Key)
+			} else { // Only one of these keys is set.
+				others = append(others, slices.Concat(one.GetPut().GetKey(), one.GetDelete().GetKey(), one.GetEdit().GetKey()))
+			}
 		}
-		if put := r.Operations[0].GetPut(); put != nil {
-			return put.Key
-		}
-		return r.Operations[0].GetDelete().GetKey()
+		return anchor(counters, others)
 	case *api.TxnRequest:
-		if len(r.Writes) > 0 {
-			return r.Writes[0].Key
+		var counters, others [][]byte
+		for _, check := range r.Checks {
+			if check.End != nil {
+				return check.Key
+			}
+			others = append(others, check.Key)
 		}
-		if len(r.Checks) > 0 {
-			return r.Checks[0].Key
+		for _, write := range r.Writes {
+			if isIncrement(write) && len(r.Writes) > 1 {
+				counters = append(counters, write.Key)
+			} else {
+				others = append(others, write.Key)
+			}
+		}
+		return anchor(counters, others)
+	}
+	return nil
+}
+
+// anchor returns the key whose shard will decide a transaction. Its leader needs the fewest calls.
+func anchor(counters, others [][]byte) []byte {
+	for _, keys := range [][][]byte{counters, others} {
+		if len(keys) > 0 {
+			return slices.MinFunc(keys, func(a, b []byte) int { return cmp.Or(len(a)-len(b), bytes.Compare(a, b)) })
 		}
 	}
 	return nil

@@ -31,7 +31,7 @@ func (s Store[V]) Scan(ctx context.Context) iter.Seq2[Entry[V], error] {
 
 // ScanRange is like Scan for a part of the store.
 func (s Store[V]) ScanRange(ctx context.Context, keys Range) iter.Seq2[Entry[V], error] {
-	return flatten(s.pages(ctx, keys, withValues), s.entry)
+	return flatten(s.pages(ctx, keys, withValues, 0), s.entry)
 }
 
 // Snapshot is like Scan, but all entries are from one state that the whole cluster had. Each loop
@@ -43,12 +43,12 @@ func (s Store[V]) Snapshot(ctx context.Context) iter.Seq2[Entry[V], error] {
 
 // SnapshotRange is like Snapshot for a part of the store.
 func (s Store[V]) SnapshotRange(ctx context.Context, keys Range) iter.Seq2[Entry[V], error] {
-	return flatten(s.pages(ctx, keys, ofSnapshot), s.entry)
+	return flatten(s.pages(ctx, keys, ofSnapshot, 0), s.entry)
 }
 
 // Keys is like Scan without the values.
 func (s Store[V]) Keys(ctx context.Context) iter.Seq2[string, error] {
-	return flatten(s.pages(ctx, Range{}, onlyKeys), func(entry *api.Entry) (string, error) { return s.keys.relative(entry.Key), nil })
+	return flatten(s.pages(ctx, Range{}, onlyKeys, 0), func(entry *api.Entry) (string, error) { return s.keys.relative(entry.Key), nil })
 }
 
 // Count returns how many keys Scan would find. The nodes visit each of them.
@@ -70,7 +70,8 @@ func (s Store[V]) Count(ctx context.Context) (count int, err error) {
 	}
 }
 
-func (s Store[V]) pages(ctx context.Context, keys Range, wanted content) iter.Seq2[[]*api.Entry, error] {
+// pages ends after limit entries, unless that is 0.
+func (s Store[V]) pages(ctx context.Context, keys Range, wanted content, limit int) iter.Seq2[[]*api.Entry, error] {
 	return func(yield func([]*api.Entry, error) bool) {
 		ctx, err := s.keys.client.begin(ctx)
 		if err != nil {
@@ -79,7 +80,7 @@ func (s Store[V]) pages(ctx context.Context, keys Range, wanted content) iter.Se
 		}
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
-		request := &api.ScanRequest{Keyspace: s.keys.name, Start: s.keys.absolute(keys.From), Reverse: keys.Reverse, KeysOnly: wanted == onlyKeys}
+		request := &api.ScanRequest{Keyspace: s.keys.name, Start: s.keys.absolute(keys.From), Reverse: keys.Reverse, KeysOnly: wanted == onlyKeys, Limit: uint64(limit)}
 		if _, request.End = s.keys.bounds(); keys.To != "" {
 			request.End = s.keys.absolute(keys.To)
 		}
@@ -106,6 +107,11 @@ func (s Store[V]) pages(ctx context.Context, keys Range, wanted content) iter.Se
 			}
 			if !yield(page.GetEntries(), err) || page.GetResume() == nil {
 				return
+			}
+			if limit > 0 {
+				if request.Limit -= uint64(len(page.Entries)); request.Limit == 0 {
+					return
+				}
 			}
 			if keys.Reverse {
 				request.End = page.Resume

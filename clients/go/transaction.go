@@ -16,17 +16,25 @@ import (
 // A Transaction is one run of the function of [Client.Transact]. Use it through [Store.In].
 // Several goroutines may share it until the function returns.
 type Transaction struct {
-	client *Client
-	life   context.Context
+	client  *Client
+	life    context.Context
+	turns   *turns
+	checked []place // for each check that was sent, the key at which its losers queue
 
-	mutex  sync.Mutex           // guards what follows until the run has ended; then nothing changes it
-	reads  map[place]*api.Entry // nil: the key was missing
+	mutex  sync.Mutex // guards what follows until the run has ended; then nothing changes it
+	reads  map[place]seen
+	ranges []countedRange
 	writes map[place]*api.TxnRequest_Write
 	fences map[heldLock]bool
 	err    error // of the first write that was refused, or that the run has ended
 }
 
 type place struct{ keyspace, key string }
+
+type seen struct {
+	entry *api.Entry // nil: the key was missing
+	queue place      // where the transaction waits if the key has changed
+}
 
 type heldLock struct {
 	place
@@ -51,17 +59,28 @@ func (c *Client) Transact(ctx context.Context, work func(*Transaction) error) er
 	ctx, cancel := withDeadline(ctx, c.timeout)
 	defer cancel()
 	deadline, _ := ctx.Deadline()
+	turns := &turns{client: c, lastWait: deadline.Add(-time.Until(deadline) / 4), joined: map[place]*api.TurnRequest{}}
+	var committed *Transaction
+	defer func() { turns.leave(ctx, committed) }()
 	var pauses pauses
 	for runs := 1; ; runs++ {
 		began := time.Now()
-		tx := &Transaction{client: c, life: ctx, reads: map[place]*api.Entry{}, writes: map[place]*api.TxnRequest_Write{}, fences: map[heldLock]bool{}}
-		if stale, err := tx.run(work); !stale {
+		tx := &Transaction{client: c, life: ctx, turns: turns, reads: map[place]seen{}, writes: map[place]*api.TxnRequest_Write{}, fences: map[heldLock]bool{}}
+		stale, err := tx.run(work)
+		if err == nil {
+			committed = tx
+		}
+		if !stale {
 			return err
 		}
 		// A commit that the deadline cuts off would turn a clear failure into a doubt.
 		pause, needed := pauses.next(0), 2*time.Since(began)+50*time.Millisecond
+		contested, isQueued := turns.lost(err, tx.checked)
+		if isQueued { // The next run waits in the queue instead, and the last one may have done so.
+			pause, needed = 0, deadline.Sub(turns.lastWait)
+		}
 		if time.Until(deadline) < pause+needed {
-			message := fmt.Sprintf("others changed what the transaction had read, in each of its %d runs; read fewer keys, or allow more time", runs)
+			message := fmt.Sprintf("others changed what the transaction had read, in each of its %d runs, last at %q; read fewer keys, or allow more time", runs, contested)
 			return &Error{Kind: ErrUnavailable, Reason: NotApplied, Message: message}
 		}
 		sleep(ctx, pause)
@@ -120,20 +139,30 @@ func (tx *Transaction) commit() error {
 	return err
 }
 
+// writesAt reports whether the transaction counts as a writer in a queue. For a range, any write does.
+func (tx *Transaction) writesAt(queue place) bool {
+	isRange := slices.ContainsFunc(tx.ranges, func(r countedRange) bool { return r.queue == queue })
+	return tx.writes[queue] != nil || (isRange && len(tx.writes) > 0)
+}
+
 func (tx *Transaction) validate() (err error) {
-	if len(tx.reads) > 0 {
+	if len(tx.reads)+len(tx.ranges) > 0 {
 		_, err = call(tx.life, tx.client, policy{}, api.KvClient.Txn, &api.TxnRequest{Checks: tx.checks()})
 	}
 	return err
 }
 
 func (tx *Transaction) checks() (checks []*api.TxnRequest_Check) {
-	for at, entry := range tx.reads {
+	for at, read := range tx.reads {
 		check := &api.TxnRequest_Check{Keyspace: at.keyspace, Key: []byte(at.key), Kind: &api.TxnRequest_Check_IfAbsent{IfAbsent: true}}
-		if entry != nil {
-			check.Kind = &api.TxnRequest_Check_IfVersion{IfVersion: entry.Version}
+		if read.entry != nil {
+			check.Kind = &api.TxnRequest_Check_IfVersion{IfVersion: read.entry.Version}
 		}
-		checks = append(checks, check)
+		checks, tx.checked = append(checks, check), append(tx.checked, read.queue)
+	}
+	for _, r := range tx.ranges {
+		check := &api.TxnRequest_Check{Keyspace: r.keyspace, Key: []byte(r.from), End: []byte(r.to), Kind: &api.TxnRequest_Check_IfCount{IfCount: r.count}}
+		checks, tx.checked = append(checks, check), append(tx.checked, r.queue)
 	}
 	return checks
 }

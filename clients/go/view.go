@@ -3,12 +3,13 @@ package ringhold
 import (
 	"bytes"
 	"cmp"
+	"time"
 
 	"ringhold.io/ringhold/internal/api"
 )
 
-// A View is a store as one [Transaction] sees it. It has no scans. Once a write has returned an
-// error, the transaction fails with it.
+// A View is a store as one [Transaction] sees it. Once a write has returned an error,
+// the transaction fails with it.
 type View[V any] struct {
 	store Store[V]
 	tx    *Transaction
@@ -40,6 +41,73 @@ func (v View[V]) Delete(key string, options ...Option) error {
 	return v.write(key, &api.TxnRequest_Write{Change: &api.TxnRequest_Write_Delete{Delete: true}}, t, err)
 }
 
+// Increment adds to a whole number when the transaction commits. It does not read the key, so other
+// increments are no conflict, and the transaction cannot read the key afterwards. It takes a [Fence],
+// and a [TTL] that counts only if it creates the key.
+func (v View[V]) Increment(key string, by int64, options ...Option) error {
+	t, err := termsOf(options, ttlOption)
+	return v.write(key, &api.TxnRequest_Write{Change: &api.TxnRequest_Write_Increment{Increment: by}, TtlMs: t.ttlMs}, t, err)
+}
+
+// Expire reads a key, and lets it expire this long after the commit. It takes a [Fence].
+func (v View[V]) Expire(key string, ttl time.Duration, options ...Option) (found bool, err error) {
+	ttlMs, err := milliseconds(ttl)
+	return v.setTTL(key, ttlMs, options, err)
+}
+
+// Persist reads a key, and takes its time to live away. It takes a [Fence].
+func (v View[V]) Persist(key string, options ...Option) (found bool, err error) {
+	return v.setTTL(key, 0, options, nil)
+}
+
+func (v View[V]) setTTL(key string, ttlMs int64, options []Option, err error) (bool, error) {
+	t, termsErr := termsOf(options)
+	_, found, readErr := v.read(key)
+	if err = cmp.Or(err, termsErr, readErr); found || err != nil {
+		err = v.write(key, &api.TxnRequest_Write{Change: &api.TxnRequest_Write_SetTtl{SetTtl: true}, TtlMs: ttlMs}, t, err)
+	}
+	return found && err == nil, err
+}
+
+func isIncrement(write *api.TxnRequest_Write) bool {
+	_, is := write.GetChange().(*api.TxnRequest_Write_Increment)
+	return is
+}
+
+func mixesIncrement(key []byte) error {
+	return refusal(Usage, "a transaction cannot read %q after an increment, or increment it after another write; use Get and Put for that key", key)
+}
+
+// absorb makes later do the work of an earlier write of its key too.
+func absorb(later, earlier *api.TxnRequest_Write) error {
+	switch {
+	case earlier == nil:
+	case isIncrement(later) && isIncrement(earlier):
+		sum := earlier.GetIncrement() + later.GetIncrement()
+		if (sum < earlier.GetIncrement()) != (later.GetIncrement() < 0) {
+			return refusal("OVERFLOW", "the increments of %q add up to more than 64 bits hold; count in larger units", earlier.Key)
+		}
+		later.Change, later.TtlMs = &api.TxnRequest_Write_Increment{Increment: sum}, earlier.TtlMs
+	case isIncrement(later), later.GetSetTtl() && isIncrement(earlier):
+		return mixesIncrement(earlier.Key)
+	case later.GetSetTtl():
+		later.Change = earlier.Change
+	}
+	return nil
+}
+
+// known returns the value of a key that the transaction has read or written.
+func (tx *Transaction) known(at place) (data []byte, found bool, err error) {
+	switch written := tx.writes[at]; {
+	case written == nil || written.GetSetTtl():
+		return tx.reads[at].entry.GetValue(), tx.reads[at].entry != nil, nil
+	case isIncrement(written):
+		return nil, false, mixesIncrement(written.Key)
+	default:
+		return written.GetPut(), !written.GetDelete(), nil
+	}
+}
+
 func (v View[V]) read(key string) (data []byte, found bool, err error) {
 	if v.tx == nil {
 		return nil, false, errNoTransaction
@@ -50,21 +118,18 @@ func (v View[V]) read(key string) (data []byte, found bool, err error) {
 	if err != nil {
 		return nil, false, err
 	}
-	if written := v.tx.writes[at]; written != nil {
-		return written.GetPut(), !written.GetDelete(), nil
-	}
-	if _, known := v.tx.reads[at]; !known {
+	if _, known := v.tx.reads[at]; !known && v.tx.writes[at] == nil {
 		v.tx.mutex.Unlock() // other goroutines can read their keys meanwhile
-		response, err := v.store.get(v.tx.life, key)
+		entry, err := v.tx.turns.read(v.tx.life, at)
 		v.tx.mutex.Lock()
 		if err = cmp.Or(v.tx.err, err); err != nil {
 			return nil, false, err
 		}
 		if _, known := v.tx.reads[at]; !known {
-			v.tx.reads[at] = response.Entry
+			v.tx.reads[at] = seen{entry, at}
 		}
 	}
-	return v.tx.reads[at].GetValue(), v.tx.reads[at] != nil, nil
+	return v.tx.known(at)
 }
 
 func (v View[V]) write(key string, change *api.TxnRequest_Write, t terms, err error) error {
@@ -78,7 +143,7 @@ func (v View[V]) write(key string, change *api.TxnRequest_Write, t terms, err er
 		err = refusal(Usage, "a transaction cannot attach a key to a lock; put it outside of the transaction")
 	}
 	at, placeErr := v.place(key)
-	if v.tx.err = cmp.Or(placeErr, err); v.tx.err != nil {
+	if v.tx.err = cmp.Or(placeErr, err, absorb(change, v.tx.writes[at])); v.tx.err != nil {
 		return v.tx.err
 	}
 	change.Keyspace, change.Key = at.keyspace, []byte(at.key)

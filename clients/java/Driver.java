@@ -21,6 +21,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
@@ -72,6 +74,7 @@ public final class Driver {
       case "delete-many" -> store.deleteMany(words);
       case "batch" -> ok(() -> batch(words));
       case "transact" -> transact(words);
+      case "pay" -> pay(words.stream().mapToInt(Integer::parseInt).toArray());
       case "snapshot" -> snapshot(words);
       case "scan" -> list(store.scan().stream().map(entry -> entry.key() + "=" + entry.value()));
       case "keys" -> list(store.keys().stream());
@@ -132,7 +135,14 @@ public final class Driver {
 
   private static void add(Batch<String> batch, String operation) {
     String[] parts = operation.split("=", 2);
-    if (parts.length == 2) {
+    String[] edit = operation.split("[:=]", 3);
+    if (operation.startsWith("increment:")) {
+      batch.increment(edit[1], Long.parseLong(edit[2]));
+    } else if (operation.startsWith("expire:")) {
+      batch.expire(edit[1], Duration.ofMillis(Long.parseLong(edit[2])));
+    } else if (operation.startsWith("persist:")) {
+      batch.persist(edit[1]);
+    } else if (parts.length == 2) {
       batch.put(parts[0], parts[1]);
     } else {
       batch.delete(operation);
@@ -157,6 +167,16 @@ public final class Driver {
         case "get" -> values.add(tx.get(store, parts[1]).orElse("none"));
         case "put" -> tx.put(store, parts[1], parts[2]);
         case "delete" -> tx.delete(store, parts[1]);
+        case "increment" -> tx.increment(store, parts[1], Long.parseLong(parts[2]));
+        case "expire" ->
+            values.add(
+                "" + tx.expire(store, parts[1], Duration.ofMillis(Long.parseLong(parts[2]))));
+        case "persist" -> values.add("" + tx.persist(store, parts[1]));
+        case "first", "last" -> {
+          var keys = parts[0].equals("last") ? store.keys().reversed() : store.keys();
+          tx.scan(store, keys, Integer.parseInt(parts[1]))
+              .forEach((key, value) -> values.add(key + "=" + value));
+        }
         case "meanwhile" -> {
           if (run == 1) {
             store.put(parts[1], parts[2]);
@@ -167,6 +187,32 @@ public final class Driver {
       }
     }
     return list(values.stream());
+  }
+
+  private String pay(int[] numbers) {
+    long end = System.currentTimeMillis() + numbers[1];
+    var paid = new AtomicInteger();
+    Runnable caller =
+        () -> {
+          do {
+            var random = ThreadLocalRandom.current();
+            int to = random.nextInt(numbers[3]);
+            int from = (to + random.nextInt(1, numbers[2])) % numbers[2];
+            ringhold.transact(tx -> List.of(book(tx, from, -1), book(tx, to, 1)));
+            paid.incrementAndGet();
+          } while (System.currentTimeMillis() < end);
+        };
+    Stream.generate(() -> CompletableFuture.runAsync(caller, task -> new Thread(task).start()))
+        .limit(numbers[0])
+        .toList()
+        .forEach(CompletableFuture::join);
+    return paid.toString();
+  }
+
+  private long book(Transaction tx, int account, int amount) {
+    long balance = Long.parseLong(tx.get(store, "" + account).orElse("0")) + amount;
+    tx.put(store, "" + account, "" + balance);
+    return balance;
   }
 
   private String snapshot(List<String> meanwhile) {

@@ -15,7 +15,7 @@ LINTERS = {
         "format": "ruff format --check -q",
         "mypy": "mypy --strict --no-error-summary",
     }.items()
-    for directory in ("clients/python", "clients/test", "examples/python")
+    for directory in ("clients/python", "clients/test", "examples/python", "examples/recipes")
 } | {
     f"{name} {directory}": (ROOT / directory, command.split())
     for name, command in {"gofmt": "gofmt -d .", "go vet": "go vet ./..."}.items()

@@ -2,9 +2,12 @@
 
 import asyncio
 import inspect
+import random
 import re
 import sys
+import time
 from collections.abc import AsyncIterator, Iterable, Iterator
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import AbstractContextManager, AsyncExitStack
 from datetime import timedelta
 from typing import Any
@@ -36,6 +39,18 @@ def text(value: object) -> str:
     if isinstance(value, Iterable) and not isinstance(value, str):
         return f"[{' '.join(value)}]"
     return str(value)
+
+
+def operation(step: str) -> object:
+    key, put, value = step.partition("=")
+    match key.split(":", 1):
+        case ["increment", edited]:
+            return ringhold.Increment(edited, int(value))
+        case ["expire", edited]:
+            return ringhold.Expire(edited, int(value) / 1000)
+        case ["persist", edited]:
+            return ringhold.Persist(edited)
+    return ringhold.Put(key, value) if put else ringhold.Delete(key)
 
 
 class Driver:
@@ -94,6 +109,8 @@ class Driver:
                 await self.batch(steps)
             case ["transact", *steps]:
                 return await self.transact(steps)
+            case ["pay", *numbers]:
+                return await self.pay(*map(int, numbers))
             case ["snapshot", *meanwhile]:
                 return await self.snapshot(meanwhile)
             case ["scan"]:
@@ -134,8 +151,31 @@ class Driver:
         return await self.store.increment(key, 1)
 
     async def batch(self, steps: list[str]) -> None:
-        parts = (step.partition("=") for step in steps)
-        await done(self.store.batch(*(ringhold.Put(k, v) if put else ringhold.Delete(k) for k, put, v in parts)))
+        await done(self.store.batch(*map(operation, steps)))
+
+    async def pay(self, callers: int, ms: int, accounts: int, payees: int) -> int:
+        end, blocks = time.monotonic() + ms / 1000, isinstance(self.client, ringhold.Client)
+
+        async def payment(to: int) -> None:
+            amounts = {str((to + random.randrange(1, accounts)) % accounts): -1, str(to): 1}
+
+            async def work(tx: Any) -> None:
+                for account, amount in amounts.items():
+                    tx.put(self.store, account, str(int(await done(tx.get(self.store, account)) or 0) + amount))
+
+            await done(self.client.transact((lambda tx: finish(work(tx))) if blocks else work))
+
+        async def caller() -> int:
+            paid = 0
+            while not paid or time.monotonic() < end:
+                await payment(random.randrange(payees))
+                paid += 1
+            return paid
+
+        if not blocks:
+            return sum(await asyncio.gather(*(caller() for _ in range(callers))))
+        with ThreadPoolExecutor(callers) as pool:
+            return sum(pool.map(lambda _: finish(caller()), range(callers)))
 
     async def transact(self, steps: list[str]) -> str:
         runs = 0
@@ -145,8 +185,15 @@ class Driver:
             runs, values = runs + 1, []
             for step in steps:
                 match re.split("[:=]", step, maxsplit=2):
-                    case ["get", key]:
-                        values.append(text(await done(tx.get(self.store, key))))
+                    case ["get" | "persist" as verb, key]:
+                        values.append(text(await done(getattr(tx, verb)(self.store, key))))
+                    case ["expire", key, ms]:
+                        values.append(text(await done(tx.expire(self.store, key, int(ms) / 1000))))
+                    case ["increment", key, by]:
+                        tx.increment(self.store, key, int(by))
+                    case ["first" | "last" as end, limit]:
+                        entries = await done(tx.scan(self.store, limit=int(limit), reverse=end == "last"))
+                        values += map("=".join, entries.items())
                     case ["put" | "delete" as verb, *arguments]:
                         getattr(tx, verb)(self.store, *arguments)
                     case ["meanwhile", key, value]:

@@ -105,6 +105,8 @@ func (d *driver) run(ctx context.Context, command string, words []string) (answe
 		return "ok", d.batch(ctx, words)
 	case "transact":
 		return d.transact(ctx, words)
+	case "pay":
+		return d.pay(ctx, whole(words[0]), whole(words[1]), whole(words[2]), whole(words[3]))
 	case "snapshot":
 		return d.snapshot(ctx, words)
 	case "scan":
@@ -177,9 +179,17 @@ func (d *driver) options(words []string) (options []ringhold.Option) {
 func (d *driver) batch(ctx context.Context, words []string) error {
 	batch := d.store.Batch()
 	for _, word := range words {
-		if key, value, isPut := strings.Cut(word, "="); isPut {
+		key, value, isPut := strings.Cut(word, "=")
+		switch verb, edited, _ := strings.Cut(key, ":"); {
+		case verb == "increment":
+			batch.Increment(edited, int64(whole(value)))
+		case verb == "expire":
+			batch.Expire(edited, time.Duration(whole(value))*time.Millisecond)
+		case verb == "persist":
+			batch.Persist(edited)
+		case isPut:
 			batch.Put(key, value)
-		} else {
+		default:
 			batch.Delete(key)
 		}
 	}
@@ -205,6 +215,22 @@ func (d *driver) transact(ctx context.Context, steps []string) (any, error) {
 				err = d.store.In(tx).Put(key, value)
 			case "delete":
 				err = d.store.In(tx).Delete(key)
+			case "increment":
+				err = d.store.In(tx).Increment(key, int64(whole(value)))
+			case "expire":
+				var found bool
+				found, err = d.store.In(tx).Expire(key, time.Duration(whole(value))*time.Millisecond)
+				values = append(values, found)
+			case "persist":
+				var found bool
+				found, err = d.store.In(tx).Persist(key)
+				values = append(values, found)
+			case "first", "last":
+				var entries []ringhold.Entry[string]
+				entries, err = d.store.In(tx).Scan(ringhold.Range{Reverse: verb == "last"}, whole(key))
+				for _, entry := range entries {
+					values = append(values, entry.Key+"="+entry.Value)
+				}
 			case "meanwhile":
 				if runs == 1 {
 					_, err = d.store.Put(ctx, key, value)

@@ -6,7 +6,21 @@ from ._errors import ConditionFailed, Error, Fenced, Indeterminate, Refused, Una
 from ._mirror import Mirror
 from ._settings import Password, Tls, Token, TokenFile
 from ._sql import SqlResult
-from ._values import BYTES, JSON, STRINGS, Change, Codec, Delete, Entry, Fence, Put, Siblings
+from ._values import (
+    BYTES,
+    JSON,
+    STRINGS,
+    Change,
+    Codec,
+    Delete,
+    Entry,
+    Expire,
+    Fence,
+    Increment,
+    Persist,
+    Put,
+    Siblings,
+)
 
 __all__ = [
     "BYTES",
@@ -20,13 +34,16 @@ __all__ = [
     "Delete",
     "Entry",
     "Error",
+    "Expire",
     "Fence",
     "Fenced",
+    "Increment",
     "Indeterminate",
     "Keyspace",
     "Lock",
     "Mirror",
     "Password",
+    "Persist",
     "Put",
     "Refused",
     "Siblings",

@@ -188,6 +188,31 @@ class Transaction(Blocking[aio.Transaction]):
     def delete(self, store: "Store[V]", key: str, *, fence: Fence | None = None) -> None:
         self._core.delete(core_of(store), key, fence=fence)
 
+    def scan(
+        self,
+        store: "Store[V]",
+        prefix: str = "",
+        *,
+        limit: int,
+        start: str | None = None,
+        after: str | None = None,
+        end: str | None = None,
+        reverse: bool = False,
+    ) -> dict[str, V]:
+        core = core_of(store)
+        return finish(self._core.scan(core, prefix, limit=limit, start=start, after=after, end=end, reverse=reverse))
+
+    def increment(
+        self, store: "Store[V]", key: str, by: int = 1, *, ttl: Duration | None = None, fence: Fence | None = None
+    ) -> None:
+        self._core.increment(core_of(store), key, by, ttl=ttl, fence=fence)
+
+    def expire(self, store: "Store[V]", key: str, ttl: Duration, *, fence: Fence | None = None) -> bool:
+        return finish(self._core.expire(core_of(store), key, ttl, fence=fence))
+
+    def persist(self, store: "Store[V]", key: str, *, fence: Fence | None = None) -> bool:
+        return finish(self._core.persist(core_of(store), key, fence=fence))
+
 
 class Available(Blocking[aio.Available[V]]):
     __doc__ = aio.Available.__doc__

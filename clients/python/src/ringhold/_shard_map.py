@@ -21,17 +21,28 @@ POINT_REQUESTS = (
 
 
 def routing_key(request: Message) -> bytes | None:
-    """A request with several keys follows its first one. Without a key, any node is as good as another."""
+    """The key whose leader should get the request. Without a key, any node is as good as another."""
     if isinstance(request, POINT_REQUESTS):
         return request.key
     match request:
         case wire.GetManyRequest() | wire.DeleteManyRequest() if request.keys:
             return request.keys[0]
         case wire.BatchRequest() if request.operations:
-            return request.operations[0].put.key or request.operations[0].delete.key
-        case wire.TxnRequest() if steps := request.writes or request.checks:
-            return steps[0].key
+            counters = [one.edit.key for one in request.operations if one.edit.HasField("increment")]
+            return anchor(counters or [one.put.key or one.delete.key or one.edit.key for one in request.operations])
+        case wire.TxnRequest():
+            ranges = [check.key for check in request.checks if check.HasField("if_count")]
+            counters = [one.key for one in request.writes if one.HasField("increment") and len(request.writes) > 1]
+            keys = [check.key for check in request.checks] + [one.key for one in request.writes]
+            return anchor(ranges or counters or keys)
+        case wire.TurnRequest():
+            return request.key
     return None
+
+
+def anchor(keys: list[bytes]) -> bytes | None:
+    """The shard of this key will decide a transaction, so its leader needs the fewest calls."""
+    return min(keys, key=lambda key: (len(key), key), default=None)
 
 
 def receipt_of(request: Message, answer: bytes) -> wire.Receipt | None:

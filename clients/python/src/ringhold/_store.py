@@ -15,7 +15,7 @@ from ._lock import Lock, acquire
 from ._mirror import Mirror
 from ._reads import entries_wanted, existing, for_one_call, pages
 from ._snapshot import Snapshot
-from ._values import Delete, Duration, Entry, Fence, Put, V, seconds, ttl_ms
+from ._values import Delete, Duration, Edit, Entry, Fence, Put, V, seconds, ttl_ms
 from ._view import View, condition, fenced
 from ._watch import Watch
 from .v1 import kv_pb2 as wire
@@ -139,7 +139,7 @@ class Store(Generic[V]):
         request.keys_only = True
         return await self._delete(calls, ([entry.key for entry in page] async for page in pages(calls, request)), fence)
 
-    async def batch(self, *operations: Put[V] | Delete, fence: Fence | None = None) -> list[int]:
+    async def batch(self, *operations: Put[V] | Delete | Edit, fence: Fence | None = None) -> list[int]:
         """Applies all or none, and returns their versions."""
         steps = [self._view.operation(operation, fence) for operation in operations]
         request = wire.BatchRequest(keyspace=self._view.keyspace, operations=steps, scope=wire.BatchRequest.ATOMIC)

@@ -1,29 +1,36 @@
 """A transaction lives in the client: it reads, keeps its writes, and sends them with a check of all that it has read."""
 
 import inspect
-from collections.abc import Awaitable, Callable
+import re
+from collections.abc import Awaitable, Callable, Iterable
+from copy import copy
 from dataclasses import replace
 from typing import TypeAlias, TypeVar
 
-from ._attempts import pauses
 from ._calls import Calls
 from ._errors import ConditionFailed, Indeterminate, Refused, Unavailable
 from ._nodes import Operation
+from ._reads import entries_wanted, pages
 from ._store import Store
+from ._turns import Place, Turns
 from ._values import Duration, Fence, V, checked, ttl_ms, wrong_type
 from .v1 import kv_pb2 as wire
 
 R = TypeVar("R")
-Place: TypeAlias = tuple[str, bytes]  # a keyspace and a key
+SCAN_LIMIT_MAX = 999
 Work: TypeAlias = Callable[["Transaction"], Awaitable[R]]
 
 
 class Transaction:
-    """One run of the function of `transact`, over any stores of its client. It has no scans."""
+    """One run of the function of `transact`, over any stores of its client."""
 
-    def __init__(self, calls: Calls) -> None:
+    def __init__(self, calls: Calls, turns: Turns | None = None) -> None:
         self._calls = calls
+        self._turns = turns or Turns(calls)
         self._reads: dict[Place, wire.GetResponse] = {}
+        # After a conflict over a scanned key or range, the transaction queues at the start of that scan.
+        self._queues: dict[Place, Place] = {}
+        self._ranges: list[tuple[wire.TxnRequest.Check, Place]] = []
         self._writes: dict[Place, wire.TxnRequest.Write] = {}
         self._fences: set[tuple[str, bytes, int]] = set()
         self._clusters_of_fences: set[str] = set()
@@ -31,27 +38,117 @@ class Transaction:
 
     async def get(self, store: "Store[V]", key: str) -> V | None:
         """What the transaction has written to the key, or else what it has first read there. None if it is missing."""
+        content = await self._content(store, key)
+        return None if content is None else store._view.decode(key, content)
+
+    async def scan(
+        self,
+        store: "Store[V]",
+        prefix: str = "",
+        *,
+        limit: int,
+        start: str | None = None,
+        after: str | None = None,
+        end: str | None = None,
+        reverse: bool = False,
+    ) -> dict[str, V]:
+        """The first 1 to 999 entries within the bounds of `Store.scan`, after the transaction's writes so far.
+
+        The function runs again if a key comes, goes or changes among them. All ranges that a transaction scans must
+        lie within the same {tag}.
+        """
+        keyspace, _ = self._place(store, prefix)
+        request = store._view.scan(prefix, start, after, end, reverse)
+        if not isinstance(limit, int) or not 1 <= limit <= SCAN_LIMIT_MAX:
+            raise ValueError(f"nothing was sent: the limit is {limit!r}; give 1 to {SCAN_LIMIT_MAX}")
+        if not entries_wanted(request, limit):
+            return {}
+        span = wire.TxnRequest.Check(keyspace=keyspace, key=request.start, end=request.end)
+        queue = keyspace, request.start
+        require_one_tag(request)
+        await self._turns.read(self._calls_of(store), queue)
+        while True:
+            wanted = limit + self._missing_in(span)
+            entries = [entry async for page in pages(self._calls_of(store), copy(request), wanted) for entry in page]
+            if wanted == limit + self._missing_in(span):  # Another task may have deleted a key meanwhile.
+                break
+        for entry in entries:
+            if (place := (keyspace, entry.key)) not in self._reads:
+                self._reads[place], self._queues[place] = wire.GetResponse(entry=entry), queue
+        if len(entries) == wanted and reverse:
+            span.key = entries[-1].key
+        elif len(entries) == wanted:
+            span.end = entries[-1].key + b"\0"
+        # A key counts as it was first read, because that is what the function sees and the commit checks.
+        span.if_count = sum(self._reads[place].HasField("entry") for place in within(span, self._reads))
+        self._ranges.append((span, queue))
+        places = sorted(within(span, {*self._reads, *self._writes}), reverse=reverse)
+        found = [(store._view.name(at[1]), content) for at in places if (content := self._known(at)) is not None]
+        return {name: store._view.decode(name, content) for name, content in found[:limit]}
+
+    def _missing_in(self, span: wire.TxnRequest.Check) -> int:
+        """The cluster may return these keys, which the transaction takes for missing."""
+        return sum(self._known(place) is None for place in within(span, {*self._reads, *self._writes}))
+
+    async def _content(self, store: Store[V], key: str) -> bytes | None:
         place = self._place(store, key)
-        if (written := self._writes.get(place)) is not None:
-            return None if written.delete else store._view.decode(key, written.put)
-        if place not in self._reads:
-            bound = Store(replace(store._calls, operation=self._calls.operation), store._view)
-            self._reads.setdefault(place, await bound._get(key))  # another task may have read it meanwhile
-        read = self._reads[place]
-        return store._view.decode(key, read.entry.value) if read.HasField("entry") else None
+        if place not in self._reads and place not in self._writes:
+            read = await self._turns.read(self._calls_of(store), place)
+            self._reads.setdefault(place, read)  # another task may have read it meanwhile
+        return self._known(place)
+
+    def _known(self, place: Place) -> bytes | None:
+        """The value of a key that the transaction has read or written."""
+        written = self._writes.get(place)
+        if written is None or written.set_ttl:
+            return self._reads[place].entry.value if self._reads[place].HasField("entry") else None
+        if written.HasField("increment"):
+            raise mixes_increment(place)
+        return None if written.delete else written.put
+
+    def _calls_of(self, store: Store[V]) -> Calls:
+        return replace(store._calls, operation=self._calls.operation)
 
     def put(
         self, store: "Store[V]", key: str, value: V, *, ttl: Duration | None = None, fence: Fence | None = None
     ) -> None:
         """Takes effect at the commit. Without `ttl` the key never expires."""
-        if fence and checked(fence).attach:
-            raise ValueError("nothing was sent: a transaction cannot attach a key to a lock; put it outside of it")
         place = self._place(store, key)
         self._write(place, wire.TxnRequest.Write(put=store._view.encode(key, value), ttl_ms=ttl_ms(ttl)), fence)
 
     def delete(self, store: "Store[V]", key: str, *, fence: Fence | None = None) -> None:
         """Takes effect at the commit."""
         self._write(self._place(store, key), wire.TxnRequest.Write(delete=True), fence)
+
+    def increment(
+        self, store: "Store[V]", key: str, by: int = 1, *, ttl: Duration | None = None, fence: Fence | None = None
+    ) -> None:
+        """Takes effect at the commit. A missing key counts as 0, and only then gets `ttl`.
+
+        It does not read the key, so other increments are no conflict, and the function cannot read the key afterwards.
+        """
+        place = self._place(store, key)
+        earlier = self._writes.get(place, wire.TxnRequest.Write(increment=0, ttl_ms=ttl_ms(ttl)))
+        if not earlier.HasField("increment"):
+            raise mixes_increment(place)
+        self._write(place, wire.TxnRequest.Write(increment=earlier.increment + by, ttl_ms=earlier.ttl_ms), fence)
+
+    async def expire(self, store: "Store[V]", key: str, ttl: Duration, *, fence: Fence | None = None) -> bool:
+        """Reads the key, and lets it expire this long after the commit. False if it is missing."""
+        return await self._set_ttl(store, key, ttl_ms(ttl), fence)
+
+    async def persist(self, store: "Store[V]", key: str, *, fence: Fence | None = None) -> bool:
+        """Reads the key, and removes its time to live. False if it is missing."""
+        return await self._set_ttl(store, key, 0, fence)
+
+    async def _set_ttl(self, store: Store[V], key: str, milliseconds: int, fence: Fence | None) -> bool:
+        if await self._content(store, key) is None:
+            return False
+        place = self._place(store, key)
+        write = copy(self._writes.get(place, wire.TxnRequest.Write(set_ttl=True)))
+        write.ttl_ms = milliseconds
+        self._write(place, write, fence)
+        return True
 
     def _place(self, store: Store[V], key: str) -> Place:
         if self._ended:
@@ -61,6 +158,8 @@ class Transaction:
         return store._view.keyspace or "default", store._view.key(key)
 
     def _write(self, place: Place, write: wire.TxnRequest.Write, fence: Fence | None) -> None:
+        if fence and checked(fence).attach and not write.delete:
+            raise ValueError("nothing was sent: a transaction cannot attach a key to a lock; put it outside of it")
         write.keyspace, write.key = place
         self._writes[place] = write
         if fence:
@@ -92,6 +191,8 @@ class Transaction:
                 request.checks.add(keyspace=keyspace, key=key, if_version=read.entry.version)
             else:
                 request.checks.add(keyspace=keyspace, key=key, if_absent=True)
+        request.checks.extend(span for span, _ in self._ranges)
+        checked = [self._queues.get(place, place) for place in self._reads] + [queue for _, queue in self._ranges]
         for keyspace, key, token in self._fences:
             request.checks.add(keyspace=keyspace, key=key, if_held=token)
         clusters = {self._calls.cluster, *self._clusters_of_fences} - {""}
@@ -104,9 +205,35 @@ class Transaction:
                 )
             elif request.checks:
                 await self._calls.read("Txn", request, wire.TxnResponse)
-        except ConditionFailed:
+        except ConditionFailed as conflict:
+            await self._turns.lost(conflict, checked)
             return False
         return True
+
+
+def require_one_tag(request: wire.ScanRequest) -> None:
+    up_to_tag = re.match(rb"([^{]*\{[^}]+)\}", request.start)
+    if not up_to_tag or not b"" < request.end <= up_to_tag[1] + b"~":  # The byte after } is ~.
+        raise Refused(
+            "INVALID_RANGE",
+            "a transaction can scan only within one {tag}, because other keys are spread over all shards; "
+            "give the keys a common tag, and scan with a prefix such as '{jobs}/'",
+        )
+
+
+def within(span: wire.TxnRequest.Check, places: Iterable[Place]) -> list[Place]:
+    return [
+        (keyspace, key)
+        for keyspace, key in places
+        if keyspace == span.keyspace and span.key <= key and (not span.end or key < span.end)
+    ]
+
+
+def mixes_increment(place: Place) -> ValueError:
+    return ValueError(
+        f"nothing was sent: a transaction cannot read {place[1].decode(errors='replace')!r} after an increment, "
+        "or increment it after another write; use get and put for that key"
+    )
 
 
 def require_function(work: object) -> None:
@@ -139,21 +266,23 @@ def require_has_run(result: R, transaction: object) -> R:
 async def transact(calls: Calls, work: Work[R]) -> R:
     require_function(work)
     calls = calls.together()
-    deadline, waits, runs = calls.deadline(), pauses(), 0
-    while True:
-        transaction, runs = Transaction(calls), runs + 1
-        try:
-            result = await transaction._run(work)
-        except (Unavailable, Indeterminate):  # these do not follow from the data
-            raise
-        except Exception:
-            if await transaction._validate():
+    turns = Turns(calls)
+    written: set[Place] = set()
+    try:
+        while True:
+            transaction = Transaction(calls, turns)
+            try:
+                result = await transaction._run(work)
+            except (Unavailable, Indeterminate):  # these do not follow from the data
                 raise
-        else:
-            if await transaction._commit():
-                return result
-        pause = next(waits)
-        if calls.runtime.now() + pause >= deadline:
-            what = f"others changed what the transaction had read, in each of its {runs} runs"
-            raise Unavailable("NOT_APPLIED", f"{what}; read fewer keys, or allow more time")
-        await calls.runtime.sleep(pause)
+            except Exception:
+                if await transaction._validate():
+                    raise
+            else:
+                if await transaction._commit():
+                    written.update(transaction._writes)
+                    if written:  # In the queue of a range, any write counts.
+                        written.update(queue for _, queue in transaction._ranges)
+                    return result
+    finally:
+        await turns.leave(written)

@@ -122,6 +122,39 @@ class Delete:
 
 
 @dataclass(frozen=True)
+class Increment:
+    """An increment in a batch. A missing key counts as 0, and only then gets `ttl`."""
+
+    key: str
+    by: int = 1
+    _: KW_ONLY
+    ttl: Duration | None = None
+    if_version: int | None = None
+
+
+@dataclass(frozen=True)
+class Expire:
+    """A new time to live in a batch. A missing key fails the batch with NO_SUCH_KEY."""
+
+    key: str
+    ttl: Duration
+    _: KW_ONLY
+    if_version: int | None = None
+
+
+@dataclass(frozen=True)
+class Persist:
+    """Like Expire, but removes the time to live."""
+
+    key: str
+    _: KW_ONLY
+    if_version: int | None = None
+
+
+Edit = Increment | Expire | Persist
+
+
+@dataclass(frozen=True)
 class Siblings(Generic[V]):
     """What a key of an AVAILABLE keyspace holds. A write with `context` supersedes these values."""
 

@@ -5,7 +5,22 @@ from datetime import UTC, datetime
 from typing import Generic
 
 from ._errors import Refused
-from ._values import Change, Codec, Delete, Entry, Fence, Put, V, checked, text, ttl_ms, wrong_type
+from ._values import (
+    Change,
+    Codec,
+    Delete,
+    Edit,
+    Entry,
+    Expire,
+    Fence,
+    Increment,
+    Put,
+    V,
+    checked,
+    text,
+    ttl_ms,
+    wrong_type,
+)
 from .v1 import kv_pb2 as wire
 
 
@@ -75,13 +90,25 @@ class View(Generic[V]):
         value = None if deleted else self.decode(name, change.value)
         return Change(name, value, change.version, expiry(change.expires_at_ms), deleted, change.transaction)
 
-    def operation(self, step: Put[V] | Delete, fence: Fence | None) -> wire.BatchOperation:
-        if not isinstance(step, Put | Delete):
-            raise wrong_type("an operation", "a Put or a Delete", step, "unpack several, as in batch(*operations)")
+    def operation(self, step: Put[V] | Delete | Edit, fence: Fence | None) -> wire.BatchOperation:
+        if not isinstance(step, Put | Delete | Edit):
+            raise wrong_type(
+                "an operation",
+                "a Put or a Delete, or an Increment, Expire or Persist",
+                step,
+                "unpack several, as in batch(*operations)",
+            )
         key = self.key(step.key)
         if isinstance(step, Delete):
             delete = wire.BatchOperation.Delete(key=key, condition=condition(fence, step.if_version))
             return wire.BatchOperation(delete=delete)
+        if isinstance(step, Edit):
+            edit = wire.BatchOperation.Edit(key=key, condition=condition(fence, step.if_version))
+            if isinstance(step, Increment):
+                edit.increment.CopyFrom(wire.EditRequest.Increment(by=step.by, ttl_ms=ttl_ms(step.ttl)))
+            else:
+                edit.ttl_ms = ttl_ms(step.ttl) if isinstance(step, Expire) else 0
+            return wire.BatchOperation(edit=edit)
         value, guard = self.encode(step.key, step.value), condition(fence, step.if_version, step.if_absent)
         put = wire.BatchOperation.Put(key=key, value=value, condition=guard, ttl_ms=ttl_ms(step.ttl))
         return wire.BatchOperation(put=put)

@@ -38,6 +38,10 @@ final class Accounts {
     int number = random.nextInt(COUNT);
     byte[] from = key(number);
     byte[] to = key((number + random.nextInt(1, COUNT)) % COUNT);
+    store.transfer(from, to);
+  }
+
+  static void transferByVersions(Store store, byte[] from, byte[] to) {
     while (!store.book(List.of(adding(-1, from, store), adding(1, to, store)))) {}
   }
 

@@ -7,12 +7,12 @@ import io.ringhold.client.ClusterHealth;
 import io.ringhold.client.ClusterMap;
 import io.ringhold.client.ClusterState;
 import io.ringhold.client.Condition;
-import io.ringhold.client.ConditionFailedException;
 import io.ringhold.client.KvClient;
 import io.ringhold.client.KvClientOptions;
 import io.ringhold.client.ReadLevel;
+import io.ringhold.client.Ringhold;
 import io.ringhold.client.ScanRange;
-import io.ringhold.client.Txn;
+import io.ringhold.client.Transaction;
 import java.net.URI;
 import java.util.List;
 
@@ -21,6 +21,7 @@ final class RingholdStore implements Store {
   private static final byte[] TO_THE_END = {};
   private static final int HTTP_PORT_OFFSET = 200;
 
+  private final Ringhold ringhold;
   private final KvClient client;
 
   RingholdStore(List<String> endpoints) {
@@ -28,7 +29,8 @@ final class RingholdStore implements Store {
   }
 
   RingholdStore(KvClientOptions options) {
-    client = KvClient.connect(options);
+    ringhold = Ringhold.connect(options);
+    client = ringhold.client();
   }
 
   @Override
@@ -63,31 +65,21 @@ final class RingholdStore implements Store {
   }
 
   @Override
-  public Accounts.Balance balance(byte[] account) {
-    return client
-        .get("", account, ReadLevel.LINEARIZABLE)
-        .entry()
-        .map(entry -> Accounts.Balance.of(entry.value(), entry.version()))
-        .orElseThrow(() -> new IllegalStateException("lost: " + new String(account, UTF_8)));
+  public void transfer(byte[] from, byte[] to) {
+    ringhold.transact(tx -> add(tx, from, -1) + add(tx, to, 1));
   }
 
-  @Override
-  public boolean book(List<Accounts.Booking> bookings) {
-    var txn = new Txn();
-    for (var one : bookings) {
-      txn.ifVersion("", one.key(), one.ifVersion()).put("", one.key(), one.value());
-    }
-    try {
-      client.txn(txn);
-      return true;
-    } catch (ConditionFailedException _) {
-      return false;
-    }
+  private long add(Transaction tx, byte[] account, long amount) {
+    var accounts = ringhold.keyspace("default").strings();
+    String key = new String(account, UTF_8);
+    long balance = Long.parseLong(tx.get(accounts, key).orElseThrow()) + amount;
+    tx.put(accounts, key, Long.toString(balance));
+    return balance;
   }
 
   @Override
   public void close() {
-    client.close();
+    ringhold.close();
   }
 
   /// The node that leads the last shard; empty unless all shards are whole.

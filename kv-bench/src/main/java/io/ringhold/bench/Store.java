@@ -16,6 +16,11 @@ interface Store extends AutoCloseable {
     throw new UnsupportedOperationException("INCREMENT measures only a STRONG keyspace over gRPC");
   }
 
+  /// Moves 1 between two accounts, with two reads and one commit.
+  default void transfer(byte[] from, byte[] to) {
+    Accounts.transferByVersions(this, from, to);
+  }
+
   /// Reads an account with the store's strongest guarantee.
   default Accounts.Balance balance(byte[] account) {
     throw noTransfers();

@@ -1,5 +1,6 @@
 package io.ringhold.client;
 
+import io.ringhold.api.v1.BatchOperation;
 import io.ringhold.api.v1.BatchRequest;
 import io.ringhold.api.v1.BatchResponse;
 import io.ringhold.api.v1.KvGrpc;
@@ -36,15 +37,23 @@ final class Batches {
     this.calls = calls;
   }
 
-  /// All operations to the shard of the first one, whose leader coordinates any others.
+  /// All operations to the shard of their [Anchor], whose leader coordinates any others.
   BatchResult atomic(String keyspace, List<Operation> operations) {
     return batch(keyspace, operations, BatchRequest.Scope.ATOMIC);
   }
 
   private BatchResult batch(String keyspace, List<Operation> operations, BatchRequest.Scope scope) {
-    var request = BatchRequest.newBuilder().setKeyspace(keyspace).setScope(scope);
-    operations.forEach(operation -> request.addOperations(Wire.operation(operation, guard)));
-    Calls.Routing routing = map -> operations.isEmpty() ? 0 : map.shardOf(operations.get(0).key());
+    return send(
+        keyspace, operations.stream().map(one -> Wire.operation(one, guard)).toList(), scope);
+  }
+
+  BatchResult send(String keyspace, List<BatchOperation> operations, BatchRequest.Scope scope) {
+    var request =
+        BatchRequest.newBuilder()
+            .setKeyspace(keyspace)
+            .setScope(scope)
+            .addAllOperations(operations);
+    Calls.Routing routing = Anchor.of(operations);
     BatchResponse answer =
         calls.write(
             KvGrpc.getBatchMethod(), routing, identity -> request.setIdentity(identity).build());

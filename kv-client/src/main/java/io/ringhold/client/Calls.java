@@ -65,6 +65,16 @@ final class Calls {
         (session, deadline) -> attempts(session, routing, false, deadline).run(method, request));
   }
 
+  /// Like [#read], for a call that waits for others of this client, and so must not take their
+  /// places.
+  <Q, R> R readWithoutPlace(MethodDescriptor<Q, R> method, Routing routing, Q request) {
+    var deadline = Deadline.in(options.deadline());
+    return binding.run(
+        deadline,
+        () -> true,
+        session -> attempts(session, routing, false, deadline).run(method, request));
+  }
+
   /// A linearizable read of one shard, which any replica can answer: it goes to one that is quick.
   <Q, R> R readQuickly(MethodDescriptor<Q, R> method, Routing routing, Q request) {
     return inPlace(

@@ -532,6 +532,10 @@ public final class KvClient implements AutoCloseable {
     return new KvClient(this, guard, options.withDeadline(deadline));
   }
 
+  Calls calls() {
+    return calls;
+  }
+
   Wire.Guard guard() {
     return guard;
   }

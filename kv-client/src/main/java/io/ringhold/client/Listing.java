@@ -96,6 +96,13 @@ public final class Listing<T> implements Iterable<T> {
     };
   }
 
+  ScanRange rangeIn(Layout<?> store) {
+    if (!store.prefix().equals(layout.prefix())) {
+      throw new IllegalArgumentException("the keys are of another store; take them from this one");
+    }
+    return range;
+  }
+
   private Listing<T> of(ScanRange other) {
     return new Listing<>(layout, other, loops, convert);
   }

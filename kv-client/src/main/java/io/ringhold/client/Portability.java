@@ -42,7 +42,11 @@ final class Portability {
     }
     if (request instanceof BatchRequest batch) {
       return batch.getOperationsList().stream()
-          .map(one -> one.hasPut() ? one.getPut().getCondition() : one.getDelete().getCondition());
+          .flatMap(one ->
+              Stream.of(
+                  one.getPut().getCondition(),
+                  one.getDelete().getCondition(),
+                  one.getEdit().getCondition()));
     }
     return Stream.empty();
   }

@@ -31,6 +31,17 @@ final class Rounds {
     return client.withDeadline(left);
   }
 
+  boolean hasTime() {
+    return !lastRound.remaining().isZero();
+  }
+
+  /// Throws if there is no time for another round.
+  void requireTime() {
+    if (!hasTime()) {
+      throw outOfTime();
+    }
+  }
+
   /// Waits for the next round, or throws if there is no time for one.
   void pause() {
     try {

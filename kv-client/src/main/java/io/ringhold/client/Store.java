@@ -1,5 +1,6 @@
 package io.ringhold.client;
 
+import io.ringhold.api.v1.BatchRequest;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
@@ -133,9 +134,14 @@ public final class Store<V> {
   /// sessions.batch(writes -> writes.put("order", "3").delete("cart"));
   /// ```
   public List<Long> batch(Consumer<Batch<V>> writes) {
-    var batch = new Batch<>(layout);
+    var batch = new Batch<>(layout, client().guard());
     writes.accept(batch);
-    return call("batch", kv -> kv.batch(keyspace, batch.operations, Scope.ATOMIC).versions());
+    return call(
+        "batch",
+        kv ->
+            new Batches(kv.calls(), kv.guard())
+                .send(keyspace, batch.operations, BatchRequest.Scope.ATOMIC)
+                .versions());
   }
 
   /// All entries of this store.

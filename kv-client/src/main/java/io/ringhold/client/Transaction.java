@@ -1,15 +1,19 @@
 package io.ringhold.client;
 
 import com.google.protobuf.ByteString;
+import io.ringhold.api.v1.TxnRequest.Write;
+import io.ringhold.client.ReadSet.Span;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// One run of the function of [Ringhold#transact]. It remembers what was read, and holds the writes
@@ -18,49 +22,51 @@ import org.jspecify.annotations.Nullable;
 /// Of a store it takes the keyspace, the prefix, the codec and the fence. Its read level and its
 /// deadline do not count.
 public final class Transaction {
-  private final Rounds rounds;
+  private static final int SCAN_LIMIT_MAX = 999;
+
+  private final Turns turns;
   private final KvClient connection;
-  private final Map<Place, Optional<Entry>> reads = new LinkedHashMap<>();
-  private final Map<Place, Write> writes = new LinkedHashMap<>();
+  private final ReadSet reads;
+  private final Map<Place, Write.Builder> writes = new LinkedHashMap<>();
   private final Set<Held> leases = new LinkedHashSet<>();
   private final Set<String> clusterIds = new HashSet<>();
   private boolean isOver;
 
-  /// @param value null for a delete
-  private record Write(@Nullable ByteString value, Duration ttl) {}
-
   private record Held(Place lease, long token) {}
 
-  private Transaction(KvClient connection, Rounds rounds) {
+  private Transaction(KvClient connection, Turns turns) {
     this.connection = connection;
-    this.rounds = rounds;
+    this.turns = turns;
+    reads = new ReadSet(turns);
   }
 
   static <R> R run(KvClient client, Function<Transaction, R> body) {
-    var rounds =
-        new Rounds(
-            client,
-            () ->
-                "the transaction ran out of time, because others kept writing the keys that it reads or the function is slow");
-    for (; ; rounds.pause()) {
-      var transaction = new Transaction(client, rounds);
-      R result;
-      try {
-        result = body.apply(transaction);
-      } catch (UnavailableException | IndeterminateException e) {
-        throw e; // no mix of old and new values is the cause of these
-      } catch (RuntimeException | AssertionError e) {
-        if (transaction.readsHoldAfter(e)) {
-          throw e;
+    var turns = new Turns(client);
+    Set<Place> written = Set.of();
+    try {
+      while (true) {
+        var transaction = new Transaction(client, turns);
+        R result;
+        try {
+          result = body.apply(transaction);
+        } catch (UnavailableException | IndeterminateException e) {
+          throw e; // no mix of old and new values is the cause of these
+        } catch (RuntimeException | AssertionError e) {
+          if (transaction.readsHoldAfter(e)) {
+            throw e;
+          }
+          continue;
+        } finally {
+          transaction.isOver = true;
         }
-        continue;
-      } finally {
-        transaction.isOver = true;
+        requireFinished(result);
+        if (transaction.commit()) {
+          written = transaction.reads.queuesWrittenBy(transaction.writes.keySet());
+          return result;
+        }
       }
-      requireFinished(result);
-      if (transaction.commit()) {
-        return result;
-      }
+    } finally {
+      turns.leave(written);
     }
   }
 
@@ -78,6 +84,49 @@ public final class Transaction {
     return value(place(store, key)).map(value -> store.layout().decode(key, value));
   }
 
+  /// The first entries whose keys begin with `prefix`, after the writes of this transaction so far.
+  /// The function runs again if a key comes, goes or changes among them. All ranges that a
+  /// transaction scans must lie within the same `{tag}`.
+  ///
+  /// @param limit from 1 to 999
+  public <V> Map<String, V> scan(Store<V> store, String prefix, int limit) {
+    return scan(store, store.keys(prefix), limit);
+  }
+
+  /// Like [#scan(Store, String, int)], with bounds or in reverse.
+  ///
+  /// @param keys such as `store.keys("{jobs}/").reversed()`
+  public <V> Map<String, V> scan(Store<V> store, Listing<String> keys, int limit) {
+    if (limit < 1 || limit > SCAN_LIMIT_MAX) {
+      throw new IllegalArgumentException(
+          "the limit of a scan in a transaction is 1 to %d, not %d"
+              .formatted(SCAN_LIMIT_MAX, limit));
+    }
+    String keyspace = place(store, "").keyspace();
+    ScanRange range = keys.rangeIn(store.layout());
+    Span asked = Span.of(keyspace, range);
+    Map<String, V> found = new LinkedHashMap<>();
+    if (!asked.contains(asked.from())) {
+      return found;
+    }
+    // The cluster may return keys that this transaction takes for missing.
+    long hidden = knownIn(asked).filter(place -> value(place).isEmpty()).count();
+    knownIn(reads.scan(keyspace, range.limit(limit + hidden)))
+        .filter(place -> value(place).isPresent())
+        .map(Place::key)
+        .sorted(range.reverse() ? Span.ORDER.reversed() : Span.ORDER)
+        .limit(limit)
+        .map(key -> store.layout().shortKey(key.toByteArray()))
+        .forEachOrdered(key -> found.put(key, get(store, key).orElseThrow()));
+    return found;
+  }
+
+  private Stream<Place> knownIn(Span span) {
+    return Stream.concat(reads.places().stream(), writes.keySet().stream())
+        .filter(span::contains)
+        .distinct();
+  }
+
   /// Writes a value when the transaction commits. Without an option it never expires.
   ///
   /// @param options any but [WriteOption#keepTtl]. A condition reads the key, and throws here.
@@ -89,17 +138,63 @@ public final class Transaction {
           "a transaction cannot keep a time to live; give it with ttl");
     }
     var bytes = ByteString.copyFrom(store.layout().encode(key, value));
-    write(store, key, all.condition, new Write(bytes, all.ttl));
+    write(
+        store, key, all.condition, Write.newBuilder().setPut(bytes).setTtlMs(Wire.ttlMs(all.ttl)));
   }
 
   /// Deletes a key when the transaction commits.
   ///
   /// @param condition as for [#put]
   public void delete(Store<?> store, String key, WriteOption... condition) {
-    write(store, key, WriteOption.onlyCondition(condition), new Write(null, Duration.ZERO));
+    write(store, key, WriteOption.onlyCondition(condition), Write.newBuilder().setDelete(true));
   }
 
-  private void write(Store<?> store, String key, Condition condition, Write write) {
+  /// Adds to a number in decimal text when the transaction commits. It does not read the key, so
+  /// other increments are no conflict, and the function cannot read the key afterwards.
+  ///
+  /// @param options as for [#put]. A time to live counts only if this creates the key
+  public void increment(Store<?> store, String key, long by, WriteOption... options) {
+    var all = WriteOption.all(options);
+    var first = Write.newBuilder().setIncrement(0).setTtlMs(Wire.ttlMs(all.ttl));
+    Place place = place(store, key);
+    Write.Builder earlier = writes.getOrDefault(place, first);
+    if (!earlier.hasIncrement()) {
+      throw mixesIncrement(place);
+    }
+    write(
+        store,
+        key,
+        all.condition,
+        earlier.clone().setIncrement(Math.addExact(earlier.getIncrement(), by)));
+  }
+
+  private static IllegalStateException mixesIncrement(Place place) {
+    return new IllegalStateException(
+        "a transaction cannot read '%s' after an increment, or increment it after another write; use get and put for that key"
+            .formatted(place.key().toStringUtf8()));
+  }
+
+  /// Reads a key, and lets it expire this long after the commit. False if it does not exist.
+  public boolean expire(Store<?> store, String key, Duration ttl) {
+    return setTtl(store, key, WriteOption.ttl(ttl).ttl);
+  }
+
+  /// Reads a key, and lets it stay for ever. False if it does not exist.
+  public boolean persist(Store<?> store, String key) {
+    return setTtl(store, key, Duration.ZERO);
+  }
+
+  private boolean setTtl(Store<?> store, String key, Duration ttl) {
+    Place place = place(store, key);
+    boolean exists = value(place).isPresent();
+    if (exists) {
+      Write.Builder write = writes.getOrDefault(place, Write.newBuilder().setSetTtl(true));
+      write(store, key, Condition.NONE, write.clone().setTtlMs(Wire.ttlMs(ttl)));
+    }
+    return exists;
+  }
+
+  private void write(Store<?> store, String key, Condition condition, Write.Builder write) {
     Place place = place(store, key);
     if (!holds(condition, place)) {
       throw new ConditionFailedException(
@@ -114,13 +209,13 @@ public final class Transaction {
       var fence = guard.inTransaction();
       leases.add(new Held(new Place(place.keyspace(), fence.getLease()), fence.getToken()));
     }
-    writes.put(place, write);
+    writes.put(place, write.setKeyspace(place.keyspace()).setKey(place.key()));
   }
 
   /// Judged here and not by the cluster, so that each failed check of a commit is a conflict.
   private boolean holds(Condition condition, Place place) {
     if (condition instanceof Condition.IfVersion is) {
-      return read(place).filter(entry -> entry.version() == is.version()).isPresent();
+      return reads.get(place).filter(entry -> entry.version() == is.version()).isPresent();
     }
     return !(condition instanceof Condition.IfAbsent) || value(place).isEmpty();
   }
@@ -140,20 +235,14 @@ public final class Transaction {
 
   /// A copy, since the function may modify what it gets.
   private Optional<byte[]> value(Place place) {
-    Write own = writes.get(place);
-    return own == null
-        ? read(place).map(entry -> entry.value().clone())
-        : Optional.ofNullable(own.value()).map(ByteString::toByteArray);
-  }
-
-  private Optional<Entry> read(Place place) {
-    return reads.computeIfAbsent(
-        place,
-        unread ->
-            rounds
-                .client()
-                .get(unread.keyspace(), unread.key().toByteArray(), ReadLevel.LINEARIZABLE)
-                .entry());
+    Write.Builder own = writes.get(place);
+    if (own == null || own.getSetTtl()) {
+      return reads.get(place).map(entry -> entry.value().clone());
+    }
+    if (own.hasIncrement()) {
+      throw mixesIncrement(place);
+    }
+    return own.hasPut() ? Optional.of(own.getPut().toByteArray()) : Optional.empty();
   }
 
   /// The function may have thrown only because it saw one key before a change and another after.
@@ -170,37 +259,21 @@ public final class Transaction {
 
   /// False if a key has changed since it was read. Then nothing is written.
   private boolean commit() {
-    if (reads.isEmpty() && writes.isEmpty()) {
+    var txn = new Txn();
+    List<Place> checked = reads.addChecksTo(txn);
+    if (checked.isEmpty() && writes.isEmpty()) {
       return true;
     }
-    var txn = new Txn();
-    reads.forEach((place, found) -> check(txn, place, found.orElse(null)));
     for (Held held : leases) {
       txn.ifHeld(held.lease().keyspace(), held.lease().key().toByteArray(), held.token());
     }
-    writes.forEach((place, write) -> add(txn, place, write));
+    writes.values().forEach(txn::add);
     try {
-      rounds.client().requiring(clusterIds).txn(txn);
+      turns.rounds().client().requiring(clusterIds).txn(txn);
       return true;
     } catch (ConditionFailedException e) {
+      turns.lost(e, checked);
       return false;
-    }
-  }
-
-  private static void check(Txn txn, Place place, @Nullable Entry found) {
-    if (found == null) {
-      txn.ifAbsent(place.keyspace(), place.key().toByteArray());
-    } else {
-      txn.ifVersion(place.keyspace(), place.key().toByteArray(), found.version());
-    }
-  }
-
-  private static void add(Txn txn, Place place, Write write) {
-    ByteString value = write.value();
-    if (value == null) {
-      txn.delete(place.keyspace(), place.key().toByteArray());
-    } else {
-      txn.put(place.keyspace(), place.key().toByteArray(), value.toByteArray(), write.ttl());
     }
   }
 }

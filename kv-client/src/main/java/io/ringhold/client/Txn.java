@@ -37,6 +37,13 @@ public final class Txn {
     return this;
   }
 
+  /// Checks that so many keys exist from `from` up to, but without, `to`. All such ranges of a
+  /// transaction must lie within the same `{tag}`.
+  public Txn ifCount(String keyspace, byte[] from, byte[] to, int count) {
+    request.addChecks(check(keyspace, from).setEnd(ByteString.copyFrom(to)).setIfCount(count));
+    return this;
+  }
+
   /// Reads the key as it is before the writes.
   public Txn get(String keyspace, byte[] key) {
     request.addReads(
@@ -58,6 +65,25 @@ public final class Txn {
 
   public Txn delete(String keyspace, byte[] key) {
     request.addWrites(write(keyspace, key).setDelete(true));
+    return this;
+  }
+
+  /// Adds to a number in decimal text. A missing key counts as 0.
+  ///
+  /// @param ttlIfNew counts only if this creates the key; zero = for ever
+  public Txn increment(String keyspace, byte[] key, long by, Duration ttlIfNew) {
+    return add(write(keyspace, key).setIncrement(by).setTtlMs(Wire.ttlMs(ttlIfNew)));
+  }
+
+  /// Keeps the value. If the key does not exist, the transaction fails with `NO_SUCH_KEY`.
+  ///
+  /// @param ttl zero = for ever
+  public Txn setTtl(String keyspace, byte[] key, Duration ttl) {
+    return add(write(keyspace, key).setSetTtl(true).setTtlMs(Wire.ttlMs(ttl)));
+  }
+
+  Txn add(TxnRequest.Write.Builder write) {
+    request.addWrites(write);
     return this;
   }
 

@@ -6,12 +6,11 @@ import io.ringhold.api.v1.TxnResponse;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Sends a [Txn] to the leader of its first key, which coordinates it.
+/// Sends a [Txn] to the leader of its [Anchor], which coordinates it.
 record TxnCall(Calls calls, Wire.Guard guard) {
   TxnResult run(TxnRequest asked) {
     TxnRequest request = guard.wire().hasFence() ? fenced(asked) : asked;
-    byte[] first = places(request).findFirst().map(one -> one.key().toByteArray()).orElse(null);
-    Calls.Routing routing = map -> first == null ? 0 : map.shardOf(first);
+    Calls.Routing routing = Anchor.of(request);
     TxnResponse answer =
         request.getWritesCount() == 0
             ? calls.read(KvGrpc.getTxnMethod(), routing, request)
@@ -51,7 +50,6 @@ record TxnCall(Calls calls, Wire.Guard guard) {
     return request.build();
   }
 
-  /// The writes come first, since their shards have the most to do.
   private static Stream<Place> places(TxnRequest request) {
     return Stream.concat(
         written(request),

@@ -143,7 +143,8 @@ class EpochTest {
       cluster.leave("a");
       leaving.always(moved(2));
       put(client);
-      // A question for the map that began earlier may connect once more. The next test has that case.
+      // A question for the map that began earlier may connect once more. The next test has that
+      // case.
       await().atMost(TIMEOUT).until(() -> !isAskingForAMap() && leaving.connections.get() == 0);
       put(client);
       assertThat(cluster.seen(PutRequest.class).getLast().node()).isEqualTo("b");

@@ -34,6 +34,8 @@ import picocli.CommandLine.Parameters;
       "   \"writes\":[{\"put\":{\"key\":\"a\",\"value\":\"1\",\"ttl_ms\":5000}},{\"delete\":{\"key\":\"b\"}}]}",
       "A check has one of \"if_version\":N, \"if_absent\":true, \"if_value\":\"text\" and \"if_held\":TOKEN.",
       "With \"if_held\", the key is a lease, and TOKEN is the number that its holder got: the key's version.",
+      "With \"if_count\":N, so many keys exist from \"key\" up to \"end\", within one {tag}.",
+      "Other writes are \"increment\" with \"by\", \"expire\" with \"ttl_ms\", and \"persist\".",
       "Each key may have a \"keyspace\" beside it. Reads see the state before the writes.",
       "Nothing is applied when the file is malformed or a check does not hold."
     })
@@ -78,7 +80,7 @@ public final class TxnCommand implements Callable<Integer> {
     }
   }
 
-  /// The node names only a position.
+  /// The node does not name the kind of the check, or its keyspace.
   private static KvException namingTheCheck(KvException e, List<Item> checks) {
     String position = e.metadata().getOrDefault("operation", "");
     if (!position.matches("\\d{1,9}") || Integer.parseInt(position) >= checks.size()) {

@@ -4,6 +4,7 @@ import io.ringhold.cli.records.MalformedException;
 import io.ringhold.cli.records.RecordForm;
 import io.ringhold.client.Txn;
 import io.ringhold.tooling.json.Json;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -17,7 +18,7 @@ final class TxnForm {
 
   /// What is needed to speak of a check, a read or a write.
   ///
-  /// @param verb `get`, `put`, `del`, or the member that a check has
+  /// @param verb `get`, `del`, or the member that a check or another write has
   @SuppressWarnings("ArrayRecordComponent") // carried, never compared
   record Item(String verb, String keyspace, byte[] key) {}
 
@@ -81,6 +82,20 @@ final class TxnForm {
   }
 
   private Item check(Json.Struct check) throws MalformedException {
+    if (check.members().containsKey("if_count")) {
+      Item range = item("if_count", check, List.of("if_count", "end", "end_base64"));
+      if (!(check.get("if_count") instanceof Json.Numeral(var count)
+          && count.matches("\\d{1,9}"))) {
+        throw new MalformedException("\"if_count\" is not a number of keys");
+      }
+      txn =
+          txn.ifCount(
+              range.keyspace(),
+              range.key(),
+              RecordForm.bytes(check, "end"),
+              Integer.parseInt(count));
+      return range;
+    }
     List<String> given = CHECKS.stream().filter(check.members()::containsKey).toList();
     Item item = item(String.join("", given), check, CHECKS);
     txn =
@@ -98,7 +113,7 @@ final class TxnForm {
           }
           default ->
               throw new MalformedException(
-                  "it must have exactly one of " + String.join(", ", CHECKS));
+                  "it must have exactly one of " + String.join(", ", CHECKS) + ", if_count");
         };
     return item;
   }
@@ -122,8 +137,35 @@ final class TxnForm {
       txn = txn.delete(item.keyspace(), item.key());
       return item;
     }
+    if (write.members().size() == 1 && write.get("increment") instanceof Json.Struct add) {
+      refuseCondition(add);
+      Item item = item("increment", add, List.of("by", "ttl_ms"));
+      txn = txn.increment(item.keyspace(), item.key(), amount(add), OperationForm.ttl(add));
+      return item;
+    }
+    if (write.members().size() == 1 && write.get("expire") instanceof Json.Struct expire) {
+      refuseCondition(expire);
+      Item item = item("expire", expire, List.of("ttl_ms"));
+      txn = txn.setTtl(item.keyspace(), item.key(), Duration.ofMillis(number(expire, "ttl_ms")));
+      return item;
+    }
+    if (write.members().size() == 1 && write.get("persist") instanceof Json.Struct persist) {
+      refuseCondition(persist);
+      Item item = item("persist", persist, List.of());
+      txn = txn.setTtl(item.keyspace(), item.key(), Duration.ZERO);
+      return item;
+    }
     throw new MalformedException(
-        "it must be {\"put\":{...}} or {\"delete\":{...}}, with all other members inside");
+        "it must be {\"put\":{...}} or {\"delete\":{...}}, with all other members inside, or the same with increment, expire or persist");
+  }
+
+  private static long amount(Json.Struct increment) throws MalformedException {
+    try {
+      return Long.parseLong(
+          increment.get("by") instanceof Json.Numeral(var literal) ? literal : "");
+    } catch (NumberFormatException _) {
+      throw new MalformedException("\"by\" is not a whole number of 64 bits");
+    }
   }
 
   private static void refuseCondition(Json.Struct write) throws MalformedException {

@@ -1,0 +1,120 @@
+package io.ringhold.client;
+
+import com.google.protobuf.ByteString;
+import io.ringhold.ring.KeyHash;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/// What one run of a [Transaction] has read, and the checks that prove it unchanged.
+final class ReadSet {
+  /// The keys from `from` up to, but without, `to`. An empty `to` is open.
+  record Span(Place from, ByteString to) {
+    static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
+
+    static Span of(String keyspace, ScanRange range) {
+      return new Span(new Place(keyspace, Wire.bytes(range.from())), Wire.bytes(range.to()));
+    }
+
+    boolean contains(Place place) {
+      return place.keyspace().equals(from.keyspace())
+          && ORDER.compare(place.key(), from.key()) >= 0
+          && (to.isEmpty() || ORDER.compare(place.key(), to) < 0);
+    }
+  }
+
+  /// @param queue the key at which the transaction waits if this has changed
+  private record Seen(Optional<Entry> entry, Place queue) {}
+
+  private record Counted(Span span, int count, Place queue) {}
+
+  private final Turns turns;
+  private final Map<Place, Seen> keys = new LinkedHashMap<>();
+  private final List<Counted> ranges = new ArrayList<>();
+
+  ReadSet(Turns turns) {
+    this.turns = turns;
+  }
+
+  Set<Place> places() {
+    return keys.keySet();
+  }
+
+  /// Only the first read of a key asks the cluster.
+  Optional<Entry> get(Place place) {
+    return keys.computeIfAbsent(
+            place, unread -> new Seen(Wire.read(turns.read(unread)).entry(), unread))
+        .entry();
+  }
+
+  /// Reads a range up to its limit, and returns the part of it in which all keys are now known.
+  Span scan(String keyspace, ScanRange range) {
+    Place queue = Span.of(keyspace, range).from();
+    if (!KeyHash.shareTag(range.from(), range.to())) {
+      throw new RefusedException(
+          "INVALID_RANGE",
+          "a transaction can scan only within one {tag}, because other keys are spread over all shards; give the keys a common tag, and scan with a prefix such as '{jobs}/'",
+          Map.of(),
+          null);
+    }
+    turns.read(queue);
+    ScanRange known = range;
+    try (Scan scan = turns.rounds().client().scan(keyspace, range, ReadLevel.LINEARIZABLE)) {
+      for (long found = 1; scan.hasNext(); found++) {
+        Entry entry = scan.next();
+        keys.putIfAbsent(
+            new Place(keyspace, Wire.bytes(entry.key())), new Seen(Optional.of(entry), queue));
+        if (found == range.limit()) {
+          known =
+              range.reverse()
+                  ? ScanRange.between(entry.key(), range.to())
+                  : ScanRange.between(range.from(), ScanRange.key(entry.key()).to());
+        }
+      }
+    }
+    Span span = Span.of(keyspace, known);
+    // A key counts as it was first read, because that is what the function sees and the commit
+    // checks.
+    long count =
+        places().stream().filter(one -> span.contains(one) && get(one).isPresent()).count();
+    ranges.add(new Counted(span, (int) count, queue));
+    return span;
+  }
+
+  /// The queues in which a commit of these keys counts as a write. For a range, any key does.
+  Set<Place> queuesWrittenBy(Set<Place> written) {
+    Set<Place> queues = new HashSet<>(written);
+    if (!written.isEmpty()) {
+      ranges.forEach(range -> queues.add(range.queue()));
+    }
+    return queues;
+  }
+
+  /// Returns, for each check, the key at which its losers queue.
+  List<Place> addChecksTo(Txn txn) {
+    List<Place> queues = new ArrayList<>();
+    keys.forEach((place, seen) -> {
+      byte[] key = place.key().toByteArray();
+      seen.entry()
+          .ifPresentOrElse(
+              entry -> txn.ifVersion(place.keyspace(), key, entry.version()),
+              () -> txn.ifAbsent(place.keyspace(), key));
+      queues.add(seen.queue());
+    });
+    for (Counted range : ranges) {
+      Place from = range.span().from();
+      txn.ifCount(
+          from.keyspace(),
+          from.key().toByteArray(),
+          range.span().to().toByteArray(),
+          range.count());
+      queues.add(range.queue());
+    }
+    return queues;
+  }
+}

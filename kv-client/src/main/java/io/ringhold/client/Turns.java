@@ -1,0 +1,109 @@
+package io.ringhold.client;
+
+import io.ringhold.api.v1.GetRequest;
+import io.ringhold.api.v1.GetResponse;
+import io.ringhold.api.v1.KvGrpc;
+import io.ringhold.api.v1.TurnRequest;
+import io.ringhold.api.v1.TurnResponse;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// The places of one [Ringhold#transact] in the queues of contested keys. It keeps them, and its
+/// age, from one run to the next (ADR 45).
+final class Turns {
+  /// A place that is not given back in this time lapses by itself.
+  private static final Duration LEAVE_WITHIN = Duration.ofMillis(500);
+
+  private final KvClient client;
+  private final Rounds rounds;
+  private final Map<Place, TurnRequest.Step> joined = new LinkedHashMap<>();
+  private long ticket;
+  private @Nullable Place contested;
+
+  Turns(KvClient client) {
+    this.client = client.inOneCluster();
+    rounds = new Rounds(this.client, this::whyOutOfTime);
+  }
+
+  Rounds rounds() {
+    return rounds;
+  }
+
+  private String whyOutOfTime() {
+    return "the transaction ran out of time, because "
+        + (contested == null
+            ? ""
+            : "others kept writing '%s' or ".formatted(contested.key().toStringUtf8()))
+        + "the function is slow";
+  }
+
+  /// Reads a key when no older transaction is ahead, or when the time for waiting is over. The
+  /// commit has to check the result.
+  GetResponse read(Place place) {
+    TurnRequest.Step step = joined.get(place);
+    while (step != null && rounds.hasTime() && turn(rounds.client(), place, step).getWaiting()) {
+      contested = place;
+    }
+    var get = GetRequest.newBuilder().setKeyspace(place.keyspace()).setKey(place.key());
+    get.getLevelBuilder().setLeader(true);
+    GetResponse answer =
+        rounds.client().calls().read(KvGrpc.getGetMethod(), to(place), get.build());
+    if (step != null || answer.getTicket() == 0) {
+      return answer;
+    }
+    join(place, TurnRequest.Step.JOIN, answer.getTicket());
+    return read(place);
+  }
+
+  /// Gets ready for the next run after a conflict. Older nodes have no queues, and give no ticket.
+  ///
+  /// @param checked for each check of the commit, the key at which its losers queue
+  void lost(ConditionFailedException conflict, List<Place> checked) {
+    String position = conflict.metadata().getOrDefault("operation", "");
+    if (position.matches("\\d{1,9}") && Integer.parseInt(position) < checked.size()) {
+      contested = checked.get(Integer.parseInt(position));
+    }
+    String offered = conflict.metadata().get("ticket");
+    if (contested == null || offered == null) {
+      rounds.pause();
+    } else {
+      join(contested, TurnRequest.Step.JOIN_AFTER_CONFLICT, Long.parseLong(offered));
+      rounds.requireTime();
+    }
+  }
+
+  private void join(Place place, TurnRequest.Step step, long offered) {
+    ticket = ticket == 0 ? offered : ticket;
+    joined.put(place, step);
+  }
+
+  void leave(Set<Place> written) {
+    try {
+      for (Place place : joined.keySet()) {
+        var step =
+            written.contains(place) ? TurnRequest.Step.LEAVE_AFTER_WRITE : TurnRequest.Step.LEAVE;
+        turn(client.withDeadline(LEAVE_WITHIN), place, step);
+      }
+    } catch (KvException e) {
+      // The places lapse, and the outcome of the transaction must not be hidden.
+    }
+  }
+
+  private TurnResponse turn(KvClient kv, Place place, TurnRequest.Step step) {
+    var request =
+        TurnRequest.newBuilder()
+            .setKeyspace(place.keyspace())
+            .setKey(place.key())
+            .setTicket(ticket)
+            .setStep(step);
+    return kv.calls().readWithoutPlace(KvGrpc.getTurnMethod(), to(place), request.build());
+  }
+
+  private static Calls.Routing to(Place place) {
+    return map -> map.shardOf(place.key().toByteArray());
+  }
+}
