@@ -1,22 +1,25 @@
 package io.ringhold.client;
 
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /// Lets a client's next call to a busy node wait for the answers of the other nodes. The callers
 /// who get those answers ask again at once, and so fill the call (ADR 44).
 final class Barrier {
-  private int nodesAwaited;
+  private final Set<Object> awaited = new HashSet<>();
 
   /// It closes when the first of several nodes answers, and opens when the last one does.
   private volatile CountDownLatch gate = new CountDownLatch(0);
 
-  synchronized void enter() {
-    nodesAwaited++;
+  synchronized void enter(Object node) {
+    awaited.add(node);
   }
 
-  synchronized void leave() {
-    if (--nodesAwaited == 0) {
+  synchronized void leave(Object node) {
+    awaited.remove(node);
+    if (awaited.isEmpty()) {
       gate.countDown();
     } else if (isOpen()) {
       gate = new CountDownLatch(1);
@@ -27,15 +30,19 @@ final class Barrier {
     return gate.getCount() == 0;
   }
 
-  /// When one caller's time is over, all go on, so that their calls stay together.
   void await(long nanosMax) {
-    CountDownLatch closed = gate;
     try {
-      if (!closed.await(nanosMax, TimeUnit.NANOSECONDS)) {
-        closed.countDown();
+      if (!gate.await(nanosMax, TimeUnit.NANOSECONDS)) {
+        giveUp();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /// All go on together. A node that is overdue delays nobody again until it has answered.
+  private synchronized void giveUp() {
+    awaited.clear();
+    gate.countDown();
   }
 }

@@ -60,7 +60,7 @@ final class RequestBatcher<T> {
     lock.lock();
     try {
       if (newestAnswered == newestSent) {
-        barrier.enter();
+        barrier.enter(this);
       }
       var batch = new Numbered<>(++newestSent, waiting);
       waiting = new ArrayList<>();
@@ -77,7 +77,7 @@ final class RequestBatcher<T> {
     lock.lock();
     try {
       if (number == newestSent && number > newestAnswered) {
-        barrier.leave();
+        barrier.leave(this);
       }
       newestAnswered = Math.max(newestAnswered, number);
       answerCame.signal();

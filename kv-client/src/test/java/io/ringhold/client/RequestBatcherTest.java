@@ -63,6 +63,18 @@ class RequestBatcherTest {
     assertThat(barrier.isOpen()).isTrue();
   }
 
+  @Test
+  void aSilentNodeClosesTheBarrierOnlyOnce() {
+    var silentNode = new RequestBatcher<String>(batcher.barrier());
+    silentNode.take();
+    batcher.answered(send("a", FOR_EVER));
+    batcher.barrier().await(1);
+
+    silentNode.take();
+    batcher.answered(send("b", FOR_EVER));
+    assertThat(batcher.barrier().isOpen()).isTrue();
+  }
+
   private long send(String request, long nanosMax) {
     assertThat(batcher.add(request)).isTrue();
     batcher.awaitTurn(nanosMax);
