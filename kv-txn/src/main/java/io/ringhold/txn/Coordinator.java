@@ -164,9 +164,9 @@ public final class Coordinator implements Machine {
     return phase == Phase.DONE || givenUp != null ? List.of() : giveUp(Reason.DEADLINE);
   }
 
-  /// Gives up when the shell knows that no command that commits has reached a log, or still can.
-  /// Only this coordinator could commit the attempt, so the anchor need not record an abort, and
-  /// shards that no prepare has reached write nothing.
+  /// Gives up. The caller must know that no command has committed this attempt, and that none still
+  /// can. So the anchor need not record an abort, and shards that no prepare has reached write
+  /// nothing.
   ///
   /// @param reached the keys of all prepares that a shard may have applied, or may apply later
   public List<Action> withdraw(List<Bytes> reached) {

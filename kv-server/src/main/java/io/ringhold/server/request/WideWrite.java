@@ -89,7 +89,7 @@ final class WideWrite {
       case Condition.IfHeld _, Condition.Acquire _ ->
           throw Errors.invalid(
               "INVALID_LEASE",
-              "operation %d attaches its key to a lease, so all keys of the batch need the {tag} of that lease, and it can only put and delete; nothing was changed"
+              "operation %d attaches its key to a lease, so all keys of the batch need the {tag} of that lease, and the batch can have only puts and deletes; nothing was changed"
                   .formatted(place));
     }
   }

@@ -128,7 +128,7 @@ final class Call {
         withdrawAfter(heard.sent());
         return;
       }
-      // An anchor that is full or down must not keep the keys of the other shards locked.
+      // If the anchor has certainly not committed, the other shards are freed without asking it.
       boolean isLastTry =
           heard.sent() instanceof Command.Abort
               || (heard.sent() instanceof Command.PrepareAndDecide
