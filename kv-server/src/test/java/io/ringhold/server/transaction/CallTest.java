@@ -167,10 +167,10 @@ class CallTest {
   @Test
   void aLostCommitOfTheAnchorLeavesItUnknown() throws InterruptedException {
     plan = Coordinator.Plan.ANCHOR_LAST;
-    lostPreparesLeaveNoDoubtButALostDecisionDoes();
-    assertThat(sent).contains("PrepareAndDecide");
-    assertThat(sent.subList(sent.indexOf("PrepareAndDecide"), sent.size()))
-        .doesNotContain("Resolve");
+    var vote = new Reply.Voted(new Answer.Committed(1, Map.of()));
+    assertThat(call(one -> one instanceof Command.Prepare ? vote : silence, false, A, B).outcome())
+        .isInstanceOf(Outcome.Unknown.class);
+    assertThat(sent).contains("PrepareAndDecide").doesNotContain("Resolve");
   }
 
   @ParameterizedTest
