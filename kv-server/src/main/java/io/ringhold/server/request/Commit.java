@@ -12,7 +12,6 @@ import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Receipt;
 import io.ringhold.server.shard.RequestIdentity;
 import io.ringhold.server.shard.Transactions;
-import io.ringhold.server.shard.Turn;
 import io.ringhold.server.transaction.Coordinators;
 import io.ringhold.txn.Answer;
 import io.ringhold.txn.Condition;
@@ -189,7 +188,7 @@ record Commit(Requests requests, Txn txn, @Nullable RequestIdentity identity) {
         new Outcome.ConditionFailed(receipt, position, version),
         finding(check, version),
         requests.keyspaces().allows(Feature.ANCHOR_COMMITS_LAST)
-            ? Map.of("ticket", Long.toString(Turn.newTicket(requests.nowMs().getAsLong())))
+            ? Map.of("ticket", Long.toString(requests.newTicket()))
             : Map.of());
   }
 

@@ -45,6 +45,7 @@ public record Requests(
     Time time,
     LongSupplier nowMs) {
   private static final int RIVALS_PAUSE_MS_MAX = 20;
+  private static final int TICKET_RANDOM_BITS = 20;
 
   /// @param level null when the caller names none
   public Result<Entry.Found> get(Caller caller, String name, Bytes key, @Nullable ReadLevel level) {
@@ -148,6 +149,12 @@ public record Requests(
 
   public Result<Transaction.Done> transact(Caller caller, Transaction transaction) {
     return Result.of(() -> new TransactionCall(this, caller).run(transaction));
+  }
+
+  /// The tickets of [Turn]s follow the cluster's time, so that the oldest transaction goes first.
+  public long newTicket() {
+    return (nowMs.getAsLong() << TICKET_RANDOM_BITS)
+        + ThreadLocalRandom.current().nextInt(1 << TICKET_RANDOM_BITS);
   }
 
   /// Returns whether the transaction may go on.

@@ -51,7 +51,6 @@ import io.ringhold.server.request.Scan;
 import io.ringhold.server.request.Values;
 import io.ringhold.server.request.Watcher;
 import io.ringhold.server.request.Write;
-import io.ringhold.server.shard.Turn;
 import io.ringhold.server.time.Timing;
 import io.ringhold.server.wire.RequestReader;
 import java.time.Duration;
@@ -162,7 +161,7 @@ public class KeyValueService implements BindableService, KvGrpc.AsyncService {
         .thenApply(found -> {
           GetResponse response = Answers.get(found.orThrow(), requests::ttlMsUntil);
           return found.orThrow().isContested()
-              ? response.toBuilder().setTicket(Turn.newTicket(requests.nowMs().getAsLong())).build()
+              ? response.toBuilder().setTicket(requests.newTicket()).build()
               : response;
         });
   }
