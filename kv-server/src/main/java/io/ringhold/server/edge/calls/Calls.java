@@ -132,6 +132,10 @@ public final class Calls {
           } finally {
             memory.ends();
             if (inflow != null) {
+              // gRPC also cancels the context of a call that has ended well, but without a cause.
+              if (context.cancellationCause() != null) {
+                inflow.abandoned();
+              }
               inflow.leave();
             }
           }

@@ -106,6 +106,9 @@ public class Overload implements ServerBuilderCustomizer<VertxServerBuilder> {
     if (nodes.servingOrNull() != null) {
       inflow.measured(wait);
       batcher.measured(wait);
+    } else if (wait.compareTo(Inflow.WAIT_MAX) > 0) {
+      // Quick refusals of a starting node say nothing about its speed, but slow ones do.
+      inflow.measured(wait);
     }
   }
 

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -102,6 +103,26 @@ class CallsTest {
       await().atMost(TIMEOUT).until(() -> fill(inflow) == Inflow.LIMIT_MIN);
       assertThat(endOf(call)).isEqualTo("OVERLOADED");
     }
+  }
+
+  @Test
+  void onlyACallThatItsClientGaveUpLowersTheLimitOfASlowNodeFurther() {
+    assertThat(limitAfterCallCancelledBy(null)).isEqualTo(Inflow.LIMIT_MIN);
+    assertThat(limitAfterCallCancelledBy(new TimeoutException())).isLessThan(Inflow.LIMIT_MIN);
+  }
+
+  private static int limitAfterCallCancelledBy(Throwable cause) {
+    var inflow = new Inflow();
+    var answer = new CompletableFuture<String>();
+    Context context = WithCallMemory.oneCall().memory().filterContext(Context.ROOT);
+    try (var call = context.withValue(Inflow.OF_CALL, inflow).withCancellation()) {
+      inflow.measured(TIMEOUT);
+      call.run(() -> Calls.run(Runnable::run, call, _ -> {}, () -> answer));
+      call.cancel(cause);
+      answer.complete("late");
+      inflow.measured(TIMEOUT);
+    }
+    return inflow.limit();
   }
 
   @Test

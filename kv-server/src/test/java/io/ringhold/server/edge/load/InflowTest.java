@@ -48,4 +48,30 @@ class InflowTest {
     measure(100, LONG);
     assertThat(enter(1_000)).isEqualTo(Inflow.LIMIT_MIN).isGreaterThan(256);
   }
+
+  @Test
+  void theLimitFallsFurtherWhileClientsGiveUpAndRisesAgainAfterwards() {
+    enter(100);
+    measure(1, LONG);
+    inflow.abandoned();
+    measure(1, LONG);
+    assertThat(inflow.limit()).isEqualTo(75);
+    measure(10, LONG);
+    assertThat(inflow.limit()).isEqualTo(75);
+    for (int i = 0; i < 10; i++) {
+      inflow.abandoned();
+      measure(1, LONG);
+    }
+    assertThat(inflow.limit()).isEqualTo(Inflow.LIMIT_MIN_WHILE_ABANDONED);
+    measure(30, Duration.ZERO);
+    assertThat(inflow.limit()).isGreaterThan(Inflow.LIMIT_MIN);
+  }
+
+  @Test
+  void clientsThatGiveUpOnANodeThatKeepsUpLowerNothing() {
+    inflow.abandoned();
+    measure(1, Duration.ZERO);
+    measure(10, LONG);
+    assertThat(inflow.limit()).isEqualTo(Inflow.LIMIT_MIN);
+  }
 }
