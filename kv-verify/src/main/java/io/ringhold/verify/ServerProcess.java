@@ -30,12 +30,17 @@ public final class ServerProcess {
   /// For a life of seconds, compiling well costs more than it brings. Measurements need it. On busy
   /// processors each thread gets an equal share, so one compiler thread among dozens of others
   /// would leave the server interpreted for a minute.
+  ///
+  /// Without the full compiler the code cache is a fifth of its usual size. Whenever it or the class
+  /// metadata grow, the serial collector would then stop the server for a full collection.
   private static final List<String> SHORT_LIFE =
       List.of(
           "-XX:TieredStopAtLevel=1",
           "-XX:CICompilerCount=8",
           "-XX:-UseDynamicNumberOfCompilerThreads",
-          "-XX:+UseSerialGC");
+          "-XX:+UseSerialGC",
+          "-XX:ReservedCodeCacheSize=256m",
+          "-XX:MetaspaceSize=256m");
 
   private final String name;
   private volatile Map<String, String> environment;
