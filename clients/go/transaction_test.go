@@ -175,6 +175,24 @@ func TestATransaction(t *testing.T) {
 	})
 }
 
+func TestAScanInATransaction(t *testing.T) {
+	onFake(t, "can start at bytes that are too long for a key", func(t *testing.T, ctx context.Context, f *fake) {
+		longest := "{t}" + strings.Repeat("k", 4091)
+		Must(f.store.Put(ctx, longest, "1"))
+		Must(f.store.Put(ctx, "{t}z", "2"))
+		f.plan("Get", refuses("LIMIT_EXCEEDED"))
+		var values []string
+		is(t, f.client.Transact(ctx, func(tx *Transaction) error {
+			entries, err := f.store.In(tx).Scan(Range{From: longest + "\x00", To: "{t~"}, 5)
+			for _, entry := range entries {
+				values = append(values, entry.Value)
+			}
+			return err
+		}), nil)
+		same(t, values, "[2]")
+	})
+}
+
 func TestASnapshot(t *testing.T) {
 	// The fake breaks the stream after each entry.
 	readWhile := func(ctx context.Context, f *fake, meanwhile func()) (values string, err error) {

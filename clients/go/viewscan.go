@@ -3,6 +3,7 @@ package ringhold
 import (
 	"bytes"
 	"cmp"
+	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -82,7 +83,8 @@ func (v View[V]) readRange(keys Range, limit int) (countedRange, error) {
 	if !read.isInOneTag() {
 		return read, refusal("INVALID_RANGE", "a transaction can scan only within one {tag}, because other keys are spread over all shards; give the keys a common tag, and scan with a prefix such as '{jobs}/'")
 	}
-	if _, err := v.tx.turns.read(v.tx.life, start); err != nil {
+	// A start that is too long for a key has no queue. The scan meets any other refusal itself.
+	if _, err := v.tx.turns.read(v.tx.life, start); err != nil && !errors.Is(err, ErrRefused) {
 		return read, err
 	}
 	for page, err := range v.store.pages(v.tx.life, keys, withValues, limit) {

@@ -149,6 +149,14 @@ def test_a_locked_key_is_tried_again_on_the_same_node(cluster: FakeCluster, clie
     assert len(cluster.requests["Txn"]) > len(cluster.requests["ClusterMap"]) == 1
 
 
+def test_a_scan_can_start_after_the_longest_key(cluster: FakeCluster, client: Client, store: Store[str]) -> None:
+    longest = "{t}" + "k" * 4093
+    store.put(longest, "1")
+    store.put("{t}z", "2")
+    cluster.script["Get"] += [Fault("LIMIT_EXCEEDED", grpc.StatusCode.INVALID_ARGUMENT)]
+    assert client.transact(lambda tx: tx.scan(store, "{t}", after=longest, limit=5)) == {"{t}z": "2"}
+
+
 def test_a_change_names_its_transaction(client: Client, store: Store[str]) -> None:
     with store.watch() as changes:
         store.put("k", "v")

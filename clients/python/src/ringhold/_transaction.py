@@ -3,6 +3,7 @@
 import inspect
 import re
 from collections.abc import Awaitable, Callable, Iterable
+from contextlib import suppress
 from copy import copy
 from dataclasses import replace
 from typing import TypeAlias, TypeVar
@@ -66,7 +67,9 @@ class Transaction:
         span = wire.TxnRequest.Check(keyspace=keyspace, key=request.start, end=request.end)
         queue = keyspace, request.start
         require_one_tag(request)
-        await self._turns.read(self._calls_of(store), queue)
+        # A start that is too long for a key has no queue. The scan meets any other refusal itself.
+        with suppress(Refused):
+            await self._turns.read(self._calls_of(store), queue)
         while True:
             wanted = limit + self._missing_in(span)
             entries = [entry async for page in pages(self._calls_of(store), copy(request), wanted) for entry in page]

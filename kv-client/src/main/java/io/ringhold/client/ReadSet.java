@@ -62,7 +62,11 @@ final class ReadSet {
           Map.of(),
           null);
     }
-    turns.read(queue);
+    try {
+      turns.read(queue);
+    } catch (RefusedException e) {
+      // A start that is too long for a key has no queue. The scan meets any other refusal itself.
+    }
     ScanRange known = range;
     try (Scan scan = turns.rounds().client().scan(keyspace, range, ReadLevel.LINEARIZABLE)) {
       for (long found = 1; scan.hasNext(); found++) {

@@ -57,7 +57,7 @@ public final class Ringhold implements AutoCloseable {
   }
 
   /// Runs a function whose reads and writes take effect in one step, on any stores of this
-  /// connection, and returns its result. It cannot read ranges.
+  /// connection, and returns its result.
   ///
   /// ```java
   /// ringhold.transact(tx -> {

@@ -3,6 +3,7 @@ package io.ringhold.client;
 import static io.ringhold.client.WriteOption.ifAbsent;
 import static io.ringhold.client.WriteOption.ifVersion;
 import static io.ringhold.client.WriteOption.keepTtl;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -77,6 +78,19 @@ class TransactionTest {
     assertThat(result).isEqualTo("run 2");
     assertThat(store.get("b")).contains("run 2");
     assertThat(heard).containsExactly("transact");
+  }
+
+  @Test
+  void aScanCanStartAtBytesThatAreTooLongForAKey() {
+    String longest = "{t}" + "k".repeat(4_091);
+    store.put(longest, "1");
+    store.put("{t}z", "2");
+    var tooLong = Errors.refused(Status.Code.INVALID_ARGUMENT, "LIMIT_EXCEEDED");
+    cluster.node(cluster.leader("{t}".getBytes(UTF_8))).next(FakeNode.error(tooLong));
+
+    transact(tx ->
+        assertThat(tx.scan(store, store.keys("{t}").from(longest + "\0"), 5))
+            .containsOnlyKeys("{t}z"));
   }
 
   @Test
