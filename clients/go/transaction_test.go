@@ -3,6 +3,7 @@ package ringhold
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -190,6 +191,28 @@ func TestAScanInATransaction(t *testing.T) {
 			return err
 		}), nil)
 		same(t, values, "[2]")
+	})
+}
+
+func TestAQueue(t *testing.T) {
+	loses := func(context.Context, func() error) error {
+		return noWith(ConditionFailed, map[string]string{"operation": "0", "ticket": "1"})
+	}
+	for name, failure := range map[string]fault{"refuses": refuses("LIMIT_EXCEEDED"), "is overloaded": isOverloaded, "hangs": hangs} {
+		onFake(t, "is done without if it "+name, func(t *testing.T, ctx context.Context, f *fake) {
+			f.plan("Txn", slices.Repeat([]fault{loses}, 5)...)
+			f.plan("Turn", always(failure)...)
+			runs, err := exclaimIn(ctx, f, nothing)
+			same(t, []any{runs, err, f.value("k")}, "[6 <nil> !]")
+		})
+	}
+	onFake(t, "ends with the context", func(t *testing.T, ctx context.Context, f *fake) {
+		ctx, cancel := context.WithCancel(ctx)
+		defer cancel()
+		f.plan("Txn", loses)
+		f.plan("Turn", func(call context.Context, apply func() error) error { cancel(); return hangs(call, apply) })
+		is(t, errorOf(exclaimIn(ctx, f, nothing)), ErrUnavailable, context.Canceled)
+		same(t, f.value("k"), "")
 	})
 }
 

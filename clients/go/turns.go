@@ -6,6 +6,7 @@ import (
 	"errors"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"ringhold.io/ringhold/internal/api"
@@ -14,11 +15,16 @@ import (
 // A place in a queue that is not given back in this time lapses by itself.
 const leaveWithin = 500 * time.Millisecond
 
+// A node answers a question for the turn within 500 ms, so longer retries would only use up the deadline.
+const askWithin = 3 * time.Second
+
 // turns are the places of one [Client.Transact] in the queues of contested keys. It keeps them, and
 // its age, from one run to the next (ADR 45).
 type turns struct {
 	client   *Client
 	lastWait time.Time // The time after it is left for the commit.
+
+	hasFailed atomic.Bool // The queues are only advice, so after an error the transaction does without them.
 
 	mutex  sync.Mutex
 	ticket int64
@@ -31,20 +37,28 @@ func (t *turns) read(ctx context.Context, at place) (*api.Entry, error) {
 	t.mutex.Lock()
 	request := t.joined[at]
 	t.mutex.Unlock()
-	for waiting := request != nil; waiting && time.Now().Before(t.lastWait); {
-		turn, err := call(ctx, t.client, policy{}, api.KvClient.Turn, request)
-		if err != nil {
-			return nil, err
-		}
-		waiting = turn.Waiting
+	for waiting := request != nil; waiting && !t.hasFailed.Load() && time.Now().Before(t.lastWait); {
+		waiting = t.isWaiting(ctx, request)
 	}
 	level := &api.ReadLevel{Level: &api.ReadLevel_Leader{Leader: true}}
 	response, err := call(ctx, t.client, policy{}, api.KvClient.Get, &api.GetRequest{Keyspace: at.keyspace, Key: []byte(at.key), Level: level})
-	if request != nil || response.GetTicket() == 0 {
+	if request != nil || t.hasFailed.Load() || response.GetTicket() == 0 {
 		return response.GetEntry(), err
 	}
 	t.join(at, api.TurnRequest_JOIN, response.Ticket)
 	return t.read(ctx, at)
+}
+
+// isWaiting hides no end of the context, because the get that follows meets it too.
+func (t *turns) isWaiting(ctx context.Context, request *api.TurnRequest) bool {
+	deadline, _ := ctx.Deadline()
+	ctx, cancel := context.WithTimeout(ctx, min(askWithin, time.Until(deadline)/2))
+	defer cancel()
+	turn, err := call(ctx, t.client, policy{}, api.KvClient.Turn, request)
+	if err != nil {
+		t.hasFailed.Store(true)
+	}
+	return turn.GetWaiting()
 }
 
 // lost joins the queue of the key whose check has failed. Older nodes have no queues, and give no ticket.
@@ -58,10 +72,10 @@ func (t *turns) lost(err error, checked []place) (contested string, isQueued boo
 		return "", false
 	}
 	ticket, err := strconv.ParseInt(conflict.Metadata["ticket"], 10, 64)
-	if err == nil {
+	if isQueued = err == nil && !t.hasFailed.Load(); isQueued {
 		t.join(checked[position], api.TurnRequest_JOIN_AFTER_CONFLICT, ticket)
 	}
-	return checked[position].key, err == nil
+	return checked[position].key, isQueued
 }
 
 func (t *turns) join(at place, step api.TurnRequest_Step, offered int64) {

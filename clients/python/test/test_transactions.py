@@ -4,7 +4,7 @@ from typing import Any, assert_type
 
 import grpc
 import pytest
-from fake_node import LOST, FakeCluster, Fault
+from fake_node import LOST, NO_LEADER, FakeCluster, Fault
 
 import ringhold
 from ringhold import Client, ConditionFailed, Fence, Fenced, Indeterminate, Refused, Store, Transaction, Unavailable
@@ -155,6 +155,32 @@ def test_a_scan_can_start_after_the_longest_key(cluster: FakeCluster, client: Cl
     store.put("{t}z", "2")
     cluster.script["Get"] += [Fault("LIMIT_EXCEEDED", grpc.StatusCode.INVALID_ARGUMENT)]
     assert client.transact(lambda tx: tx.scan(store, "{t}", after=longest, limit=5)) == {"{t}z": "2"}
+
+
+QUEUED = Fault("CONDITION_FAILED", metadata={"operation": "0", "ticket": "1"})
+
+
+@pytest.mark.parametrize("fault", [Fault("LIMIT_EXCEEDED", grpc.StatusCode.INVALID_ARGUMENT), NO_LEADER])
+def test_it_goes_on_without_a_queue_that_fails(
+    cluster: FakeCluster, client: Client, store: Store[str], fault: Fault
+) -> None:
+    cluster.script["Txn"] += [QUEUED] * 5
+    cluster.script["Turn"] += [fault] * 1000
+    assert client.transact(Exclaim(store)) == store.get("k") == "!"
+
+
+def test_a_task_can_be_cancelled_in_a_queue(cluster: FakeCluster) -> None:
+    async def cancelled() -> None:
+        async with ringhold.aio.connect(cluster.start()) as client:
+            store, loop = client.keyspace("default").strings(), asyncio.get_running_loop()
+            task = asyncio.create_task(client.transact(lambda tx: tx.get(store, "k")))
+            cluster.script["Turn"] += [lambda: loop.call_soon_threadsafe(task.cancel)]
+            await task
+
+    cluster.script["Txn"] += [QUEUED]
+    with pytest.raises(asyncio.CancelledError):
+        asyncio.run(cancelled())
+    assert len(cluster.requests["Txn"]) == 1
 
 
 def test_a_change_names_its_transaction(client: Client, store: Store[str]) -> None:

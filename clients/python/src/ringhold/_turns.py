@@ -13,6 +13,8 @@ from .v1 import kv_pb2 as wire
 Place: TypeAlias = tuple[str, bytes]  # a keyspace and a key
 # A place in a queue that is not given back in this time lapses by itself.
 LEAVE_SECONDS = 0.5
+# A node answers a question for the turn within 0.5 s, so longer retries would only use up the timeout.
+ASK_SECONDS = 3.0
 
 
 class Turns:
@@ -22,19 +24,24 @@ class Turns:
         self._pauses = pauses()
         self._losses = 0
         self._ticket = 0
+        self._has_failed = False  # The queues are only advice, so after an error the transaction does without them.
         self._joined: dict[Place, wire.TurnRequest] = {}
 
     async def read(self, calls: Calls, place: Place) -> wire.GetResponse:
         """Reads a key when no older transaction is ahead, or time is up. The commit has to check the result."""
         keyspace, key = place
         turn = self._joined.get(place)
-        while turn and calls.runtime.now() < self._deadline:
+        while turn and not self._has_failed and calls.runtime.now() < self._deadline:
             # Calls that wait must not take the places of those that they wait for.
-            if not (await replace(calls, places=None).read("Turn", turn, wire.TurnResponse)).waiting:
-                break
+            asking = replace(calls, timeout=min(ASK_SECONDS, calls.timeout / 2), places=None)
+            try:
+                if not (await asking.read("Turn", turn, wire.TurnResponse)).waiting:
+                    break
+            except Error:
+                self._has_failed = True
         request = wire.GetRequest(keyspace=keyspace, key=key, level=wire.ReadLevel(leader=True))
         answer = await calls.read("Get", request, wire.GetResponse)
-        if turn or not answer.ticket:
+        if turn or self._has_failed or not answer.ticket:
             return answer
         self._join(place, wire.TurnRequest.JOIN, answer.ticket)
         return await self.read(calls, place)
@@ -46,7 +53,8 @@ class Turns:
         pause, position = next(self._pauses), int(conflict.metadata.get("operation", len(checked)))
         if position < len(checked):
             what += f", last at {checked[position][1].decode(errors='replace')!r}"
-            if ticket := conflict.metadata.get("ticket"):  # Older nodes have no queues, and give no ticket.
+            ticket = conflict.metadata.get("ticket")  # Older nodes have no queues, and give no ticket.
+            if ticket and not self._has_failed:
                 self._join(checked[position], wire.TurnRequest.JOIN_AFTER_CONFLICT, int(ticket))
                 pause = 0
         if self._calls.runtime.now() + pause >= self._deadline:

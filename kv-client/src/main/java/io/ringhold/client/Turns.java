@@ -18,11 +18,18 @@ final class Turns {
   /// A place that is not given back in this time lapses by itself.
   private static final Duration LEAVE_WITHIN = Duration.ofMillis(500);
 
+  /// A node answers a question for the turn within 500 ms, so longer retries would only use up the
+  /// deadline.
+  private static final Duration ASK_WITHIN = Duration.ofSeconds(3);
+
   private final KvClient client;
   private final Rounds rounds;
   private final Map<Place, TurnRequest.Step> joined = new LinkedHashMap<>();
   private long ticket;
   private @Nullable Place contested;
+
+  /// The queues are only advice, so after an error the transaction does without them.
+  private boolean hasFailed;
 
   Turns(KvClient client) {
     this.client = client.inOneCluster();
@@ -45,18 +52,30 @@ final class Turns {
   /// commit has to check the result.
   GetResponse read(Place place) {
     TurnRequest.Step step = joined.get(place);
-    while (step != null && rounds.hasTime() && turn(rounds.client(), place, step).getWaiting()) {
+    while (step != null && !hasFailed && rounds.hasTime() && isWaiting(place, step)) {
       contested = place;
     }
     var get = GetRequest.newBuilder().setKeyspace(place.keyspace()).setKey(place.key());
     get.getLevelBuilder().setLeader(true);
     GetResponse answer =
         rounds.client().calls().read(KvGrpc.getGetMethod(), to(place), get.build());
-    if (step != null || answer.getTicket() == 0) {
+    if (step != null || hasFailed || answer.getTicket() == 0) {
       return answer;
     }
     join(place, TurnRequest.Step.JOIN, answer.getTicket());
     return read(place);
+  }
+
+  /// It hides no interrupt, because the get that follows meets that too.
+  private boolean isWaiting(Place place, TurnRequest.Step step) {
+    Duration half = rounds.client().options().deadline().dividedBy(2);
+    try {
+      return turn(client.withDeadline(Deadline.shorter(ASK_WITHIN, half)), place, step)
+          .getWaiting();
+    } catch (KvException e) {
+      hasFailed = true;
+      return false;
+    }
   }
 
   /// Gets ready for the next run after a conflict. Older nodes have no queues, and give no ticket.
@@ -68,7 +87,7 @@ final class Turns {
       contested = checked.get(Integer.parseInt(position));
     }
     String offered = conflict.metadata().get("ticket");
-    if (contested == null || offered == null) {
+    if (contested == null || offered == null || hasFailed) {
       rounds.pause();
     } else {
       join(contested, TurnRequest.Step.JOIN_AFTER_CONFLICT, Long.parseLong(offered));

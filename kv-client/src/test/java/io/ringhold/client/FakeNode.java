@@ -41,6 +41,8 @@ import io.ringhold.api.v1.RangeStep;
 import io.ringhold.api.v1.RenewLeaseRequest;
 import io.ringhold.api.v1.ScanPage;
 import io.ringhold.api.v1.ScanRequest;
+import io.ringhold.api.v1.TurnRequest;
+import io.ringhold.api.v1.TurnResponse;
 import io.ringhold.api.v1.TxnRequest;
 import io.ringhold.api.v1.TxnResponse;
 import io.ringhold.api.v1.WatchRequest;
@@ -93,6 +95,9 @@ final class FakeNode extends KvGrpc.KvImplBase {
 
   /// Whom it guesses then. An older node names nobody.
   volatile String guess = "";
+
+  /// If it is set, each get finds a queue at its key, and each call of `Turn` meets this fault.
+  volatile @Nullable Fault queue;
 
   private final FakeCluster cluster;
   private final String address = UUID.randomUUID() + ":1";
@@ -380,8 +385,19 @@ final class FakeNode extends KvGrpc.KvImplBase {
           var entry = cluster.get(key);
           var answer =
               GetResponse.newBuilder().setReceipt(cluster.receipt(FakeCluster.shardOf(key)));
+          answer.setTicket(queue == null ? 0 : 1);
           return (entry == null ? answer : answer.setEntry(entry)).build();
         });
+  }
+
+  @Override
+  public void turn(TurnRequest request, StreamObserver<TurnResponse> observer) {
+    cluster.seen.add(new FakeCluster.Seen(name, DIRECT.get(), request));
+    if (queue instanceof Fault fault) {
+      fault.strike(() -> {}, observer);
+    } else {
+      super.turn(request, observer);
+    }
   }
 
   @Override

@@ -6,18 +6,23 @@ import static io.ringhold.client.WriteOption.keepTtl;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.grpc.Status;
 import io.ringhold.api.v1.GetRequest;
+import io.ringhold.api.v1.TurnRequest;
 import io.ringhold.api.v1.TxnRequest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TransactionTest {
   @AutoClose private final FakeCluster cluster = new FakeCluster();
@@ -140,6 +145,45 @@ class TransactionTest {
 
     assertThatThrownBy(() -> hasty.transact(tx -> store.put("a", tx.get(store, "a").orElseThrow())))
         .isInstanceOf(UnavailableException.class);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void goesOnWithoutAQueueThatFails(boolean canBeRetried) {
+    var failure =
+        canBeRetried
+            ? Errors.retry("OVERLOADED", 60_000, Map.of())
+            : Errors.refused(Status.Code.INVALID_ARGUMENT, "LIMIT_EXCEEDED");
+    cluster.nodes.forEach(node -> node.queue = FakeNode.error(failure));
+
+    transact(tx -> {
+      tx.put(store, "b", tx.get(store, "a").orElse(""));
+      if (runs == 1) {
+        store.put("a", "1");
+      }
+    });
+
+    assertThat(store.get("b")).contains("1");
+    assertThat(cluster.seen(TurnRequest.class))
+        .extracting(seen -> ((TurnRequest) seen.request()).getStep())
+        .containsOnlyOnce(TurnRequest.Step.JOIN);
+  }
+
+  @Test
+  void anInterruptInAQueueEndsIt() {
+    Thread caller = Thread.currentThread();
+    cluster.nodes.forEach(node ->
+        node.queue =
+            (_, _) -> {
+              cluster.nodes.forEach(each -> each.queue = null);
+              caller.interrupt();
+            });
+
+    var failure = catchThrowableOfType(KvException.class, () -> transact(tx -> tx.get(store, "a")));
+
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(failure).isInstanceOf(UnavailableException.class);
+    assertThat(cluster.seen(TxnRequest.class)).isEmpty();
   }
 
   @Test
