@@ -195,6 +195,15 @@ public final class Coordinator implements Machine {
         };
   }
 
+  /// The keys that this attempt has asked for, and has not been given yet.
+  public List<Bytes> awaitedKeys() {
+    return switch (phase) {
+      case PREPARING -> heldKeys.stream().filter(unprepared::contains).toList();
+      case COMMITTING -> lastKeys;
+      case CHECKING, DECIDING, RESOLVING, ABORTING, DONE -> List.of();
+    };
+  }
+
   private List<Action> count(List<Bytes> prepared, Answer.Committed vote) {
     votes = votes.and(vote);
     if (votes.bytes() > limits.readBytes()) {

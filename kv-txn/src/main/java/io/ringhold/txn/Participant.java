@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// split, the shard makes a new one from those.
 public final class Participant {
   /// A plain write that has no place in a queue yet comes after everybody.
-  private static final TxnId NEWCOMER = new TxnId(Long.MAX_VALUE, Bytes.EMPTY, 0);
+  private static final Attempt NEWCOMER =
+      new Attempt(new TxnId(Long.MAX_VALUE, Bytes.EMPTY, 0), Bytes.EMPTY, 0, 0);
 
   private final Rows rows;
   private final Limits limits;
@@ -336,11 +337,15 @@ public final class Participant {
   /// @param keys all that it reads or writes
   public boolean admits(@Nullable Attempt place, Set<Bytes> keys, Set<Bytes> written) {
     if (place == null) {
-      var newcomer = new Attempt(NEWCOMER, Bytes.EMPTY, 0, 0);
-      return !locks.mustWait(claims(newcomer, keys, written), claimsStopAll, nowMs);
+      return !locks.mustWait(claims(NEWCOMER, keys, written), claimsStopAll, nowMs);
     }
     locks.dropClaims(place);
     return locks.queue(place, claims(place, keys, written), claimsStopAll, nowMs) == null;
+  }
+
+  /// Whether an intent makes a newcomer wait who reads this key, or writes it.
+  public boolean isLocked(Bytes key, boolean writes) {
+    return locks.mustWait(List.of(new Row.Claim(NEWCOMER, key, writes, elapsedMs)), false, nowMs);
   }
 
   /// Whether it is worth asking again for an attempt that was blocked. One without claims has been

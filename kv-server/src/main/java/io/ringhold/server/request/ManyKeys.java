@@ -110,7 +110,11 @@ record ManyKeys(Requests requests, Caller caller, String name) {
     List<Bytes> keys =
         page.entries().stream().map(entry -> keyspace.storageKey(entry.key())).toList();
     var command = new Command.Write(null, deletes(keys, new Condition.None()));
-    Write.Done done = requests.writeByShard(caller, keyspace, command);
+    Write.Done done =
+        new Batches(
+                requests.strong().shards(),
+                (part, by) -> requests.write(by, keyspace, part).withoutLockedKey())
+            .write(command, caller);
     return new RangeStep(Collections.frequency(done.eachExisted(), true), page.resume());
   }
 

@@ -207,7 +207,7 @@ public record Requests(
     });
   }
 
-  private Result<Write.Done> write(Caller caller, Keyspace keyspace, Command.Write command) {
+  Result<Write.Done> write(Caller caller, Keyspace keyspace, Command.Write command) {
     charge(caller, command);
     return settle(caller, command, () -> strong.write(caller, keyspace, command));
   }

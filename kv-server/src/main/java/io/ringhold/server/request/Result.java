@@ -3,6 +3,8 @@ package io.ringhold.server.request;
 import io.ringhold.server.failure.Attempt;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
+import io.ringhold.server.shard.Outcome;
+import io.ringhold.server.shard.Refusal;
 import java.util.concurrent.CompletableFuture;
 
 /// How a request has ended.
@@ -25,6 +27,16 @@ public sealed interface Result<T> {
         thrown.getCause() instanceof Failure why
             ? CompletableFuture.completedFuture(new Failed<>(why))
             : chain);
+  }
+
+  /// For a request whose keys the node has found itself. Its caller is not told which one is
+  /// locked.
+  default Result<T> withoutLockedKey() {
+    return this instanceof Failed<T>(var why)
+            && why.facts().outcome() instanceof Outcome.Refused(var refusal)
+            && refusal.reason() == Refusal.Reason.LOCKED
+        ? new Failed<>(Errors.refused(refusal.withoutKey()))
+        : this;
   }
 
   /// For whoever has nothing to add to a failure.

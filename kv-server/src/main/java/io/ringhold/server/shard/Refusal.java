@@ -1,5 +1,6 @@
 package io.ringhold.server.shard;
 
+import io.ringhold.bytes.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /// Why a request was surely not carried out; repeating it is safe.
@@ -46,10 +47,35 @@ public record Refusal(Reason reason, String message, @Nullable String leader) {
   }
 
   public static Refusal locked(int shard) {
+    return locked(shard, null);
+  }
+
+  /// @param key a storage key that the request itself has, or null
+  public static Refusal locked(int shard, @Nullable Bytes key) {
     return of(
         Reason.LOCKED,
-        "a transaction that has not ended holds a key in shard %d. Nothing was done; try again. If this lasts, one of its shards has no leader: see kv health"
-            .formatted(shard));
+        "a transaction that has not ended holds %s in shard %d. Nothing was done; try again. If this lasts, one of its shards has no leader: see kv health"
+            .formatted(name(key), shard));
+  }
+
+  /// For a transaction that has waited in vain.
+  ///
+  /// @param key as for [#locked(int, Bytes)]
+  public static Refusal lockedOut(@Nullable Bytes key) {
+    return of(
+        Reason.LOCKED,
+        "the transaction did not get all its keys in time, because an older one held %s; not applied, try again"
+            .formatted(name(key)));
+  }
+
+  /// A long key is cut short, because gRPC has little room for an error.
+  private static String name(@Nullable Bytes key) {
+    return key == null ? "a key" : "the key '%.100s'".formatted(StorageKeys.userKey(key));
+  }
+
+  /// Takes the key's name out of a refusal for a lock. Between nodes only the message carries it.
+  public Refusal withoutKey() {
+    return new Refusal(reason, message.replaceFirst("the key '.*'", name(null)), leader);
   }
 
   public static Refusal of(Reason reason, String message) {

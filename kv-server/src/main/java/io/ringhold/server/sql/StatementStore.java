@@ -215,7 +215,7 @@ final class StatementStore implements Store {
     List<Change> conflicts = new ArrayList<>();
     List<Failure> failures = new ArrayList<>();
     for (int i = 0; i < changes.size(); i++) {
-      switch (results.get(i)) {
+      switch (results.get(i).withoutLockedKey()) {
         case Result.Done<Write.Done> _ -> changed++;
         case Result.Failed<Write.Done>(var why) when why.is(Errors.CONDITION_FAILED) ->
             conflicts.add(changes.get(i));
@@ -258,6 +258,6 @@ final class StatementStore implements Store {
       time.pass(wait);
       result = request.make();
     }
-    return result.orThrow();
+    return result.withoutLockedKey().orThrow();
   }
 }

@@ -1,5 +1,6 @@
 package io.ringhold.server.transaction;
 
+import io.ringhold.bytes.Bytes;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
 import io.ringhold.server.routing.Trip;
@@ -48,13 +49,16 @@ final class Call {
 
   private @Nullable Outcome outcome;
   private @Nullable Failure trouble;
+  private List<Bytes> awaited = List.of();
 
   /// How many of the commands that were sent may have committed. [Steps.Way] never sends one twice,
   /// so at 0 an unknown outcome is certainly not applied.
   private int inDoubt;
 
   /// @param trouble the last failure of a command, if any
-  record Ended(Outcome outcome, List<Receipt> receipts, @Nullable Failure trouble) {}
+  /// @param awaited the keys that it was waiting for when its time ran out
+  record Ended(
+      Outcome outcome, List<Receipt> receipts, @Nullable Failure trouble, List<Bytes> awaited) {}
 
   Call(Coordinator coordinator, Resolvers resolvers, Steps.Way way, Time time, Trip trip) {
     this.coordinator = coordinator;
@@ -77,6 +81,7 @@ final class Call {
     while (outcome == null) {
       if (!isLate && time.until(givesUp) == 0) {
         isLate = true;
+        awaited = coordinator.awaitedKeys();
         act(coordinator.expire());
       } else if (steps.next(isLate ? Long.MAX_VALUE : time.until(givesUp))
           instanceof Steps.Heard heard) {
@@ -92,7 +97,8 @@ final class Call {
             ? new Outcome.NotApplied(reason)
             : outcome,
         List.copyOf(receipts.values()),
-        trouble);
+        trouble,
+        awaited);
   }
 
   private void giveUpUnless(boolean hasMemory) {

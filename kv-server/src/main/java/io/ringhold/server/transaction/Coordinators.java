@@ -28,12 +28,15 @@ import io.ringhold.txn.Reason;
 import io.ringhold.txn.Resolver;
 import io.ringhold.txn.Txn;
 import io.ringhold.txn.TxnId;
+import io.ringhold.txn.Write;
 import io.ringhold.txn.Written;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -126,8 +129,8 @@ public final class Coordinators {
           new Answered(answer, written, ended.receipts());
       case Outcome.Unknown(var reason) when !txn.writes().isEmpty() ->
           throw unknown(reason, ended.trouble());
-      case Outcome.Unknown(var reason) -> throw notApplied(reason, txn, trip, ended.trouble());
-      case Outcome.NotApplied(var reason) -> throw notApplied(reason, txn, trip, ended.trouble());
+      case Outcome.Unknown(var reason) -> throw notApplied(reason, txn, trip, ended);
+      case Outcome.NotApplied(var reason) -> throw notApplied(reason, txn, trip, ended);
     };
   }
 
@@ -161,8 +164,9 @@ public final class Coordinators {
                 + (trouble == null ? "" : ". The cause: " + Errors.asCause(trouble)));
   }
 
-  private Failure notApplied(Reason reason, Txn txn, Trip trip, @Nullable Failure trouble)
+  private Failure notApplied(Reason reason, Txn txn, Trip trip, Call.Ended ended)
       throws InterruptedException {
+    Failure trouble = ended.trouble();
     return switch (reason) {
       case TOO_LARGE -> Errors.readsTooMuch(Transactions.LIMITS.readBytes());
       case FORGOTTEN ->
@@ -175,10 +179,7 @@ public final class Coordinators {
               "a shard has no room for the locks of another transaction; not applied, try again later");
       case DEADLINE, ANSWER_LOST -> {
         if (trouble == null) {
-          yield Errors.refused(
-              Refusal.of(
-                  Refusal.Reason.LOCKED,
-                  "the transaction did not get all its keys in time, because older ones held them; not applied, try again"));
+          yield Errors.refused(Refusal.lockedOut(lockedKey(txn, ended.awaited())));
         }
         yield trouble.facts().outcome() instanceof Refused
             ? trouble
@@ -188,6 +189,23 @@ public final class Coordinators {
                     "a shard of the transaction did not answer in time; not applied, try again"));
       }
     };
+  }
+
+  /// A shard does not reply which key is held. So that is known only if there was just one, or if
+  /// this node has a replica that shows it.
+  private @Nullable Bytes lockedKey(Txn txn, List<Bytes> awaited) {
+    if (awaited.size() == 1
+        && txn.ranges().stream().noneMatch(range -> awaited.contains(range.key()))) {
+      return awaited.getFirst();
+    }
+    Set<Bytes> written = txn.writes().stream().map(Write::key).collect(Collectors.toSet());
+    return awaited.stream()
+        .filter(key ->
+            shards.routes().forRead(shards.shardOfStored(key), false)
+                    instanceof Route.Local(var replica)
+                && replica.isLocked(key, written.contains(key)))
+        .findFirst()
+        .orElse(null);
   }
 
   /// Ends what is overdue in the shards that this node leads. Does not wait for that.

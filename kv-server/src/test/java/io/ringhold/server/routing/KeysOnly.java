@@ -27,6 +27,11 @@ public interface KeysOnly {
     }
 
     @Override
+    default boolean isLocked(Bytes key, boolean writes) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
     default long appliedAtMs() {
       throw new UnsupportedOperationException();
     }

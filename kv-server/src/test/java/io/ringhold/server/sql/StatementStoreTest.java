@@ -8,7 +8,11 @@ import io.ringhold.server.edge.NodeWithoutShards;
 import io.ringhold.server.failure.Failure;
 import io.ringhold.server.request.Caller;
 import io.ringhold.server.request.HastyLine;
+import io.ringhold.server.request.LockedShards;
+import io.ringhold.server.request.PatientLine;
+import io.ringhold.sql.Store;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,5 +37,15 @@ class StatementStoreTest {
                 assertThat(why.facts().retryAfter()).isNotNull();
               });
     }
+  }
+
+  @Test
+  void theKeyOfALockedRowIsNotNamed(@TempDir Path root) throws Exception {
+    var caller = new Caller(Identity.NODE, false, new PatientLine());
+    var store = new StatementStore(new LockedShards(true).requests(root), caller, "");
+    var delete = List.of(new Store.Change(LockedShards.HELD, null, 0, Store.Change.ANY, false));
+
+    assertThatThrownBy(() -> store.write(delete)).hasMessageContaining("holds a key in");
+    assertThatThrownBy(() -> store.writeAtomically(delete)).hasMessageContaining("holds a key in");
   }
 }

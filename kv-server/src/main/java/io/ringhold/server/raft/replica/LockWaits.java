@@ -3,6 +3,8 @@ package io.ringhold.server.raft.replica;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
+import io.ringhold.server.shard.Condition;
+import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.Refusal;
@@ -68,10 +70,33 @@ final class LockWaits {
     conflictsOfTheNode.increment();
     return switch (command) {
       case Command.Transact(var step) -> inTurn(leader, command, step.attempt(), outcome, deadline);
-      case Command.Write write when time.until(deadline) > MARGIN.toNanos() ->
-          queue(leader, write, deadline);
+      case Command.Write write -> {
+        Outcome last =
+            time.until(deadline) > MARGIN.toNanos() ? queue(leader, write, deadline) : outcome;
+        yield isBlocked(last)
+            ? new Outcome.Refused(Refusal.locked(machine.shard(), lockedKey(write)))
+            : last;
+      }
       default -> outcome;
     };
+  }
+
+  /// Null if the write has waited for a key that it does not name, such as one attached to a lease.
+  private @Nullable Bytes lockedKey(Command.Write write) {
+    for (Operation operation : write.operations()) {
+      if (isLocked(operation.key(), true)) {
+        return operation.key();
+      }
+      if (operation.condition() instanceof Condition.IfHeld fence
+          && isLocked(fence.lease(), false)) {
+        return fence.lease();
+      }
+    }
+    return null;
+  }
+
+  boolean isLocked(Bytes key, boolean writes) {
+    return machine.ask(shard -> shard.isLocked(key, writes), false);
   }
 
   private Outcome queue(Leader leader, Command.Write write, Deadline deadline)
@@ -122,7 +147,8 @@ final class LockWaits {
       BooleanSupplier isFree =
           () -> machine.ask(shard -> shard.beforeRead(query.range(), awaited).isEmpty(), true);
       if (!await(leader, isFree, deadline)) {
-        return new Answer.Refused(Refusal.locked(machine.shard()));
+        Bytes key = query instanceof Query.Get get ? get.key() : null;
+        return new Answer.Refused(Refusal.locked(machine.shard(), key));
       }
       answer = machine.answerUnlessLocked(query, awaited);
     }

@@ -228,6 +228,11 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     return turns.take(turn);
   }
 
+  @Override
+  public boolean isLocked(Bytes key, boolean writes) {
+    return waits.isLocked(key, writes);
+  }
+
   private Answer answerAsOfNow(Query query, Deadline deadline) throws InterruptedException {
     Answer answer = answerInTurn(query, deadline);
     return answer.expiresAtMs() == Versioned.NEVER ? answer : atThisTime(query, answer, deadline);

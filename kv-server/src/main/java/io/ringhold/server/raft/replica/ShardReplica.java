@@ -1,5 +1,6 @@
 package io.ringhold.server.raft.replica;
 
+import io.ringhold.bytes.Bytes;
 import io.ringhold.server.raft.reads.Cohort;
 import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
@@ -37,6 +38,10 @@ public interface ShardReplica {
 
   /// Completes with true when the transaction may go on; see [TurnQueues#take].
   CompletableFuture<Boolean> take(Turn turn);
+
+  /// Whether a transaction keeps others from reading the key, or from writing it. The answer may be
+  /// out of date.
+  boolean isLocked(Bytes key, boolean writes);
 
   /// The next page of the shard's history. The shard goes on recording for a while.
   ///
