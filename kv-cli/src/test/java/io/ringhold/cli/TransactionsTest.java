@@ -87,6 +87,37 @@ class TransactionsTest {
   }
 
   @Test
+  void editsAndRangesReachTheNode() throws TextFormat.ParseException {
+    String txn =
+        """
+        {"checks":[{"key":"{t}a","end":"{t}z","if_count":0},
+                   {"key":"{t}b","end_base64":"e3R9/w==","if_count":2,"keyspace":"other"}],
+         "writes":[{"increment":{"key":"a","by":-9223372036854775808}},
+                   {"increment":{"key":"b","by":0,"ttl_ms":5}},
+                   {"expire":{"key":"c","ttl_ms":7}}, {"persist":{"key":"d","keyspace":"other"}}]}
+        """;
+    String request =
+        """
+        checks {keyspace: "mine" key: "{t}a" end: "{t}z" if_count: 0}
+        checks {keyspace: "other" key: "{t}b" end: "{t}\\377" if_count: 2}
+        writes {keyspace: "mine" key: "a" increment: -9223372036854775808}
+        writes {keyspace: "mine" key: "b" increment: 0 ttl_ms: 5}
+        writes {keyspace: "mine" key: "c" set_ttl: true ttl_ms: 7}
+        writes {keyspace: "other" key: "d" set_ttl: true}
+        """;
+
+    assertThat(kv(txn, "txn", "--keyspace", "mine").out().lines())
+        .startsWith(
+            "increment\ta\tversion 1",
+            "increment\tb\tversion 2",
+            "expire\tc\tversion 3",
+            "persist\td\tversion 4");
+
+    assertThat(server.lastTxn.toBuilder().clearIdentity().build())
+        .isEqualTo(TextFormat.parse(request, TxnRequest.class));
+  }
+
+  @Test
   void theAnswerHasReadsVersionsAndTheId() {
     kv("", "put", "a", "old");
     String txn =
@@ -157,6 +188,11 @@ class TransactionsTest {
           {"writes":[{"delete":{"key":"a"},"keyspace":"b"}]}      | all other members inside
           {"writes":[{"delete":{"key":"a","if_version":1}}]}      | move it to "checks"
           {"writes":[{"put":{"key":"a","value":1,"ttl":5}}]}      | writes[0]: unknown member "ttl"
+          {"checks":[{"key":"a","end":"b","if_count":-1}]}        | not a number of keys
+          {"checks":[{"key":"a","if_count":1}]}                   | "end"
+          {"writes":[{"increment":{"key":"a","by":1.5}}]}         | "by" is not a whole number
+          {"writes":[{"expire":{"key":"a"}}]}                     | "ttl_ms" is not a whole number
+          {"writes":[{"persist":{"key":"a","ttl_ms":5}}]}         | unknown member "ttl_ms"
           """)
   void aMalformedTransactionIsNotSent(String txn, String why) {
     Run run = kv(txn, "txn");
