@@ -82,6 +82,8 @@ final class FakeServer implements AutoCloseable {
   volatile SqlRequest lastSql = SqlRequest.getDefaultInstance();
 
   /// Its reads and writes are carried out. Its checks are not.
+  volatile BatchRequest lastBatch = BatchRequest.getDefaultInstance();
+
   volatile TxnRequest lastTxn = TxnRequest.getDefaultInstance();
 
   /// The nodes ignore a request for a snapshot, as those of older releases do.
@@ -222,6 +224,7 @@ final class FakeServer implements AutoCloseable {
 
     @Override
     public void batch(BatchRequest request, StreamObserver<BatchResponse> observer) {
+      lastBatch = request;
       try {
         request.getOperationsList().stream()
             .map(o -> obstacle.apply(o.getPut().getKey().toByteArray()))

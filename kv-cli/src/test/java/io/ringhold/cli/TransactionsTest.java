@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.TextFormat;
 import io.grpc.Status;
+import io.ringhold.api.v1.BatchRequest;
 import io.ringhold.api.v1.Change;
 import io.ringhold.api.v1.Entry;
 import io.ringhold.api.v1.SqlResponse;
@@ -175,6 +176,7 @@ class TransactionsTest {
           {"reads":[{"key":"a"}                                   | line 1: not JSON
           {"reads":[{"key":"a"}]} {"reads":[]}                    | a file is one transaction
           {"put":{"key":"a","value":1}}                           | use kv batch
+          {"increment":{"key":"a","by":1}}                        | use kv batch
           {"check":[]}                                            | unknown member "check"
           {"reads":{"key":"a"}}                                   | "reads" is not an array
           {"reads":[{"key":"a"},"b"]}                             | reads[1]: it is not a JSON object
@@ -214,6 +216,45 @@ class TransactionsTest {
     assertThat(kv(PUT.getBytes(ISO_8859_1), "txn").err()).contains("line 2", "--encoding");
     kv(PUT.getBytes(ISO_8859_1), "txn", "--encoding", "ISO-8859-1");
     assertThat(server.value("a")).asString(UTF_8).isEqualTo("é");
+  }
+
+  @Test
+  void theEditsOfABatchReachTheNode() throws TextFormat.ParseException {
+    String batch =
+        """
+        {"increment":{"key":"a","by":-2,"ttl_ms":5,"if_absent":true}}
+        {"expire":{"key":"b","ttl_ms":7,"if_version":3}}
+        {"persist":{"key_base64":"Yw=="}}
+        """;
+    String request =
+        """
+        operations {edit {key: "a" increment {by: -2 ttl_ms: 5} condition {if_absent: true}}}
+        operations {edit {key: "b" ttl_ms: 7 condition {if_version: 3}}}
+        operations {edit {key: "c" ttl_ms: 0 condition {}}}
+        """;
+
+    assertThat(kv(batch, "batch", "-").out()).startsWith("OK 3 operations");
+
+    assertThat(server.lastBatch.getOperationsList())
+        .isEqualTo(TextFormat.parse(request, BatchRequest.class).getOperationsList());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          {"increment":{"key":"a"}}                               | "by" is not a whole number
+          {"expire":{"key":"a"}}                                  | "ttl_ms" is not a whole number
+          {"expire":{"key":"a","ttl_ms":5,"if_absent":true}}      | unknown member "if_absent"
+          {"persist":{"key":"a","ttl_ms":5}}                      | unknown member "ttl_ms"
+          """)
+  void aBatchWithAMalformedEditIsNotSent(String batch, String why) {
+    Run run = kv(batch, "batch", "-");
+
+    assertThat(run.exitCode()).isEqualTo(ExitCode.USAGE);
+    assertThat(run.err()).contains(why, "nothing was applied");
+    assertThat(server.lastBatch).isEqualTo(BatchRequest.getDefaultInstance());
   }
 
   @Test

@@ -1,6 +1,5 @@
 package io.ringhold.client;
 
-import io.ringhold.api.v1.BatchOperation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,11 +8,9 @@ import java.util.List;
 /// can be written only once.
 public final class Batch<V> {
   private final Layout<V> layout;
-  private final Wire.Guard guard;
-  final List<BatchOperation> operations = new ArrayList<>();
+  final List<Mutation> mutations = new ArrayList<>();
 
-  Batch(Layout<V> layout, Wire.Guard guard) {
-    this.guard = guard;
+  Batch(Layout<V> layout) {
     this.layout = layout;
   }
 
@@ -23,43 +20,36 @@ public final class Batch<V> {
     if (all.keepsTtl) {
       throw new IllegalArgumentException("a batch cannot keep a time to live; give it with ttl");
     }
-    operations.add(
-        Wire.operation(
-            new Operation.Put(layout.key(key), layout.encode(key, value), all.condition, all.ttl),
-            guard));
-    return this;
+    return add(
+        new Operation.Put(layout.key(key), layout.encode(key, value), all.condition, all.ttl));
   }
 
   public Batch<V> delete(String key, WriteOption... condition) {
-    operations.add(
-        Wire.operation(
-            new Operation.Delete(layout.key(key), WriteOption.onlyCondition(condition)), guard));
-    return this;
+    return add(new Operation.Delete(layout.key(key), WriteOption.onlyCondition(condition)));
   }
 
   /// @param options as for [Store#increment]
   public Batch<V> increment(String key, long by, WriteOption... options) {
     var all = WriteOption.all(options);
-    var edit = BatchOperation.Edit.newBuilder();
-    edit.getIncrementBuilder().setBy(by).setTtlMs(Wire.ttlMs(all.ttl));
-    return edit(key, all.condition, edit);
+    return add(new Edit.Increment(layout.key(key), by, all.condition, all.ttl));
   }
 
   /// If the key does not exist, the batch fails with `NO_SUCH_KEY`.
   public Batch<V> expire(String key, Duration ttl, WriteOption... condition) {
-    var edit = BatchOperation.Edit.newBuilder().setTtlMs(Wire.ttlMs(WriteOption.ttl(ttl).ttl));
-    return edit(key, WriteOption.onlyCondition(condition), edit);
+    return setTtl(key, WriteOption.ttl(ttl).ttl, condition);
   }
 
   /// If the key does not exist, the batch fails with `NO_SUCH_KEY`.
   public Batch<V> persist(String key, WriteOption... condition) {
-    return edit(
-        key, WriteOption.onlyCondition(condition), BatchOperation.Edit.newBuilder().setTtlMs(0));
+    return setTtl(key, Duration.ZERO, condition);
   }
 
-  private Batch<V> edit(String key, Condition condition, BatchOperation.Edit.Builder edit) {
-    edit.setKey(Wire.bytes(layout.key(key))).setCondition(Wire.condition(condition, guard));
-    operations.add(BatchOperation.newBuilder().setEdit(edit).build());
+  private Batch<V> setTtl(String key, Duration ttl, WriteOption... condition) {
+    return add(new Edit.SetTtl(layout.key(key), ttl, WriteOption.onlyCondition(condition)));
+  }
+
+  private Batch<V> add(Mutation mutation) {
+    mutations.add(mutation);
     return this;
   }
 }

@@ -38,22 +38,15 @@ final class Batches {
   }
 
   /// All operations to the shard of their [Anchor], whose leader coordinates any others.
-  BatchResult atomic(String keyspace, List<Operation> operations) {
+  BatchResult atomic(String keyspace, List<Mutation> operations) {
     return batch(keyspace, operations, BatchRequest.Scope.ATOMIC);
   }
 
-  private BatchResult batch(String keyspace, List<Operation> operations, BatchRequest.Scope scope) {
-    return send(
-        keyspace, operations.stream().map(one -> Wire.operation(one, guard)).toList(), scope);
-  }
-
-  BatchResult send(String keyspace, List<BatchOperation> operations, BatchRequest.Scope scope) {
+  private BatchResult batch(String keyspace, List<Mutation> operations, BatchRequest.Scope scope) {
+    List<BatchOperation> wire = operations.stream().map(one -> Wire.operation(one, guard)).toList();
     var request =
-        BatchRequest.newBuilder()
-            .setKeyspace(keyspace)
-            .setScope(scope)
-            .addAllOperations(operations);
-    Calls.Routing routing = Anchor.of(operations);
+        BatchRequest.newBuilder().setKeyspace(keyspace).setScope(scope).addAllOperations(wire);
+    Calls.Routing routing = Anchor.of(wire);
     BatchResponse answer =
         calls.write(
             KvGrpc.getBatchMethod(), routing, identity -> request.setIdentity(identity).build());
@@ -62,7 +55,7 @@ final class Batches {
   }
 
   /// The operations of each shard as a batch of their own, side by side.
-  BatchResult perShard(String keyspace, List<Operation> operations, ClusterMap map) {
+  BatchResult perShard(String keyspace, List<Mutation> operations, ClusterMap map) {
     Map<Integer, List<Integer>> positions = new TreeMap<>();
     for (int i = 0; i < operations.size(); i++) {
       positions
@@ -80,14 +73,14 @@ final class Batches {
   }
 
   /// The shard may have been split since the map was made, and then the server has to do the same.
-  private BatchResult ofShard(String keyspace, List<Operation> operations) {
+  private BatchResult ofShard(String keyspace, List<Mutation> operations) {
     return batch(keyspace, operations, BatchRequest.Scope.PER_SHARD);
   }
 
   /// What became of one shard's operations: one of the two.
   private record Part(@Nullable BatchResult result, @Nullable KvException failure) {}
 
-  private Part part(String keyspace, List<Operation> operations, List<Integer> positions) {
+  private Part part(String keyspace, List<Mutation> operations, List<Integer> positions) {
     try {
       return new Part(ofShard(keyspace, positions.stream().map(operations::get).toList()), null);
     } catch (KvException e) {

@@ -18,6 +18,8 @@ import io.ringhold.api.v1.SqlRequest;
 import io.ringhold.api.v1.SqlResponse;
 import io.ringhold.api.v1.WatchRequest;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -294,6 +296,13 @@ public final class KvClient implements AutoCloseable {
   /// Applies several changes. When only some parts of a [Scope#PER_SHARD] batch could be applied,
   /// the failure is [KvException.Kind#INDETERMINATE] with the reason `PARTIALLY_APPLIED`.
   public BatchResult batch(String keyspace, List<Operation> operations, Scope scope) {
+    return batch(keyspace, Collections.<Mutation>unmodifiableList(operations), scope);
+  }
+
+  /// Like [#batch(String, List, Scope)], with [Edit]s among the changes. A batch with an edit is a
+  /// transaction, and so is each such part of a [Scope#PER_SHARD] batch.
+  public BatchResult batch(String keyspace, Collection<? extends Mutation> mutations, Scope scope) {
+    List<Mutation> operations = List.copyOf(mutations);
     return switch (scope) {
       case ATOMIC -> new Batches(calls, guard).atomic(keyspace, operations);
       case PER_SHARD -> batchPerShard(keyspace, operations);
@@ -301,7 +310,7 @@ public final class KvClient implements AutoCloseable {
   }
 
   /// The parts are sent side by side, so they go to a new cluster together or not at all.
-  private BatchResult batchPerShard(String keyspace, List<Operation> operations) {
+  private BatchResult batchPerShard(String keyspace, List<Mutation> operations) {
     var deadline = Deadline.in(options.deadline());
     return binding.run(
         deadline,

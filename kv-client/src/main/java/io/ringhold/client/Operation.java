@@ -2,9 +2,9 @@ package io.ringhold.client;
 
 import java.time.Duration;
 
-/// One change of a batch.
+/// A put or a delete of a batch. [Edit] has the other changes.
 @SuppressWarnings("ArrayRecordComponent") // carried, never compared
-public sealed interface Operation {
+public sealed interface Operation extends Mutation {
   static Operation put(byte[] key, byte[] value) {
     return new Put(key, value, Condition.NONE);
   }
@@ -13,8 +13,10 @@ public sealed interface Operation {
     return new Delete(key, Condition.NONE);
   }
 
+  @Override
   byte[] key();
 
+  @Override
   Condition condition();
 
   /// @param ttl the value is seen for so long, in whole milliseconds, rounded up; zero = for ever

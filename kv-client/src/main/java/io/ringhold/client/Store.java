@@ -1,6 +1,5 @@
 package io.ringhold.client;
 
-import io.ringhold.api.v1.BatchRequest;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
@@ -134,14 +133,9 @@ public final class Store<V> {
   /// sessions.batch(writes -> writes.put("order", "3").delete("cart"));
   /// ```
   public List<Long> batch(Consumer<Batch<V>> writes) {
-    var batch = new Batch<>(layout, client().guard());
+    var batch = new Batch<>(layout);
     writes.accept(batch);
-    return call(
-        "batch",
-        kv ->
-            new Batches(kv.calls(), kv.guard())
-                .send(keyspace, batch.operations, BatchRequest.Scope.ATOMIC)
-                .versions());
+    return call("batch", kv -> kv.batch(keyspace, batch.mutations, Scope.ATOMIC).versions());
   }
 
   /// All entries of this store.

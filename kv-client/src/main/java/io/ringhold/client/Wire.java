@@ -90,15 +90,20 @@ final class Wire {
     return whole + Integer.signum(ttl.compareTo(Duration.ofMillis(whole)));
   }
 
-  static BatchOperation operation(Operation operation, Guard guard) {
+  static BatchOperation operation(Mutation mutation, Guard guard) {
     var wire = BatchOperation.newBuilder();
-    if (operation instanceof Operation.Put put) {
+    ByteString key = bytes(mutation.key());
+    var condition = condition(mutation.condition(), guard);
+    if (mutation instanceof Operation.Put put) {
       wire.getPutBuilder().setValue(bytes(put.value())).setTtlMs(ttlMs(put.ttl()));
-      wire.getPutBuilder().setKey(bytes(put.key())).setCondition(condition(put.condition(), guard));
+      wire.getPutBuilder().setKey(key).setCondition(condition);
+    } else if (mutation instanceof Edit.Increment add) {
+      var edit = wire.getEditBuilder().setKey(key).setCondition(condition);
+      edit.getIncrementBuilder().setBy(add.by()).setTtlMs(ttlMs(add.ttlIfNew()));
+    } else if (mutation instanceof Edit.SetTtl set) {
+      wire.getEditBuilder().setKey(key).setCondition(condition).setTtlMs(ttlMs(set.ttl()));
     } else {
-      wire.getDeleteBuilder()
-          .setKey(bytes(operation.key()))
-          .setCondition(condition(operation.condition(), guard));
+      wire.getDeleteBuilder().setKey(key).setCondition(condition);
     }
     return wire.build();
   }

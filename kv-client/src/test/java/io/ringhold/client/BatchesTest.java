@@ -4,17 +4,21 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import com.google.protobuf.TextFormat;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.ringhold.api.v1.BatchRequest;
 import io.ringhold.client.KvException.Kind;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class BatchesTest {
   private FakeCluster cluster;
@@ -53,6 +57,36 @@ class BatchesTest {
       assertThat(requests().getFirst().getScope()).isEqualTo(BatchRequest.Scope.ATOMIC);
       assertThat(requests().getFirst().getKeyspace()).isEqualTo("ks");
     }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void editsGoWithPutsAndDeletes(Scope scope) throws TextFormat.ParseException {
+    var mutations =
+        List.of(
+            Edit.increment("{t}a".getBytes(UTF_8), -2),
+            Edit.expire("{t}b".getBytes(UTF_8), Duration.ofNanos(1)),
+            Edit.persist("{t}c".getBytes(UTF_8)),
+            Operation.delete("{t}d".getBytes(UTF_8)));
+    String request =
+        """
+        operations {edit {key: "{t}a" increment {by: -2} condition {}}}
+        operations {edit {key: "{t}b" ttl_ms: 1 condition {}}}
+        operations {edit {key: "{t}c" ttl_ms: 0 condition {}}}
+        operations {delete {key: "{t}d" condition {}}}
+        """;
+    try (var client = cluster.client()) {
+      assertThat(client.batch("", mutations, scope).versions()).hasSize(4);
+      assertThat(requests().getFirst().getOperationsList())
+          .isEqualTo(TextFormat.parse(request, BatchRequest.class).getOperationsList());
+    }
+  }
+
+  /// The comparison with the released jars does not look at the subtypes of sealed types.
+  @Test
+  void aSwitchOverPutsAndDeletesStaysExhaustive() {
+    assertThat(Operation.class.getPermittedSubclasses())
+        .containsExactlyInAnyOrder(Operation.Put.class, Operation.Delete.class);
   }
 
   @Test

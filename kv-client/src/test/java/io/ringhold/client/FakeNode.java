@@ -473,7 +473,11 @@ final class FakeNode extends KvGrpc.KvImplBase {
   }
 
   private static ByteString keyOf(BatchOperation operation) {
-    return operation.hasPut() ? operation.getPut().getKey() : operation.getDelete().getKey();
+    return switch (operation.getOperationCase()) {
+      case PUT -> operation.getPut().getKey();
+      case EDIT -> operation.getEdit().getKey();
+      case DELETE, OPERATION_NOT_SET -> operation.getDelete().getKey();
+    };
   }
 
   @Override

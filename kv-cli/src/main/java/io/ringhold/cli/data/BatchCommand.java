@@ -6,7 +6,7 @@ import io.ringhold.cli.options.KeyspaceOption;
 import io.ringhold.cli.records.EncodingOption;
 import io.ringhold.cli.records.InputFile;
 import io.ringhold.client.BatchResult;
-import io.ringhold.client.Operation;
+import io.ringhold.client.Mutation;
 import io.ringhold.client.Scope;
 import io.ringhold.tooling.console.Console;
 import io.ringhold.tooling.console.ExitCode;
@@ -28,6 +28,8 @@ import picocli.CommandLine.Parameters;
       "  {\"put\":{\"key\":\"{user1}name\",\"value\":\"Ada\"}}",
       "  {\"put\":{\"key\":\"{user1}mail\",\"value\":\"a@b.c\",\"if_absent\":true}}   (or \"if_version\":N)",
       "  {\"delete\":{\"key\":\"{user1}old\"}}",
+      "  {\"increment\":{\"key\":\"{user1}visits\",\"by\":1}}",
+      "Other operations are \"expire\" with \"ttl_ms\", and \"persist\".",
       "The objects can also be in an array, or in the body of a batch over HTTP.",
       "The keys can be in any shards. Keys with the same {tag} are faster.",
       "Nothing is applied when a line is malformed or a condition does not hold."
@@ -62,7 +64,7 @@ public final class BatchCommand implements Callable<Integer> {
           "the file has the scope ATOMIC, which --per-shard contradicts; nothing was applied; remove one of them");
     }
     Scope scope = perShard || batch.scope() == Scope.PER_SHARD ? Scope.PER_SHARD : Scope.ATOMIC;
-    List<Operation> operations = batch.operations();
+    List<Mutation> operations = batch.operations();
     try (var client = connection.open()) {
       BatchResult result = fence.on(client).batch(keyspace.name(), operations, scope);
       if (connection.json()) {

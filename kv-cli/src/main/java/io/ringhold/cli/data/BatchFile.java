@@ -5,7 +5,7 @@ import io.ringhold.cli.records.InputFile;
 import io.ringhold.cli.records.JsonFile;
 import io.ringhold.cli.records.MalformedException;
 import io.ringhold.cli.records.RecordForm;
-import io.ringhold.client.Operation;
+import io.ringhold.client.Mutation;
 import io.ringhold.client.Scope;
 import io.ringhold.tooling.console.Failure;
 import io.ringhold.tooling.json.Json;
@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// HTTP API takes.
 ///
 /// @param scope null unless the file names one
-record BatchFile(List<Operation> operations, @Nullable Scope scope) {
+record BatchFile(List<Mutation> operations, @Nullable Scope scope) {
   static BatchFile read(InputFile in, EncodingOption encoding) {
-    var operations = new ArrayList<Operation>();
+    var operations = new ArrayList<Mutation>();
     Scope scope = null;
     JsonFile file = null;
     try {

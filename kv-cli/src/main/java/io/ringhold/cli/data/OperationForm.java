@@ -3,18 +3,21 @@ package io.ringhold.cli.data;
 import io.ringhold.cli.records.MalformedException;
 import io.ringhold.cli.records.RecordForm;
 import io.ringhold.client.Condition;
+import io.ringhold.client.Edit;
+import io.ringhold.client.Mutation;
 import io.ringhold.client.Operation;
 import io.ringhold.tooling.json.Json;
 import java.time.Duration;
 import java.util.stream.Stream;
 
-/// A line of a file for `batch`: `{"put":{...}}` or `{"delete":{...}}`, keys and values as in
-/// [RecordForm], each with at most one of `"if_absent":true` and `"if_version":N`, a put also with
-/// `"ttl_ms":N`.
+/// A line of a file for `batch`, such as `{"put":{...}}`. It has the members of an operation of the
+/// HTTP API, with keys and values as in [RecordForm].
 final class OperationForm {
+  private static final String[] VERBS = {"put", "delete", "increment", "expire", "persist"};
+
   private OperationForm() {}
 
-  static Operation parse(Json.Struct line) throws MalformedException {
+  static Mutation parse(Json.Struct line) throws MalformedException {
     if (line.get("key") != null) {
       throw new MalformedException(
           "it is a record, not an operation; write {\"put\":{...}} around it, or use kv load");
@@ -22,7 +25,7 @@ final class OperationForm {
     if (Stream.of("checks", "reads", "writes").anyMatch(line.members()::containsKey)) {
       throw new MalformedException("it is a transaction, not an operation; use kv txn");
     }
-    RecordForm.refuseOthers(line, "put", "delete");
+    RecordForm.refuseOthers(line, VERBS);
     if (line.members().size() == 1) {
       if (line.get("put") instanceof Json.Struct put) {
         RecordForm.refuseOthers(
@@ -34,22 +37,49 @@ final class OperationForm {
         RecordForm.refuseOthers(delete, "key", "key_base64", "if_version");
         return new Operation.Delete(RecordForm.key(delete), condition(delete));
       }
+      if (line.get("increment") instanceof Json.Struct add) {
+        RecordForm.refuseOthers(
+            add, "key", "key_base64", "by", "if_absent", "if_version", "ttl_ms");
+        return new Edit.Increment(RecordForm.key(add), amount(add), condition(add), ttl(add));
+      }
+      if (line.get("expire") instanceof Json.Struct expire) {
+        RecordForm.refuseOthers(expire, "key", "key_base64", "if_version", "ttl_ms");
+        return new Edit.SetTtl(RecordForm.key(expire), requiredTtl(expire), condition(expire));
+      }
+      if (line.get("persist") instanceof Json.Struct persist) {
+        RecordForm.refuseOthers(persist, "key", "key_base64", "if_version");
+        return new Edit.SetTtl(RecordForm.key(persist), Duration.ZERO, condition(persist));
+      }
     }
-    throw new MalformedException("it must be {\"put\":{...}} or {\"delete\":{...}}");
+    throw new MalformedException(
+        "it must be {\"put\":{...}} or {\"delete\":{...}}, or the same with increment, expire or persist");
   }
 
   /// Also the body of a batch over HTTP.
   static boolean isOfABatch(Json.Struct object) {
-    return Stream.of("put", "delete", "operations").anyMatch(object.members()::containsKey);
+    return object.get("operations") != null
+        || Stream.of(VERBS).anyMatch(object.members()::containsKey);
   }
 
-  static Duration ttl(Json.Struct put) throws MalformedException {
-    return switch (put.get("ttl_ms")) {
-      case null -> Duration.ZERO;
-      case Json.Numeral(var literal) when literal.matches("[1-9]\\d{0,15}") ->
-          Duration.ofMillis(Long.parseLong(literal));
-      default -> throw new MalformedException("\"ttl_ms\" is not a whole number above 0");
-    };
+  static Duration ttl(Json.Struct write) throws MalformedException {
+    return write.get("ttl_ms") == null ? Duration.ZERO : requiredTtl(write);
+  }
+
+  static Duration requiredTtl(Json.Struct write) throws MalformedException {
+    if (write.get("ttl_ms") instanceof Json.Numeral(var literal)
+        && literal.matches("[1-9]\\d{0,15}")) {
+      return Duration.ofMillis(Long.parseLong(literal));
+    }
+    throw new MalformedException("\"ttl_ms\" is not a whole number above 0");
+  }
+
+  static long amount(Json.Struct increment) throws MalformedException {
+    try {
+      return Long.parseLong(
+          increment.get("by") instanceof Json.Numeral(var literal) ? literal : "");
+    } catch (NumberFormatException _) {
+      throw new MalformedException("\"by\" is not a whole number of 64 bits");
+    }
   }
 
   private static Condition condition(Json.Struct operation) throws MalformedException {

@@ -140,13 +140,15 @@ final class TxnForm {
     if (write.members().size() == 1 && write.get("increment") instanceof Json.Struct add) {
       refuseCondition(add);
       Item item = item("increment", add, List.of("by", "ttl_ms"));
-      txn = txn.increment(item.keyspace(), item.key(), amount(add), OperationForm.ttl(add));
+      txn =
+          txn.increment(
+              item.keyspace(), item.key(), OperationForm.amount(add), OperationForm.ttl(add));
       return item;
     }
     if (write.members().size() == 1 && write.get("expire") instanceof Json.Struct expire) {
       refuseCondition(expire);
       Item item = item("expire", expire, List.of("ttl_ms"));
-      txn = txn.setTtl(item.keyspace(), item.key(), Duration.ofMillis(number(expire, "ttl_ms")));
+      txn = txn.setTtl(item.keyspace(), item.key(), OperationForm.requiredTtl(expire));
       return item;
     }
     if (write.members().size() == 1 && write.get("persist") instanceof Json.Struct persist) {
@@ -157,15 +159,6 @@ final class TxnForm {
     }
     throw new MalformedException(
         "it must be {\"put\":{...}} or {\"delete\":{...}}, with all other members inside, or the same with increment, expire or persist");
-  }
-
-  private static long amount(Json.Struct increment) throws MalformedException {
-    try {
-      return Long.parseLong(
-          increment.get("by") instanceof Json.Numeral(var literal) ? literal : "");
-    } catch (NumberFormatException _) {
-      throw new MalformedException("\"by\" is not a whole number of 64 bits");
-    }
   }
 
   private static void refuseCondition(Json.Struct write) throws MalformedException {

@@ -10,7 +10,7 @@ import io.ringhold.server.shard.Rewrite;
 import java.util.List;
 import java.util.Map;
 
-/// Several writes. Puts and deletes are written like a line for `kv batch`.
+/// Several writes. Each is written like a line for `kv batch`.
 record BatchEndpoint(NodeHolder nodes) implements Endpoint.Handler {
   private static final String[] PUT_MEMBERS = {
     "key", "key_base64", "value", "value_base64", "if_absent", "if_version", "ttl_ms"

@@ -1,0 +1,30 @@
+package io.ringhold.client;
+
+import java.time.Duration;
+
+/// A change of a batch that depends on what is stored. The batch can write its key only once.
+@SuppressWarnings("ArrayRecordComponent") // carried, never compared
+public sealed interface Edit extends Mutation {
+  static Edit increment(byte[] key, long by) {
+    return new Increment(key, by, Condition.NONE, Duration.ZERO);
+  }
+
+  /// @param ttl above zero
+  static Edit expire(byte[] key, Duration ttl) {
+    return new SetTtl(key, WriteOption.ttl(ttl).ttl, Condition.NONE);
+  }
+
+  static Edit persist(byte[] key) {
+    return new SetTtl(key, Duration.ZERO, Condition.NONE);
+  }
+
+  /// Adds to a number in decimal text. A missing key counts as 0.
+  ///
+  /// @param ttlIfNew counts only if this creates the key; zero = for ever
+  record Increment(byte[] key, long by, Condition condition, Duration ttlIfNew) implements Edit {}
+
+  /// Keeps the value. If the key does not exist, the batch fails with `NO_SUCH_KEY`.
+  ///
+  /// @param ttl zero = for ever
+  record SetTtl(byte[] key, Duration ttl, Condition condition) implements Edit {}
+}
