@@ -183,6 +183,19 @@ def test_a_task_can_be_cancelled_in_a_queue(cluster: FakeCluster) -> None:
     assert len(cluster.requests["Txn"]) == 1
 
 
+@pytest.mark.parametrize("amounts", [(2**63 - 1, 1), (-(2**63), -1), (2**63,)])
+def test_increments_beyond_64_bits_are_refused(
+    cluster: FakeCluster, client: Client, store: Store[str], amounts: tuple[int, ...]
+) -> None:
+    def work(tx: Transaction) -> None:
+        for by in amounts:
+            tx.increment(store, "n", by)
+
+    with pytest.raises(Refused, match=r"OVERFLOW.*'n'"):
+        client.transact(work)
+    assert not cluster.requests["Txn"]
+
+
 def test_a_change_names_its_transaction(client: Client, store: Store[str]) -> None:
     with store.watch() as changes:
         store.put("k", "v")

@@ -134,7 +134,11 @@ class Transaction:
         earlier = self._writes.get(place, wire.TxnRequest.Write(increment=0, ttl_ms=ttl_ms(ttl)))
         if not earlier.HasField("increment"):
             raise mixes_increment(place)
-        self._write(place, wire.TxnRequest.Write(increment=earlier.increment + by, ttl_ms=earlier.ttl_ms), fence)
+        total = earlier.increment + by
+        if not -(2**63) <= total < 2**63:
+            what = f"the increments of {place[1].decode(errors='replace')!r} add up to more than 64 bits hold"
+            raise Refused("OVERFLOW", f"{what}; count in larger units")
+        self._write(place, wire.TxnRequest.Write(increment=total, ttl_ms=earlier.ttl_ms), fence)
 
     async def expire(self, store: "Store[V]", key: str, ttl: Duration, *, fence: Fence | None = None) -> bool:
         """Reads the key, and lets it expire this long after the commit. False if it is missing."""

@@ -161,11 +161,18 @@ public final class Transaction {
     if (!earlier.hasIncrement()) {
       throw mixesIncrement(place);
     }
-    write(
-        store,
-        key,
-        all.condition,
-        earlier.clone().setIncrement(Math.addExact(earlier.getIncrement(), by)));
+    long sum;
+    try {
+      sum = Math.addExact(earlier.getIncrement(), by);
+    } catch (ArithmeticException e) {
+      throw new RefusedException(
+          "OVERFLOW",
+          "the increments of '%s' add up to more than 64 bits hold; nothing was changed. Count in larger units"
+              .formatted(place.key().toStringUtf8()),
+          Map.of(),
+          e);
+    }
+    write(store, key, all.condition, earlier.clone().setIncrement(sum));
   }
 
   private static IllegalStateException mixesIncrement(Place place) {

@@ -221,6 +221,22 @@ class TransactionTest {
     assertThat(store.get("a")).contains("2");
   }
 
+  @ParameterizedTest
+  @ValueSource(longs = {Long.MAX_VALUE, Long.MIN_VALUE})
+  void incrementsThatAddUpBeyond64BitsAreRefused(long by) {
+    Consumer<Transaction> twice =
+        tx -> {
+          tx.increment(store, "n", by);
+          tx.increment(store, "n", Long.signum(by));
+        };
+
+    assertThatThrownBy(() -> transact(twice))
+        .isInstanceOfSatisfying(
+            RefusedException.class, e -> assertThat(e.reason()).isEqualTo("OVERFLOW"))
+        .hasMessageContaining("'s/n'");
+    assertThat(cluster.seen(TxnRequest.class)).isEmpty();
+  }
+
   @Test
   void whatCannotBeObeyedIsNotSent() {
     try (var other = new Ringhold(cluster.client())) {
