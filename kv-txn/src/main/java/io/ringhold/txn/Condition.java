@@ -29,13 +29,21 @@ public sealed interface Condition {
     }
   }
 
-  default boolean holds(@Nullable Value current, Rows rows) {
+  /// False if the key's value alone shows that the condition does not hold.
+  default boolean fits(@Nullable Value current) {
     return switch (this) {
       case IfVersion(var _, var version) -> current != null && current.version() == version;
       case IfAbsent _ -> current == null;
       case IfValue(var _, var value) -> current != null && current.bytes().equals(value);
-      case IfHeld(var _, var token) ->
-          rows.isLease(key()) && current != null && current.version() == token;
+      case IfHeld(var _, var token) -> current != null && current.version() == token;
+      case IfCount _ -> true;
+    };
+  }
+
+  default boolean holds(@Nullable Value current, Rows rows) {
+    return switch (this) {
+      case IfVersion _, IfAbsent _, IfValue _ -> fits(current);
+      case IfHeld _ -> rows.isLease(key()) && fits(current);
       case IfCount is -> rows.count(is.range(), is.count() + 1) == is.count();
     };
   }

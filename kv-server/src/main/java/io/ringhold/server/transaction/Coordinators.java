@@ -28,6 +28,7 @@ import io.ringhold.txn.Reason;
 import io.ringhold.txn.Resolver;
 import io.ringhold.txn.Txn;
 import io.ringhold.txn.TxnId;
+import io.ringhold.txn.Value;
 import io.ringhold.txn.Write;
 import io.ringhold.txn.Written;
 import java.time.Duration;
@@ -143,17 +144,15 @@ public final class Coordinators {
         && txn.conditions().stream()
             .filter(check -> shards.shardOfStored(check.key()) == shard)
             .limit(CHECKS_LOOKED_AT_MAX)
-            .anyMatch(check ->
-                switch (check) {
-                  case Condition.IfAbsent(var key) -> replica.peek(key).isPresent();
-                  case Condition.IfVersion(var key, var version) ->
-                      replica.peek(key).filter(found -> found.version() == version).isEmpty();
-                  case Condition.IfHeld(var key, var token) ->
-                      replica.peek(key).filter(found -> found.version() == token).isEmpty();
-                  case Condition.IfValue(var key, var value) ->
-                      replica.peek(key).filter(found -> found.value().equals(value)).isEmpty();
-                  case Condition.IfCount _ -> false;
-                });
+            .filter(check -> !(check instanceof Condition.IfCount))
+            .anyMatch(check -> !check.fits(peek(replica, check.key())));
+  }
+
+  private static @Nullable Value peek(Replica replica, Bytes key) {
+    return replica
+        .peek(key)
+        .map(found -> new Value(found.value(), found.version(), found.expiresAtMs()))
+        .orElse(null);
   }
 
   private static Failure unknown(Reason reason, @Nullable Failure trouble) {
