@@ -165,10 +165,7 @@ public final class GrpcForwarding implements Forwarding {
   /// Sends a step together with those of other transactions. Empty if it has to go alone.
   private Optional<AskShardsResponse> withOtherSteps(
       String node, TransactRequest step, Deadline deadline) {
-    var request = AskShardsRequest.One.newBuilder().setTransact(step).build();
-    var part =
-        new AskShardsCall.Part(
-            node, peers.peer(node, deadline), request, new CompletableFuture<>());
+    var part = part(node, one -> one.setTransact(step), deadline);
     if (!part.isSmall() || deadline.remainingNanos() < SHARED_STEP_TIME_MIN.toNanos()) {
       return Optional.empty();
     }
@@ -228,11 +225,15 @@ public final class GrpcForwarding implements Forwarding {
   /// Sends a request with the thread's [NodeBatch]. Empty if it has to go in a call of its own.
   private Optional<AskShardsResponse> inBatch(
       String node, UnaryOperator<AskShardsRequest.One.Builder> setter, Deadline deadline) {
-    var request = setter.apply(AskShardsRequest.One.newBuilder()).build();
-    var part =
-        new AskShardsCall.Part(
-            node, peers.peer(node, deadline), request, new CompletableFuture<>());
+    var part = part(node, setter, deadline);
     return NodeBatch.offer(part) ? part.await() : Optional.empty();
+  }
+
+  private AskShardsCall.Part part(
+      String node, UnaryOperator<AskShardsRequest.One.Builder> setter, Deadline deadline) {
+    var request = setter.apply(AskShardsRequest.One.newBuilder()).build();
+    return new AskShardsCall.Part(
+        node, peers.peer(node, deadline), request, new CompletableFuture<>());
   }
 
   private static Answer read(Supplier<Answer> call) throws NoAnswer {
