@@ -81,7 +81,8 @@ public final class Transaction {
   /// The value, after the writes of this transaction so far; empty if the key does not exist. Only
   /// the first read of a key asks the cluster.
   public <V> Optional<V> get(Store<V> store, String key) {
-    return value(place(store, key)).map(value -> store.layout().decode(key, value));
+    // The codec gets a copy, since the function may modify what it gets.
+    return value(place(store, key)).map(value -> store.layout().decode(key, value.toByteArray()));
   }
 
   /// The first entries whose keys begin with `prefix`, after the writes of this transaction so far.
@@ -240,16 +241,15 @@ public final class Transaction {
     return new Place(store.keyspace(), Wire.bytes(store.layout().key(key)));
   }
 
-  /// A copy, since the function may modify what it gets.
-  private Optional<byte[]> value(Place place) {
+  private Optional<ByteString> value(Place place) {
     Write.Builder own = writes.get(place);
     if (own == null || own.getSetTtl()) {
-      return reads.get(place).map(entry -> entry.value().clone());
+      return reads.get(place).map(entry -> Wire.bytes(entry.value()));
     }
     if (own.hasIncrement()) {
       throw mixesIncrement(place);
     }
-    return own.hasPut() ? Optional.of(own.getPut().toByteArray()) : Optional.empty();
+    return own.hasPut() ? Optional.of(own.getPut()) : Optional.empty();
   }
 
   /// The function may have thrown only because it saw one key before a change and another after.
