@@ -113,7 +113,12 @@ final class Scaling {
         new RingholdCluster(
             name, home, new RingholdCluster.Setup(founders, nodes, shards, flags), servers);
     cluster.awaitWhole();
-    Rounds.fill(cluster.subject(), settings.records());
+    // Up to 18 processes share the machine, and half of them have just started. So the first puts
+    // can take longer than the default deadline.
+    var patient = cluster.options().withDeadline(Cluster.PATIENCE);
+    try (var filling = new Subject(name, new RingholdStore(patient), List.of())) {
+      Rounds.fill(filling, settings.records());
+    }
     cluster.grow();
     return cluster;
   }
