@@ -21,7 +21,7 @@ from ._watch import Watch
 
 __all__ = ["Available", "Client", "Keyspace", "Lock", "Mirror", "Store", "Transaction", "Watch", "connect"]
 
-# Thousands of requests at once would all time out. A node works on at least 320.
+# Thousands of requests at once would all time out. A node that answers in time works on at least 320.
 _REQUESTS_AT_ONCE = 256
 
 

@@ -31,8 +31,8 @@ public final class ServerProcess {
   /// processors each thread gets an equal share, so one compiler thread among dozens of others
   /// would leave the server interpreted for a minute.
   ///
-  /// Without the full compiler the code cache is a fifth of its usual size. Whenever it or the class
-  /// metadata grow, the serial collector would then stop the server for a full collection.
+  /// Without the full compiler the code cache is a fifth of its usual size. Whenever it or the
+  /// class metadata grow, the serial collector would then stop the server for a full collection.
   private static final List<String> SHORT_LIFE =
       List.of(
           "-XX:TieredStopAtLevel=1",

@@ -61,17 +61,29 @@ public final class Calls {
       // With a handler, answering a client that has gone is no error.
       ours.setOnCancelHandler(() -> {});
     }
+    // All attempts share one deadline.
+    Context context = Context.current().withValue(OURS, Deadline.in(DEADLINE_DEFAULT));
     run(
         thread,
-        // One for all attempts together.
-        Context.current().withValue(OURS, Deadline.in(DEADLINE_DEFAULT)),
-        thrown -> observer.onError(GrpcErrors.of(thrown)),
+        context,
+        thrown -> {
+          noteIfAbandoned(context);
+          observer.onError(GrpcErrors.of(thrown));
+        },
         () ->
             call.call()
                 .thenAccept(answer -> {
+                  noteIfAbandoned(context);
                   observer.onNext(answer);
                   observer.onCompleted();
                 }));
+  }
+
+  /// Streams are not checked, because a client also cancels a stream when it has read enough.
+  private static void noteIfAbandoned(Context call) {
+    if (call.isCancelled() && Inflow.OF_CALL.get(call) instanceof Inflow inflow) {
+      inflow.abandoned();
+    }
   }
 
   /// A call that changes nothing and may have a large answer: carried out again when there was no
@@ -132,10 +144,6 @@ public final class Calls {
           } finally {
             memory.ends();
             if (inflow != null) {
-              // gRPC also cancels the context of a call that has ended well, but without a cause.
-              if (context.cancellationCause() != null) {
-                inflow.abandoned();
-              }
               inflow.leave();
             }
           }

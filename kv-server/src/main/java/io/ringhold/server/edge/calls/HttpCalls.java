@@ -11,6 +11,7 @@ import io.ringhold.server.access.AuditLog;
 import io.ringhold.server.access.Identity;
 import io.ringhold.server.edge.load.CallLimits;
 import io.ringhold.server.edge.load.CallMemory;
+import io.ringhold.server.edge.load.Inflow;
 import io.ringhold.server.edge.load.Overload;
 import io.ringhold.server.edge.login.Login;
 import io.ringhold.server.edge.login.Need;
@@ -124,6 +125,9 @@ public class HttpCalls {
     public void abandon() {
       if (method.equals(KvGrpc.getAcquireLeaseMethod())) {
         context.cancel(null);
+      }
+      if (Inflow.OF_CALL.get(context) instanceof Inflow inflow) {
+        inflow.abandoned();
       }
       close();
     }

@@ -49,14 +49,14 @@ public final class Inflow {
     underWay.decrementAndGet();
   }
 
-  /// Notes that a request was let in, and that its client did not wait for the answer.
+  /// Notes that the client of a request has not waited for the answer.
   public void abandoned() {
     sawAbandoned.set(true);
   }
 
   /// For one thread, about ten times a second. One long wait is a pause or a burst; two in a row
   /// are a queue.
-  void measured(Duration wait) {
+  public void measured(Duration wait) {
     boolean waits = wait.compareTo(WAIT_MAX) > 0;
     int lowest =
         sawAbandoned.getAndSet(false) ? LIMIT_MIN_WHILE_ABANDONED : Math.min(limit, LIMIT_MIN);

@@ -17,7 +17,8 @@ public final class MessageBatcher {
   /// A message with this many requests is held only with others that wait already.
   static final int MESSAGE_REQUESTS_ENOUGH = 12;
 
-  /// This is well below [Inflow#LIMIT_MIN], so that a batch by itself is no overload.
+  /// This is well below [Inflow#LIMIT_MIN], so that a batch by itself does not overload a node that
+  /// answers in time.
   static final int BATCH_REQUESTS_ENOUGH = 128;
 
   /// A batch whose first message has only writes may wait twice as long.

@@ -30,7 +30,6 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -107,22 +106,35 @@ class CallsTest {
 
   @Test
   void onlyACallThatItsClientGaveUpLowersTheLimitOfASlowNodeFurther() {
-    assertThat(limitAfterCallCancelledBy(null)).isEqualTo(Inflow.LIMIT_MIN);
-    assertThat(limitAfterCallCancelledBy(new TimeoutException())).isLessThan(Inflow.LIMIT_MIN);
+    assertThat(limitAfterOneCall(false)).isEqualTo(Inflow.LIMIT_MIN);
+    assertThat(limitAfterOneCall(true)).isLessThan(Inflow.LIMIT_MIN);
   }
 
-  private static int limitAfterCallCancelledBy(Throwable cause) {
+  private static int limitAfterOneCall(boolean isAbandoned) {
     var inflow = new Inflow();
     var answer = new CompletableFuture<String>();
     Context context = WithCallMemory.oneCall().memory().filterContext(Context.ROOT);
+    inflow.measured(TIMEOUT);
     try (var call = context.withValue(Inflow.OF_CALL, inflow).withCancellation()) {
-      inflow.measured(TIMEOUT);
-      call.run(() -> Calls.run(Runnable::run, call, _ -> {}, () -> answer));
-      call.cancel(cause);
+      call.run(() -> Calls.later(new IgnoredAnswers(), () -> answer));
+      if (isAbandoned) {
+        call.cancel(null);
+      }
       answer.complete("late");
-      inflow.measured(TIMEOUT);
     }
+    inflow.measured(TIMEOUT);
     return inflow.limit();
+  }
+
+  private static final class IgnoredAnswers implements StreamObserver<String> {
+    @Override
+    public void onNext(String answer) {}
+
+    @Override
+    public void onError(Throwable error) {}
+
+    @Override
+    public void onCompleted() {}
   }
 
   @Test

@@ -7,7 +7,9 @@ import io.grpc.MethodDescriptor;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.server.access.AuditLog;
+import io.ringhold.server.edge.load.Inflow;
 import io.ringhold.server.edge.load.WithCallMemory;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class HttpCallsTest {
@@ -17,13 +19,28 @@ class HttpCallsTest {
     assertThat(endsWithItsConnection(KvGrpc.getPutMethod())).isFalse();
   }
 
+  @Test
+  void aClosedConnectionLowersTheLimitOfASlowNodeFurther() {
+    var inflow = new Inflow();
+    inflow.measured(Duration.ofSeconds(1));
+    try (var context = Context.ROOT.withValue(Inflow.OF_CALL, inflow).withCancellation()) {
+      abandon(KvGrpc.getPutMethod(), context);
+    }
+    inflow.measured(Duration.ofSeconds(1));
+    assertThat(inflow.limit()).isLessThan(Inflow.LIMIT_MIN);
+  }
+
   private static boolean endsWithItsConnection(MethodDescriptor<?, ?> method) {
-    var times = new OperationTimes(new SimpleMeterRegistry());
-    var audit = new AuditLog(() -> 0);
     try (var context = Context.ROOT.withCancellation()) {
-      new HttpCalls.Call(method, context, WithCallMemory.oneCall().memory(), times, audit, 0)
-          .abandon();
+      abandon(method, context);
       return context.isCancelled();
     }
+  }
+
+  private static void abandon(MethodDescriptor<?, ?> method, Context.CancellableContext context) {
+    var times = new OperationTimes(new SimpleMeterRegistry());
+    var audit = new AuditLog(() -> 0);
+    new HttpCalls.Call(method, context, WithCallMemory.oneCall().memory(), times, audit, 0)
+        .abandon();
   }
 }
