@@ -49,7 +49,7 @@ func (t *turns) read(ctx context.Context, at place) (*api.Entry, error) {
 	return t.read(ctx, at)
 }
 
-// isWaiting hides no end of the context, because the get that follows meets it too.
+// isWaiting may ignore the end of the context, because the next get reports it again.
 func (t *turns) isWaiting(ctx context.Context, request *api.TurnRequest) bool {
 	deadline, _ := ctx.Deadline()
 	ctx, cancel := context.WithTimeout(ctx, min(askWithin, time.Until(deadline)/2))

@@ -83,7 +83,7 @@ func (v View[V]) readRange(keys Range, limit int) (countedRange, error) {
 	if !read.isInOneTag() {
 		return read, refusal("INVALID_RANGE", "a transaction can scan only within one {tag}, because other keys are spread over all shards; give the keys a common tag, and scan with a prefix such as '{jobs}/'")
 	}
-	// A start that is too long for a key has no queue. The scan meets any other refusal itself.
+	// A start that is too long for a key has no queue. Any other refusal comes again from the scan.
 	if _, err := v.tx.turns.read(v.tx.life, start); err != nil && !errors.Is(err, ErrRefused) {
 		return read, err
 	}

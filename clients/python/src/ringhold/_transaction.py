@@ -67,7 +67,7 @@ class Transaction:
         span = wire.TxnRequest.Check(keyspace=keyspace, key=request.start, end=request.end)
         queue = keyspace, request.start
         require_one_tag(request)
-        # A start that is too long for a key has no queue. The scan meets any other refusal itself.
+        # A start that is too long for a key has no queue. Any other refusal comes again from the scan.
         with suppress(Refused):
             await self._turns.read(self._calls_of(store), queue)
         while True:

@@ -1,7 +1,7 @@
 package io.ringhold.client;
 
-/// Any change of a batch. An [Edit] is no [Operation], because programs rely on an operation being
-/// a put or a delete.
+/// Any change of a batch. [Edit] does not extend [Operation], because that would break exhaustive
+/// switches over puts and deletes.
 public sealed interface Mutation permits Operation, Edit {
   byte[] key();
 

@@ -65,7 +65,8 @@ final class ReadSet {
     try {
       turns.read(queue);
     } catch (RefusedException e) {
-      // A start that is too long for a key has no queue. The scan meets any other refusal itself.
+      // A start that is too long for a key has no queue. Any other refusal comes again from the
+      // scan.
     }
     ScanRange known = range;
     try (Scan scan = turns.rounds().client().scan(keyspace, range, ReadLevel.LINEARIZABLE)) {

@@ -66,7 +66,7 @@ final class Turns {
     return read(place);
   }
 
-  /// It hides no interrupt, because the get that follows meets that too.
+  /// Ignoring an interrupt here is safe, because the next get reports it again.
   private boolean isWaiting(Place place, TurnRequest.Step step) {
     Duration half = rounds.client().options().deadline().dividedBy(2);
     try {

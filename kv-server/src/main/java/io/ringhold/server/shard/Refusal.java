@@ -64,7 +64,7 @@ public record Refusal(Reason reason, String message, @Nullable String leader) {
   public static Refusal lockedOut(@Nullable Bytes key) {
     return of(
         Reason.LOCKED,
-        "the transaction did not get all its keys in time, because an older one held %s; not applied, try again"
+        "the transaction did not get all its keys in time, probably because an older one held %s; not applied, try again"
             .formatted(name(key)));
   }
 

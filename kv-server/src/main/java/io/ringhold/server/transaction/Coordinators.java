@@ -190,8 +190,8 @@ public final class Coordinators {
     };
   }
 
-  /// A shard does not reply which key is held. So that is known only if there was just one, or if
-  /// this node has a replica that shows it.
+  /// Shards do not say which key is locked. This node knows it if only one key was awaited, or if a
+  /// local replica shows the lock.
   private @Nullable Bytes lockedKey(Txn txn, List<Bytes> awaited) {
     if (awaited.size() == 1
         && txn.ranges().stream().noneMatch(range -> awaited.contains(range.key()))) {
