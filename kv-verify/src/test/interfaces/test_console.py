@@ -4,7 +4,7 @@ import re
 import subprocess
 
 from axe_playwright_python.sync_playwright import Axe
-from conftest import REWRITE, ROOT, SHORT_LIFE, Cluster, until
+from conftest import REWRITE, ROOT, SHORT_LIFE, SOAK, Cluster, until
 from playwright.sync_api import expect
 
 
@@ -385,15 +385,35 @@ def test_traffic(cluster, page):
     review(page, "traffic", height_max=905)
 
 
+def bytes_of_objects(chrome):
+    """The live JavaScript objects. Machine code is left out, because the browser compiles it at times of its own choice."""
+    chunks = []
+
+    def take(event):
+        chunks.append(event["chunk"])
+
+    chrome.on("HeapProfiler.addHeapSnapshotChunk", take)
+    chrome.send("HeapProfiler.takeHeapSnapshot")
+    chrome.remove_listener("HeapProfiler.addHeapSnapshotChunk", take)
+    heap = json.loads("".join(chunks))
+    fields, types = heap["snapshot"]["meta"]["node_fields"], heap["snapshot"]["meta"]["node_types"][0]
+    kinds, sizes = (heap["nodes"][fields.index(name) :: len(fields)] for name in ("type", "self_size"))
+    return sum(size for kind, size in zip(kinds, sizes, strict=True) if types[kind] != "code")
+
+
 def test_an_open_tab_does_not_grow(cluster, page):
-    """Refreshes as many times as an open tab does in eight hours."""
+    """An open tab refreshes 14,400 times in eight hours, and may grow by 500 kB and 1,000 DOM nodes meanwhile."""
     page.goto(cluster.url + "/#traffic")
     page.evaluate("""async () => {
         const stats = await (await fetch("api/v1/stats?timeline=true")).json();
+        // The charts grow until they show an hour.
+        stats.nodes.forEach(node => node.uptime_ms += 3_600_000);
         window.fetch = async () => {
             stats.nodes.forEach(node => { node.uptime_ms += 2000; node.timeline.now_ms += 2000; node.traffic.operations += Math.random() * 999; });
             return {ok: true, json: async () => structuredClone(stats)};
         };
+        // The timeout of each request lives for 15 s, so their number would depend on the speed of the machine.
+        AbortSignal.timeout = () => new AbortController().signal;
         document.getElementById("page").hidden = true;
         // The page's own timer must not make garbage between the collection and the measurement.
         Object.defineProperty(document, "hidden", {value: true});
@@ -403,12 +423,12 @@ def test_an_open_tab_does_not_grow(cluster, page):
     def size_after(refreshes):
         for _ in range(refreshes // 200):
             page.locator("traffic-page").evaluate("async it => { for (let i = 0; i < 200; i++) await it.refresh(); }")
-        chrome.send("HeapProfiler.collectGarbage")
-        return chrome.send("Runtime.getHeapUsage")["usedSize"], chrome.send("Memory.getDOMCounters")["nodes"]
+        return bytes_of_objects(chrome), chrome.send("Memory.getDOMCounters")["nodes"]
 
-    early, late = size_after(1_000), size_after(13_400)
+    refreshes = 14_400 if SOAK else 2_400
+    early, late = size_after(1_000), size_after(refreshes)
     print("heap bytes and DOM nodes:", early, late)
-    assert late[0] < early[0] + 500_000 and late[1] < early[1] + 1_000
+    assert late[0] - early[0] < 500_000 * refreshes / 14_400 and late[1] - early[1] < 1_000 * refreshes / 14_400
 
 
 def test_a_node_dies_comes_back_and_is_drained(cluster, page):
