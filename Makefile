@@ -20,7 +20,7 @@ menu:
 	@echo "make check-docs  only the docs: their links, and that they have every error reason, setting and field; needs Python"
 	@echo "make fmt     format the sources"
 	@echo "make e2e     tests on the Kubernetes of KUBECONFIG, or without it on k3s in Docker"
-	@echo "make crds    write the definitions in crds/ anew from their classes, and their reference in docs/resources.md"
+	@echo "make crds    write the definitions in crds/ anew from their classes, and their reference in docs/reference/resources.md"
 	@echo "make image   container images of the server and the operator, with docker, podman or buildah"
 	@echo "make manifests  copy the CRD, the operator's rights and the alerts to where charts and kustomize need them"
 	@echo "make native  the server as a native binary; needs Mandrel or GraalVM 25. make native-sources only prepares their input"

@@ -53,7 +53,7 @@
     <!-- Where the AWS SDK of a test, or of a process that it starts, sends what has no endpoint of its own. Nobody can listen on port 0. -->
     <test.cloud>http://127.0.0.1:0</test.cloud>
 
-    <!-- Which *IT run: see docs/testing.md. -->
+    <!-- Which *IT run: see docs/internals/testing.md. -->
     <it.tags />
     <it.excludedTags>soak</it.excludedTags>
 

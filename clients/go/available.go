@@ -6,7 +6,7 @@ import (
 	"ringhold.io/ringhold/internal/api"
 )
 
-// Available has the verbs of a keyspace that takes writes without a majority: see docs/available.md.
+// Available has the verbs of a keyspace that takes writes without a majority: see docs/use/available.md.
 // A retry would be another write there, so one whose answer is lost ends with [ErrIndeterminate].
 type Available[V any] struct {
 	store Store[V]

@@ -20,7 +20,7 @@ const (
 
 func (k Kind) Error() string { return string(k) }
 
-// A Reason is one of the words in docs/errors.md. Test for one with [errors.Is].
+// A Reason is one of the words in docs/reference/errors.md. Test for one with [errors.Is].
 type Reason string
 
 // The reasons that programs most often act on.

@@ -22,12 +22,12 @@ def source(language: str) -> Path:
 
 
 def page(language: str) -> str:
-    return (ROOT / f"docs/{language}.md").read_text(encoding="utf-8")
+    return (ROOT / f"docs/use/{language}.md").read_text(encoding="utf-8")
 
 
 def commands(language: str, heading: str) -> list[str]:
     block = re.search(rf"^## {heading}\n(?:(?!^## ).)*?^```sh\n(.*?)^```", page(language), re.DOTALL | re.MULTILINE)
-    assert block, f"docs/{language}.md has no sh block under '## {heading}'"
+    assert block, f"docs/use/{language}.md has no sh block under '## {heading}'"
     return ["bash", "-e", "-c", block[1]]
 
 

@@ -1,4 +1,4 @@
-"""Runs the programs of docs/recipes.md on several shards, with several callers at once."""
+"""Runs the programs of docs/use/recipes.md on several shards, with several callers at once."""
 
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor

@@ -1,4 +1,4 @@
-"""Go and Python programs that were written against a released commit keep working: docs/compatibility.md."""
+"""Go and Python programs that were written against a released commit keep working: docs/reference/compatibility.md."""
 
 from pathlib import Path
 

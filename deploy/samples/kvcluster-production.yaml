@@ -16,7 +16,7 @@ spec:
     size: 100Gi
     storageClassName: fast
     whenDeleted: Retain
-  tls: {} # encrypts everything and asks callers who they are: docs/security.md
+  tls: {} # encrypts everything and asks callers who they are: docs/operate/security.md
   topology: {zones: Required, hosts: Required}
   rollout: {readyTimeoutSeconds: 600, onOperatorUpgrade: Defer}
   failover: {mode: Auto, afterSeconds: 600}

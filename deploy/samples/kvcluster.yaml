@@ -11,6 +11,6 @@ spec:
     limits: {memory: 1Gi}
   storage:
     size: 5Gi
-  tls: {} # encrypts everything and asks callers who they are: docs/security.md
+  tls: {} # encrypts everything and asks callers who they are: docs/operate/security.md
   topology:
     hosts: Preferred # a laptop has one machine; where there are more, Required

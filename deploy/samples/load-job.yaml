@@ -41,7 +41,7 @@ spec:
         - {name: tls, mountPath: /tls, readOnly: true}
         - {name: tmp, mountPath: /tmp}
       volumes:
-      - name: tls # of administrators; an application has a role of its own: docs/security.md
+      - name: tls # of administrators; an application has a role of its own: docs/operate/security.md
         secret: {secretName: orders-admin}
       - name: records
         configMap: {name: records}

@@ -29,7 +29,7 @@ spec:
     # storageClassName: fast          if not set, the default class of Kubernetes. Cannot be changed later.
     # -- What happens to the volumes when the KvCluster is deleted: Retain or Delete.
     whenDeleted: Retain
-  # -- Encrypts everything and asks callers who they are: docs/security.md. Can be added later, but not removed. null: everybody who reaches a pod may do
+  # -- Encrypts everything and asks callers who they are: docs/operate/security.md. Can be added later, but not removed. null: everybody who reaches a pod may do
   # everything.
   tls: {}
   # -- Whether the replicas of a shard must be in different zones, and the pods on different machines: Required, Preferred or Ignored.
@@ -42,7 +42,7 @@ spec:
   # replaceDisks: ["5d0c81f2a6b94e37"]   replace these disks by new ones; the ids are in status.members[].storeId
   # maintenance: [orders-2]              takes these members out of service while you work on them
   # restartTime: "2026-11-21T10:00:00Z"  a new value restarts the members one by one
-  # restoreFrom: {repository: {url: "s3://backups/orders", secretName: orders-backup}}   fills a new cluster: docs/backup.md
+  # restoreFrom: {repository: {url: "s3://backups/orders", secretName: orders-backup}}   fills a new cluster: docs/operate/backup.md
   # paused: false                        if true, the operator only reports, and passes on new keys of tokens
   # hibernated: false                    if true, all pods stop and the volumes stay
 

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 
 from checkout import Files, main_sources
 
-PAGE = "docs/errors.md"
+PAGE = "docs/reference/errors.md"
 MODULES = ("kv-server", "kv-sql", "kv-client", "kv-backup", "kv-tooling", "kv-cli")
 
 # Reasons are plain strings. One with an underscore counts wherever it stands, so that a new way to make errors cannot hide it.

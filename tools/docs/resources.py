@@ -12,13 +12,13 @@ import checkout
 import yaml
 from checkout import Files
 
-PAGE = "docs/resources.md"
+PAGE = "docs/reference/resources.md"
 INTRODUCTION = """\
 <!-- Written by `make crds` from the definitions in crds/; do not change it here. -->
 
 # Kubernetes resources
 
-This page lists every field of the resources that the [operator](operator.md) reads. You write `spec`, and the operator writes
+This page lists every field of the resources that the [operator](../internals/operator.md) reads. You write `spec`, and the operator writes
 `status`. `kubectl explain kvcluster.spec` shows the same descriptions. In the name of a field, `[]` stands for each
 item of a list. A required field inside an optional one is needed only if you set the outer one.
 """

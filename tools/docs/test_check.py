@@ -24,8 +24,8 @@ class Controls(unittest.TestCase):
             self.assertIn(words, problem)
 
     def test_broken_links(self) -> None:
-        page = '# A\n[a](gone.md) [b](errors.md#gone) [c](#b) ![d](gone.png) <img src="gone.svg">\n```\n# B\n```\n'
-        self.finds({PAGE: page}, "gone.md: there is no file", "#gone: docs/errors.md has no such", "#b:", "gone.png", "gone.svg")
+        page = '# A\n[a](gone.md) [b](reference/errors.md#gone) [c](#b) ![d](gone.png) <img src="gone.svg">\n```\n# B\n```\n'
+        self.finds({PAGE: page}, "gone.md: there is no file", "#gone: docs/reference/errors.md has no such", "#b:", "gone.png", "gone.svg")
 
     def test_sound_links(self) -> None:
         page = "# The `kv`, again\n# The kv again\n[a](#the-kv-again-1) [b](../crds) [c](https://example.com/x.md) `[d](gone.md)`\n"
@@ -45,8 +45,8 @@ class Controls(unittest.TestCase):
         self.finds({SOURCE: source}, "CALLED has no row", "NAMED has no row", "QUERY has no row", "TWO_WORDS has no row")
 
     def test_a_row_without_a_reason(self) -> None:
-        page = FILES["docs/errors.md"].replace("| `EPOCH_OLD` |", "| `EPOCH_STALE` |")
-        self.finds({"docs/errors.md": page}, "EPOCH_OLD has no row", "EPOCH_STALE is not a reason")
+        page = FILES["docs/reference/errors.md"].replace("| `EPOCH_OLD` |", "| `EPOCH_STALE` |")
+        self.finds({"docs/reference/errors.md": page}, "EPOCH_OLD has no row", "EPOCH_STALE is not a reason")
 
     def test_settings_on_no_page(self) -> None:
         source = 'env.get("RINGHOLD_DATA"); Boolean.getBoolean("ringhold.control"); @ConfigProperty(name = "ringhold.second")'
@@ -60,7 +60,7 @@ class Controls(unittest.TestCase):
 
     def test_another_version(self) -> None:
         version = versions.of(FILES)
-        paths = ("kv-cli/pom.xml", "deploy/samples/load-job.yaml", "docs/install.md", "helm/kv-cluster/Chart.yaml", "CHANGELOG.md")
+        paths = ("kv-cli/pom.xml", "deploy/samples/load-job.yaml", "docs/start/install.md", "helm/kv-cluster/Chart.yaml", "CHANGELOG.md")
         changed = {path: FILES[path].replace(version, f"{version}-SNAPSHOT", 1) for path in paths}
         self.finds(changed, *paths)
         self.finds({"clients/control/pyproject.toml": '[project]\nversion = "0.0.9"'}, "toml:2: the version is 0.0.9")

@@ -1574,7 +1574,7 @@ type ScanRequest struct {
 	Level *ReadLevel `protobuf:"bytes,6,opt,name=level,proto3" json:"level,omitempty"`
 	// Leave the values out. An older node sends them all the same.
 	KeysOnly bool `protobuf:"varint,7,opt,name=keys_only,json=keysOnly,proto3" json:"keys_only,omitempty"`
-	// If set, all pages show one state that the whole cluster had: see docs/transactions.md. Empty takes a new snapshot. To continue, send
+	// If set, all pages show one state that the whole cluster had: see docs/use/transactions.md. Empty takes a new snapshot. To continue, send
 	// that of the last page. It cannot be combined with a weaker level. An older node ignores it, and its pages have no `snapshot`.
 	Snapshot      *string `protobuf:"bytes,8,opt,name=snapshot,proto3,oneof" json:"snapshot,omitempty"`
 	unknownFields protoimpl.UnknownFields

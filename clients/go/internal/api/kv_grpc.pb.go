@@ -79,16 +79,16 @@ type KvClient interface {
 	Delete(ctx context.Context, in *DeleteRequest, opts ...grpc.CallOption) (*DeleteResponse, error)
 	// Applies up to 1,000 writes: all of them or none, unless its scope says otherwise.
 	Batch(ctx context.Context, in *BatchRequest, opts ...grpc.CallOption) (*BatchResponse, error)
-	// Checks, reads and writes any keys of STRONG keyspaces in one step: see docs/transactions.md. If a check does not hold, it writes nothing
+	// Checks, reads and writes any keys of STRONG keyspaces in one step: see docs/use/transactions.md. If a check does not hold, it writes nothing
 	// and fails with CONDITION_FAILED or FENCED. The metadata `operation` is the position of that check.
 	Txn(ctx context.Context, in *TxnRequest, opts ...grpc.CallOption) (*TxnResponse, error)
-	// Waits in the queue of a contested key, or leaves it: see docs/transactions.md. The queue only orders clients that read a key and then
+	// Waits in the queue of a contested key, or leaves it: see docs/use/transactions.md. The queue only orders clients that read a key and then
 	// commit. It locks nothing.
 	Turn(ctx context.Context, in *TurnRequest, opts ...grpc.CallOption) (*TurnResponse, error)
 	// Returns the entries of a key range, sorted by key, as a stream of pages.
 	Scan(ctx context.Context, in *ScanRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[ScanPage], error)
 	// Writes one key, depending on what it holds: increments it, changes its time to live, or replaces its value and keeps the time to live.
-	// docs/keys.md describes this call and the next four.
+	// docs/use/keys.md describes this call and the next four.
 	Edit(ctx context.Context, in *EditRequest, opts ...grpc.CallOption) (*EditResponse, error)
 	// Reads up to 1,000 keys, each like Get. They are no snapshot.
 	GetMany(ctx context.Context, in *GetManyRequest, opts ...grpc.CallOption) (*GetManyResponse, error)
@@ -105,17 +105,17 @@ type KvClient interface {
 	// messages, and share the deadline and the limits of the call. The login is checked again for each message.
 	// If the call ends with an ErrorInfo, the node has begun none of the requests that it has not answered.
 	StreamingPipeline(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[PipelineRequest, PipelineResponse], error)
-	// Runs an SQL statement, or continues one: see docs/sql.md. It has no identity, so do not retry a statement that writes unless the
+	// Runs an SQL statement, or continues one: see docs/use/sql.md. It has no identity, so do not retry a statement that writes unless the
 	// error has a RetryInfo.
 	Sql(ctx context.Context, in *SqlRequest, opts ...grpc.CallOption) (*SqlResponse, error)
-	// Streams the changes of a key range: see docs/watch.md. When the stream ends, call again with the position of the last response.
+	// Streams the changes of a key range: see docs/use/watch.md. When the stream ends, call again with the position of the last response.
 	Watch(ctx context.Context, in *WatchRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[WatchResponse], error)
-	// Creates a key that its shard deletes unless it is renewed: see docs/locks.md. The version of the key is its fencing token. Fails with
+	// Creates a key that its shard deletes unless it is renewed: see docs/use/locks.md. The version of the key is its fencing token. Fails with
 	// CONDITION_FAILED if the key still exists after `wait_ms`. To release the lease, delete the key with `if_version`.
 	AcquireLease(ctx context.Context, in *AcquireLeaseRequest, opts ...grpc.CallOption) (*PutResponse, error)
 	// Starts the time to live of a lease again. Fails with FENCED if the lease has ended.
 	RenewLease(ctx context.Context, in *RenewLeaseRequest, opts ...grpc.CallOption) (*PutResponse, error)
-	// Reads one key of an AVAILABLE keyspace from R replicas: see docs/available.md.
+	// Reads one key of an AVAILABLE keyspace from R replicas: see docs/use/available.md.
 	GetSiblings(ctx context.Context, in *GetSiblingsRequest, opts ...grpc.CallOption) (*Siblings, error)
 	// Changes one key of an AVAILABLE keyspace on W replicas. A retry is another write, so retry only if the error has a RetryInfo.
 	// The answer is empty for a user who may not read the key.
@@ -398,16 +398,16 @@ type KvServer interface {
 	Delete(context.Context, *DeleteRequest) (*DeleteResponse, error)
 	// Applies up to 1,000 writes: all of them or none, unless its scope says otherwise.
 	Batch(context.Context, *BatchRequest) (*BatchResponse, error)
-	// Checks, reads and writes any keys of STRONG keyspaces in one step: see docs/transactions.md. If a check does not hold, it writes nothing
+	// Checks, reads and writes any keys of STRONG keyspaces in one step: see docs/use/transactions.md. If a check does not hold, it writes nothing
 	// and fails with CONDITION_FAILED or FENCED. The metadata `operation` is the position of that check.
 	Txn(context.Context, *TxnRequest) (*TxnResponse, error)
-	// Waits in the queue of a contested key, or leaves it: see docs/transactions.md. The queue only orders clients that read a key and then
+	// Waits in the queue of a contested key, or leaves it: see docs/use/transactions.md. The queue only orders clients that read a key and then
 	// commit. It locks nothing.
 	Turn(context.Context, *TurnRequest) (*TurnResponse, error)
 	// Returns the entries of a key range, sorted by key, as a stream of pages.
 	Scan(*ScanRequest, grpc.ServerStreamingServer[ScanPage]) error
 	// Writes one key, depending on what it holds: increments it, changes its time to live, or replaces its value and keeps the time to live.
-	// docs/keys.md describes this call and the next four.
+	// docs/use/keys.md describes this call and the next four.
 	Edit(context.Context, *EditRequest) (*EditResponse, error)
 	// Reads up to 1,000 keys, each like Get. They are no snapshot.
 	GetMany(context.Context, *GetManyRequest) (*GetManyResponse, error)
@@ -424,17 +424,17 @@ type KvServer interface {
 	// messages, and share the deadline and the limits of the call. The login is checked again for each message.
 	// If the call ends with an ErrorInfo, the node has begun none of the requests that it has not answered.
 	StreamingPipeline(grpc.BidiStreamingServer[PipelineRequest, PipelineResponse]) error
-	// Runs an SQL statement, or continues one: see docs/sql.md. It has no identity, so do not retry a statement that writes unless the
+	// Runs an SQL statement, or continues one: see docs/use/sql.md. It has no identity, so do not retry a statement that writes unless the
 	// error has a RetryInfo.
 	Sql(context.Context, *SqlRequest) (*SqlResponse, error)
-	// Streams the changes of a key range: see docs/watch.md. When the stream ends, call again with the position of the last response.
+	// Streams the changes of a key range: see docs/use/watch.md. When the stream ends, call again with the position of the last response.
 	Watch(*WatchRequest, grpc.ServerStreamingServer[WatchResponse]) error
-	// Creates a key that its shard deletes unless it is renewed: see docs/locks.md. The version of the key is its fencing token. Fails with
+	// Creates a key that its shard deletes unless it is renewed: see docs/use/locks.md. The version of the key is its fencing token. Fails with
 	// CONDITION_FAILED if the key still exists after `wait_ms`. To release the lease, delete the key with `if_version`.
 	AcquireLease(context.Context, *AcquireLeaseRequest) (*PutResponse, error)
 	// Starts the time to live of a lease again. Fails with FENCED if the lease has ended.
 	RenewLease(context.Context, *RenewLeaseRequest) (*PutResponse, error)
-	// Reads one key of an AVAILABLE keyspace from R replicas: see docs/available.md.
+	// Reads one key of an AVAILABLE keyspace from R replicas: see docs/use/available.md.
 	GetSiblings(context.Context, *GetSiblingsRequest) (*Siblings, error)
 	// Changes one key of an AVAILABLE keyspace on W replicas. A retry is another write, so retry only if the error has a RetryInfo.
 	// The answer is empty for a user who may not read the key.

@@ -1,5 +1,5 @@
 // Apilines prints the API of the package in a directory, with one line for each thing that a program
-// may rely on. docs/compatibility.md says how the lines of two commits are compared.
+// may rely on. docs/reference/compatibility.md says how the lines of two commits are compared.
 package main
 
 import (

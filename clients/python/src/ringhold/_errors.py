@@ -5,7 +5,7 @@ from typing import ClassVar
 
 
 class Error(Exception):
-    """A call has failed. docs/errors.md explains each `reason`."""
+    """A call has failed. docs/reference/errors.md explains each `reason`."""
 
     kind: ClassVar[str]
     _meaning: ClassVar[str]

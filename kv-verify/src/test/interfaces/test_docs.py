@@ -38,7 +38,7 @@ def test_the_recording_of_the_shell(cluster):
     press("scan --prefix people/\r")
     press("help\r")
 
-    recording = ROOT / "docs/shell-session.txt"
+    recording = ROOT / "docs/reference/shell-session.txt"
     if REWRITE:
         recording.write_text(text())
     # Versions and times differ, and the lines break where they do.

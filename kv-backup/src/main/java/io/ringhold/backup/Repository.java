@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/// The backups and the log of one cluster, encrypted in a [Bucket]. docs/formats.md lists its
+/// The backups and the log of one cluster, encrypted in a [Bucket]. docs/reference/formats.md lists its
 /// objects.
 public final class Repository implements AutoCloseable {
   static final String BACKUPS = "backups/";

@@ -5,7 +5,7 @@ import io.ringhold.api.v1.GetSiblingsRequest;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.api.v1.UpdateRequest;
 
-/// A keyspace that takes writes without a majority: see `docs/available.md`.
+/// A keyspace that takes writes without a majority: see `docs/use/available.md`.
 ///
 /// ```java
 /// var carts = kv.available("carts");

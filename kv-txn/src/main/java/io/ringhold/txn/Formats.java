@@ -3,7 +3,7 @@ package io.ringhold.txn;
 import io.ringhold.bytes.Bytes;
 import java.util.List;
 
-/// The bytes of commands, replies and rows, as `docs/formats.md` draws them. Equal things have
+/// The bytes of commands, replies and rows, as `docs/reference/formats.md` draws them. Equal things have
 /// equal bytes, and bad bytes cause an [IllegalArgumentException].
 public final class Formats {
   /// A reason is stored as its place here.

@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "backup",
     header = "Creates, checks and restores backups.",
-    description = "A repository is a directory or s3://BUCKET/PREFIX. See docs/backup.md.",
+    description = "A repository is a directory or s3://BUCKET/PREFIX. See docs/operate/backup.md.",
     synopsisSubcommandLabel = "COMMAND")
 public final class BackupCommand {
   private BackupCommand() {}

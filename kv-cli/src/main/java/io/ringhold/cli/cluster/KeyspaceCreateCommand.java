@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
     name = "create",
     header = "Creates a keyspace.",
     description = {
-      "An AVAILABLE keyspace takes writes without a majority: see docs/available.md. The default for N",
+      "An AVAILABLE keyspace takes writes without a majority: see docs/use/available.md. The default for N",
       "is the cluster's number of replicas. The default for R and for W is a majority of N. You cannot",
       "change the mode or the policy later."
     })

@@ -31,7 +31,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// What docs/backup.md promises on Kubernetes.
+/// What docs/operate/backup.md promises on Kubernetes.
 final class BackupE2E {
   private static final String DIGEST = "export 2>/dev/null | sha256sum";
 

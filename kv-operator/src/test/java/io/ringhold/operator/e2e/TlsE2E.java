@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// What docs/security.md promises on Kubernetes.
+/// What docs/operate/security.md promises on Kubernetes.
 final class TlsE2E {
   private final KubernetesClient client = new KubernetesClientBuilder().build();
   private final TestCluster cluster = new TestCluster(client, "ringhold-tls");

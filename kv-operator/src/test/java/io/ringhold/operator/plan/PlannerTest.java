@@ -13,7 +13,7 @@ final class PlannerTest {
   void theDocsTellTheStepsInTheirOrder() throws Exception {
     List<String> told =
         Pattern.compile("(?m)^\\| ([^|]+) \\| `\\w+` \\|")
-            .matcher(Files.readString(Path.of("..", "docs", "operator.md")))
+            .matcher(Files.readString(Path.of("..", "docs", "internals", "operator.md")))
             .results()
             .map(row -> row.group(1))
             .toList();

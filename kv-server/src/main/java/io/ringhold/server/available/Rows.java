@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// One replica's part of the [Disk]. docs/formats.md shows its keys.
+/// One replica's part of the [Disk]. docs/reference/formats.md shows its keys.
 ///
 /// @param prefix begins all its keys
 /// @param sizes is told how large each row is that is written or scanned

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// nodes are slower than one. So it is split only together with moves that take one half to idle
 /// nodes (ADR 34).
 public final class HotShards {
-  /// Requests a second: about half of the puts that a shard takes in docs/performance.md.
+  /// Requests a second: about half of the puts that a shard takes in docs/reference/performance.md.
   private static final long HOT = 5_000;
 
   /// A node is idle beside a shard whose leader has so many times its load.

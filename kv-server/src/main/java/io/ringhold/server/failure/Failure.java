@@ -27,7 +27,7 @@ public final class Failure extends RuntimeException {
     UNAUTHENTICATED
   }
 
-  /// @param reason a row of docs/errors.md
+  /// @param reason a row of docs/reference/errors.md
   /// @param retryAfter null unless the same request can safely be sent again
   /// @param outcome what a shard has answered, if that is the cause
   public record Facts(

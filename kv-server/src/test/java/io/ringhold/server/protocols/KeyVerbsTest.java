@@ -36,7 +36,7 @@ import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
-/// The verbs of docs/keys.md, from the Java client to a node with four shards.
+/// The verbs of docs/use/keys.md, from the Java client to a node with four shards.
 @QuarkusTest
 class KeyVerbsTest extends OnSecureNode {
   private static final Duration HOUR = Duration.ofHours(1);

@@ -90,7 +90,7 @@ public record Metadata(Set<Need> registered) {
     }
     return """
     {
-      "comment": "Written by NativeMetadataIT: see docs/native.md.",
+      "comment": "Written by NativeMetadataIT: see docs/internals/native.md.",
       "reflection": [
         %s
       ],

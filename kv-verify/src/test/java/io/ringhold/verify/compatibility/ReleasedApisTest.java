@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Programs that were written against a released commit keep working: docs/compatibility.md.
+/// Programs that were written against a released commit keep working: docs/reference/compatibility.md.
 final class ReleasedApisTest {
   private static final String RELEASES = "io.ringhold.verify.compatibility.Baseline#all";
 
@@ -79,7 +79,7 @@ final class ReleasedApisTest {
     assertThat(others)
         .withFailMessage(
             "This breaks programs that were written against the release %s:%n  %s%nPut it back, and add"
-                + " what is new beside it. See docs/compatibility.md.",
+                + " what is new beside it. See docs/reference/compatibility.md.",
             release, String.join("\n  ", others))
         .isEmpty();
     assertThat(accepted)
