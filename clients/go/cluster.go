@@ -16,7 +16,7 @@ const clusterHeader = "ringhold-cluster-id"
 
 const endpointCheckInterval = 10 * time.Second
 
-// A cluster knows which cluster the endpoints lead to, and which nodes belong to it. docs/use/clients.md
+// A cluster knows which cluster the endpoints lead to, and which nodes belong to it. docs/reference/client-protocol.md
 // has the rules.
 type cluster struct {
 	nodes  *nodes

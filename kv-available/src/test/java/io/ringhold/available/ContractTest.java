@@ -32,7 +32,7 @@ class ContractTest {
 
   @Test
   void theManualHasTheSameTable() throws IOException {
-    assertThat(Files.readString(Path.of("../docs/use/available.md"))).contains(Verb.markdown());
+    assertThat(Files.readString(Path.of("../docs/reference/modes.md"))).contains(Verb.markdown());
   }
 
   @Test

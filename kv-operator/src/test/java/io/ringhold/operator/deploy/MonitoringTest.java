@@ -18,7 +18,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class MonitoringTest {
   private static final String CLUSTER_RULES = "helm/kv-cluster/rules/ringhold.yml";
   private static final Pattern METRIC = Pattern.compile("ringhold_[a-z_]+");
-  private static final String MANUAL = Checkout.text("docs/operations.md");
+  private static final String METRICS = Checkout.text("docs/reference/metrics.md");
+  private static final String RUNBOOKS = Checkout.text("docs/operations.md");
 
   @ParameterizedTest
   @ValueSource(
@@ -33,7 +34,7 @@ final class MonitoringTest {
       Matcher metric = METRIC.matcher(expression);
       while (metric.find()) {
         String name = metric.group().replaceAll("_(bucket|count|sum)$", "");
-        assertThat(MANUAL).as(file + ": " + expression).containsPattern("`" + name + "[{`]");
+        assertThat(METRICS).as(file + ": " + expression).containsPattern("`" + name + "[{`]");
       }
     }
   }
@@ -62,7 +63,7 @@ final class MonitoringTest {
       assertThat(annotations.path("description").asText()).as(alert).hasSizeGreaterThan(80);
       assertThat(annotations.path("runbook").asText())
           .isEqualTo("docs/operations.md#" + alert.toLowerCase(Locale.ROOT));
-      assertThat(MANUAL).contains("\n### " + alert + "\n");
+      assertThat(RUNBOOKS).contains("\n### " + alert + "\n");
     }
   }
 

@@ -56,7 +56,7 @@ public record SetBackNote(String witness, long lostRun, String nextStoreId) {
 
   /// Says what happened, what it means for the data, and what to do.
   public String explain(String node) {
-    return "the disk of node %s was set back to an older copy: node %s has seen a later state of it. It may lack writes that it confirmed, so it does not vote; its files are unchanged. To erase it and copy its replicas from the other nodes, run: kv node replace %s. If most volumes were restored, see docs/operations.md#a-volume-was-set-back"
+    return "the disk of node %s was set back to an older copy: node %s has seen a later state of it. It may lack writes that it confirmed, so it does not vote; its files are unchanged. To erase it and copy its replicas from the other nodes, run: kv node replace %s. If most volumes were restored, see docs/operate/failures.md#a-volume-was-set-back"
         .formatted(node, witness, node);
   }
 }

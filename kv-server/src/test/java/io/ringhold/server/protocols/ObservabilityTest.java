@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 @QuarkusTest
 @SuppressWarnings("NullAway.Init")
 class ObservabilityTest extends OnSecureNode {
-  private static final Path OPERATIONS = Path.of("../docs/operations.md");
+  private static final Path METRICS_PAGE = Path.of("../docs/reference/metrics.md");
 
   private Channel channel;
   private KvGrpc.KvBlockingStub kv;
@@ -99,7 +99,7 @@ class ObservabilityTest extends OnSecureNode {
     assertThat(
             found(
                 "(?m)^\\| `(ringhold_(?!operator_)\\w+?)(?:_total)?[`{]",
-                Files.readString(OPERATIONS)))
+                Files.readString(METRICS_PAGE)))
         .isEqualTo(scraped);
   }
 
