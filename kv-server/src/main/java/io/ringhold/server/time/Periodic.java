@@ -5,8 +5,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/// A thread that runs a task again and again, until it is closed or the task throws.
+/// A thread that runs a task again and again, until it is closed.
 public final class Periodic implements AutoCloseable {
+  private static final System.Logger LOG = System.getLogger(Periodic.class.getName());
+
   private final ScheduledExecutorService timer;
 
   public Periodic(Thread.Builder thread) {
@@ -21,7 +23,18 @@ public final class Periodic implements AutoCloseable {
   public void every(Duration first, Duration pause, Runnable task) {
     var _ =
         timer.scheduleWithFixedDelay(
-            task, first.toMillis(), pause.toMillis(), TimeUnit.MILLISECONDS);
+            () -> run(task), first.toMillis(), pause.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  /// The executor would silently end a task that throws.
+  private void run(Runnable task) {
+    try {
+      task.run();
+    } catch (RuntimeException e) {
+      if (!timer.isShutdown()) {
+        LOG.log(System.Logger.Level.ERROR, "a background task failed, and will run again", e);
+      }
+    }
   }
 
   @Override
