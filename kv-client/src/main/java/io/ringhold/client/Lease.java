@@ -112,8 +112,7 @@ public final class Lease implements AutoCloseable {
         throw e;
       }
       close();
-      throw new KvException(
-          KvException.Kind.INDETERMINATE,
+      throw new IndeterminateException(
           e.reason(),
           "the lease '%s' was acquired, but could not be renewed; it may stay taken for its time to live. Acquire it again"
               .formatted(fence.lease()),

@@ -73,6 +73,7 @@ class LeaseTest {
 
     assertThatExceptionOfType(KvException.class)
         .isThrownBy(() -> client.tryAcquire("", "lock", new byte[0], SHORT, Duration.ZERO))
+        .isInstanceOf(IndeterminateException.class)
         .returns(KvException.Kind.INDETERMINATE, KvException::kind);
     assertThat(cluster.seen(DeleteRequest.class)).hasSize(1);
   }
