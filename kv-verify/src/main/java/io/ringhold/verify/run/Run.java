@@ -59,7 +59,7 @@ final class Run {
   /// @param length of load and faults together
   /// @param until ends the load of a foreign cluster when it exists; it has to within `length`
   /// @param level what the clients' reads ask for, though they are judged as linearizable
-  /// @param transactions whether their workloads run too
+  /// @param transactionClients 0 leaves the workloads of transactions out
   /// @param restores how many moments are rebuilt from a backup and the log; needs transactions
   /// @param out directory for history, fault log and the servers' data
   record Plan(
@@ -74,7 +74,7 @@ final class Run {
       int clients,
       int operationsPerSecond,
       ReadLevel level,
-      boolean transactions,
+      int transactionClients,
       int restores,
       Path out) {
     /// Whether others may write to the cluster and do things to it.
@@ -141,11 +141,11 @@ final class Run {
   /// Started; null if the plan has none.
   private @Nullable Transactions transactions(KvClientOptions cluster, String keyspace)
       throws IOException {
-    if (!plan.transactions) {
+    if (plan.transactionClients == 0) {
       return null;
     }
     var transactions = new Transactions(cluster, options(keyspace), plan.out, watcher::phase);
-    transactions.start();
+    transactions.start(plan.transactionClients);
     return transactions;
   }
 
@@ -284,7 +284,7 @@ final class Run {
     boolean split = SplitHistory.is(operations, shards);
     watcher.phase("judging %,d operations".formatted(operations.size()));
     List<String> notLookedAt = new ArrayList<>(findings.lacking());
-    if (plan.transactions && !plan.isForeign() && !split) {
+    if (plan.transactionClients > 0 && !plan.isForeign() && !split) {
       notLookedAt.add("missing versions of a shard, since transactions take some");
     }
     if (plan.restores == 0) {
@@ -315,7 +315,7 @@ final class Run {
     if (split) {
       return Judgement.acrossSplits(operations);
     }
-    return plan.isForeign() || plan.transactions
+    return plan.isForeign() || plan.transactionClients > 0
         ? Judgement.amongOthers(operations)
         : Judgement.of(operations);
   }

@@ -1,5 +1,7 @@
 package io.ringhold.verify.run;
 
+import io.ringhold.verify.txn.Transactions;
+import java.util.Objects;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNullElse;
 
@@ -133,6 +135,9 @@ final class VerifyCommand implements Callable<Integer> {
       })
   private boolean noTransactions;
 
+  @Option(names = "--transaction-clients", paramLabel = "N", description = "Further clients, which run transactions. Default: 2 for each 32 of --clients, and at least 4.")
+  private @Nullable Integer transactionClients;
+
   @Option(
       names = "--restores",
       paramLabel = "N",
@@ -181,6 +186,9 @@ final class VerifyCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (transactionClients != null && (transactionClients < 4 || transactionClients > 256 || noTransactions || mode.equals("available"))) {
+      throw Failure.usage("--transaction-clients is 4 to 256, and takes no --no-transactions or --mode available");
+    }
     if (restores < 0 || restores > 1_000) {
       throw Failure.usage("--restores is 0 to 1000, not " + restores);
     }
@@ -359,7 +367,7 @@ final class VerifyCommand implements Callable<Integer> {
         clients,
         rate,
         staleReads ? ReadLevel.STALE : ReadLevel.LINEARIZABLE,
-        !noTransactions,
+        noTransactions ? 0 : Objects.requireNonNullElse(transactionClients, Transactions.clientsBeside(clients)),
         restores,
         directory.toAbsolutePath().normalize());
   }

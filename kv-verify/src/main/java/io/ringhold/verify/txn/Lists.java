@@ -21,8 +21,13 @@ final class Lists {
 
   private static final int STEPS_PER_PLAIN = 4;
 
-  private final AtomicIntegerArray generations = new AtomicIntegerArray(LISTS_IN_USE);
+  private final AtomicIntegerArray generations;
   private final AtomicLong elements = new AtomicLong();
+
+  /// @param extraClients beyond the usual number. Each adds lists, so that many still commit
+  Lists(int extraClients) {
+    generations = new AtomicIntegerArray(LISTS_IN_USE + 2 * KEYS_MAX * extraClients);
+  }
 
   Step step(Caller caller) {
     return caller.random.nextInt(STEPS_PER_PLAIN) == 0
@@ -32,14 +37,14 @@ final class Lists {
 
   private void plain(Caller caller, Draft draft) {
     Random random = caller.random;
-    get(caller, draft, random.nextInt(LISTS_IN_USE), random.nextInt(2));
+    get(caller, draft, random.nextInt(generations.length()), random.nextInt(2));
     caller.put(draft);
   }
 
   private void transaction(Caller caller, Draft draft) {
     Random random = caller.random;
     int keys = random.nextInt(2, KEYS_MAX + 1);
-    for (int place : random.ints(0, LISTS_IN_USE).distinct().limit(keys).toArray()) {
+    for (int place : random.ints(0, generations.length()).distinct().limit(keys).toArray()) {
       switch (random.nextInt(4)) {
         case 0 -> draft.asks.add(key(place, generations.get(place)));
         case 1 -> get(caller, draft, place, 0);

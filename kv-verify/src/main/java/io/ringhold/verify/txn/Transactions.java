@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
 public final class Transactions implements AutoCloseable {
   private static final int FEATURE_LEVEL = 11;
 
-  /// Each workload has one client for so many others of the run, and at least two.
-  private static final int OTHERS_PER_CLIENT = 32;
+  /// More clients would only lose conflicts among the few accounts.
+  private static final int BANK_CLIENTS_MAX = 8;
 
   private static final Duration DEADLINE = Duration.ofSeconds(5);
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(1);
@@ -91,7 +91,12 @@ public final class Transactions implements AutoCloseable {
     return map.nodes().stream().map(ClusterMap.Node::address).toList();
   }
 
-  public void start() {
+  /// Returns how many clients run transactions by default, beside so many others.
+  public static int clientsBeside(int others) {
+    return 2 * Math.max(2, others / 32);
+  }
+
+  public void start(int count) {
     clients.add(
         threads.submit(() -> {
           Caller caller = caller(kv, 0);
@@ -101,7 +106,7 @@ public final class Transactions implements AutoCloseable {
             }
           }
           opened.countDown();
-          startClients();
+          startClients(count);
           return true;
         }));
   }
@@ -137,12 +142,12 @@ public final class Transactions implements AutoCloseable {
     return state.keyspaces().stream().anyMatch(one -> one.name().equals(options.keyspace()));
   }
 
-  private void startClients() {
+  private void startClients(int count) {
     Duration pause = options.operationsPerSecond() == 0 ? PAUSE_AT_FULL_RATE : PAUSE;
-    var lists = new Lists();
-    for (int i = 0; i < Math.max(2, options.clients() / OTHERS_PER_CLIENT); i++) {
-      startClient(Bank::transfer, pause);
-      startClient(lists::step, pause);
+    int atBank = Math.min(count / 2, BANK_CLIENTS_MAX);
+    var lists = new Lists(count - 2 * atBank);
+    for (int i = 0; i < count; i++) {
+      startClient(i < atBank ? Bank::transfer : lists::step, pause);
     }
     startClient(Bank::audit, AUDIT_PAUSE);
     startClient(Bank::snapshot, SNAPSHOT_PAUSE);

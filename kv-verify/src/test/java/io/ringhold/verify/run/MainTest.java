@@ -69,6 +69,13 @@ class MainTest {
   }
 
   @Test
+  void transactionClientsNeedTransactions() {
+    assertThat(run("--transaction-clients", "0")).isEqualTo(ExitCode.USAGE);
+    assertThat(run("--transaction-clients", "8", "--no-transactions")).isEqualTo(ExitCode.USAGE);
+    assertThat(err.toString(StandardCharsets.UTF_8)).contains("4 to 256");
+  }
+
+  @Test
   void restoresNeedTheBankOfAClusterOfTheRun() {
     assertThat(run("--restores", "-1")).isEqualTo(ExitCode.USAGE);
     assertThat(run("--restores", "1", "--no-transactions")).isEqualTo(ExitCode.USAGE);

@@ -1,5 +1,6 @@
 package io.ringhold.verify.run;
 
+import io.ringhold.verify.txn.Transactions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringhold.client.ReadLevel;
@@ -71,7 +72,7 @@ class PromisesIT {
         CLIENTS,
         0,
         ReadLevel.LINEARIZABLE,
-        broken.needsTransactions(),
+        broken.needsTransactions() ? Transactions.clientsBeside(CLIENTS) : 0,
         0,
         directory.resolve(seconds + " s"));
   }
