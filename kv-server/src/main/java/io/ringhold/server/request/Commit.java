@@ -6,6 +6,7 @@ import com.google.common.collect.Lists;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.cluster.Feature;
 import io.ringhold.server.cluster.Keyspace;
+import io.ringhold.server.failure.Attempt;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
 import io.ringhold.server.shard.Outcome;
@@ -23,6 +24,8 @@ import io.ringhold.txn.Write.SetTtl;
 import io.ringhold.txn.Written;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -36,47 +39,48 @@ record Commit(Requests requests, Txn txn, @Nullable RequestIdentity identity) {
 
   /// @param ofCheck maps the position of a condition to the one that an error names
   /// @param ofWrite the same for a write
-  Transaction.Done run(Caller caller, IntUnaryOperator ofCheck, IntUnaryOperator ofWrite)
-      throws InterruptedException {
+  CompletableFuture<Transaction.Done> start(
+      Caller caller, IntUnaryOperator ofCheck, IntUnaryOperator ofWrite) {
     if (!txn.ranges().isEmpty()
         || (txn.writes().size() > 1 && txn.writes().stream().anyMatch(Edit.class::isInstance))) {
       requests.keyspaces().requireRangesAndManyEdits();
     }
-    Coordinators coordinators = requests.strong().coordinators();
     // One that writes nothing may run again, so its retry does not look for the first answer.
     if (identity != null && !txn.writes().isEmpty()) {
-      return runAs(idOf(identity, caller), caller, ofCheck, ofWrite);
+      return idOf(identity, caller).thenCompose(id -> runAs(id, caller, ofCheck, ofWrite));
     }
-    try {
-      return runAs(coordinators.newId(txn, requests.nowMs().getAsLong()), caller, ofCheck, ofWrite);
-    } catch (Failure why) {
-      if (!why.is(Errors.SESSION_EXPIRED)) {
-        throw why;
-      }
-      // A shard is further ahead than this node knew. No other call had that id, so nothing was
-      // applied.
-      return runAs(
-          coordinators.newId(txn, coordinators.shardTimeMs(txn, caller.trip())),
-          caller,
-          ofCheck,
-          ofWrite);
-    }
+    Function<Long, CompletableFuture<Transaction.Done>> runAt =
+        atMs -> runAs(coordinators().newId(txn, atMs), caller, ofCheck, ofWrite);
+    var first = runAt.apply(requests.nowMs().getAsLong());
+    // A shard may be further ahead than this node knew. No other call had that id, so nothing was
+    // applied then.
+    return first.exceptionallyCompose(thrown ->
+        thrown.getCause() instanceof Failure why && why.is(Errors.SESSION_EXPIRED)
+            ? shardTimeMs(caller).thenCompose(runAt)
+            : first);
   }
 
-  private Transaction.Done runAs(
-      TxnId id, Caller caller, IntUnaryOperator ofCheck, IntUnaryOperator ofWrite)
-      throws InterruptedException {
-    Memory memory = caller.line().memory();
-    var answered =
-        requests
-            .strong()
-            .coordinators()
-            .commit(
-                id,
-                txn,
-                requests.keyspaces().allows(Feature.ANCHOR_COMMITS_LAST),
-                caller.trip(),
-                memory::finds);
+  private Coordinators coordinators() {
+    return requests.strong().coordinators();
+  }
+
+  private CompletableFuture<Long> shardTimeMs(Caller caller) {
+    return Attempt.fork(() -> coordinators().shardTimeMs(txn, caller.trip()));
+  }
+
+  private CompletableFuture<Transaction.Done> runAs(
+      TxnId id, Caller caller, IntUnaryOperator ofCheck, IntUnaryOperator ofWrite) {
+    boolean anchorMayCommitLast = requests.keyspaces().allows(Feature.ANCHOR_COMMITS_LAST);
+    return coordinators()
+        .commit(id, txn, anchorMayCommitLast, caller.trip(), caller.line().memory()::finds)
+        .thenApply(answered -> done(id, answered, ofCheck, ofWrite));
+  }
+
+  private Transaction.Done done(
+      TxnId id,
+      Coordinators.Answered answered,
+      IntUnaryOperator ofCheck,
+      IntUnaryOperator ofWrite) {
     return switch (answered.answer()) {
       case Answer.Failed failed ->
           throw failure(failed, receipt(answered, failed.key()), ofCheck, ofWrite);
@@ -107,7 +111,7 @@ record Commit(Requests requests, Txn txn, @Nullable RequestIdentity identity) {
         .sum();
   }
 
-  private TxnId idOf(RequestIdentity identity, Caller caller) throws InterruptedException {
+  private CompletableFuture<TxnId> idOf(RequestIdentity identity, Caller caller) {
     // The time is part of a transaction's name, so with another one a retry would be applied again.
     if (!identity.isTimed()) {
       throw Errors.invalid(
@@ -117,8 +121,12 @@ record Commit(Requests requests, Txn txn, @Nullable RequestIdentity identity) {
     long nowMs = requests.nowMs().getAsLong();
     if (identity.issuedAtMs() > nowMs + CLOCK_AHEAD_MS_MAX) {
       // The client may have dated it by a shard whose time is ahead of the clocks.
-      nowMs = Math.max(nowMs, requests.strong().coordinators().shardTimeMs(txn, caller.trip()));
+      return shardTimeMs(caller).thenApply(shardMs -> idAt(identity, Math.max(nowMs, shardMs)));
     }
+    return CompletableFuture.completedFuture(idAt(identity, nowMs));
+  }
+
+  private TxnId idAt(RequestIdentity identity, long nowMs) {
     if (identity.issuedAtMs() > nowMs + CLOCK_AHEAD_MS_MAX) {
       long aheadMs = identity.issuedAtMs() - nowMs;
       long waitMs = aheadMs - CLOCK_AHEAD_MS_MAX;

@@ -15,15 +15,17 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// A get for a shard that this node does not hold. No thread waits for the other node's answer.
+/// A get that needs no thread of its own: one that is forwarded, or one of the level `leader`.
 record ForwardedGet(Requests requests, Caller caller, Bytes key, @Nullable ReadLevel level) {
 
-  /// Does nothing and returns empty if the get is not forwarded, or if it may have to wait for the
-  /// meta group or the audit log.
+  /// Does nothing and returns empty if the get is of another kind, or if it may have to wait for
+  /// the meta group or the audit log.
   Optional<CompletableFuture<Result<Entry.Found>>> begin(String name) {
     ShardCalls shards = requests.strong().shards();
     Gate gate = requests.gate();
-    if (caller.endsHere() || !shards.isElsewhere(key) || gate.audits(caller.who())) {
+    boolean mayBeOffered =
+        level instanceof ReadLevel.Leader || (!caller.endsHere() && shards.isElsewhere(key));
+    if (!mayBeOffered || gate.audits(caller.who())) {
       return Optional.empty();
     }
     Keyspace keyspace = requests.keyspaces().find(name).orElse(null);

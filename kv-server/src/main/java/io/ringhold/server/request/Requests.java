@@ -147,8 +147,13 @@ public record Requests(
     return conclude(caller, wide.command(), () -> wide.commit(this, caller));
   }
 
-  public Result<Transaction.Done> transact(Caller caller, Transaction transaction) {
-    return Result.of(() -> new TransactionCall(this, caller).run(transaction));
+  /// Does not block, as [#write] does not.
+  public CompletableFuture<Result<Transaction.Done>> transact(
+      Caller caller, Transaction transaction) {
+    return Result.ofChain(
+        completedFuture(transaction)
+            .thenCompose(new TransactionCall(this, caller)::start)
+            .thenApply(Result.Done::new));
   }
 
   /// The tickets of [Turn]s follow the cluster's time, so that the oldest transaction goes first.

@@ -7,6 +7,7 @@ import io.ringhold.available.Verb;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.bytes.KeyRange;
 import io.ringhold.server.cluster.Keyspace;
+import io.ringhold.server.failure.Attempt;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.shard.Rewrite;
 import io.ringhold.server.shard.StorageKeys;
@@ -14,32 +15,82 @@ import io.ringhold.txn.Condition;
 import io.ringhold.txn.Txn;
 import io.ringhold.txn.Write;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /// The journey of a [Transaction]: keyspaces, limits, the gate, a coordinator.
-record TransactionCall(Requests requests, Caller caller) {
-  Transaction.Done run(Transaction asked) throws InterruptedException {
-    Txn txn = stored(asked);
+final class TransactionCall {
+  /// Checking more keys than this would hold up the other calls of an event loop.
+  private static final int KEYS_WITHOUT_THREAD_MAX = 32;
+
+  private final Requests requests;
+  private final Caller caller;
+  private final Map<String, Keyspace> keyspaces = new HashMap<>();
+
+  TransactionCall(Requests requests, Caller caller) {
+    this.requests = requests;
+    this.caller = caller;
+  }
+
+  CompletableFuture<Transaction.Done> start(Transaction asked) {
+    List<Transaction.In<?>> items = new ArrayList<>(asked.checks());
+    items.addAll(asked.reads());
+    items.addAll(asked.writes());
+    for (var item : items) {
+      keyspaces.computeIfAbsent(
+          item.keyspace(), name -> requests.keyspaces().find(name).orElse(null));
+      if (items.size() > KEYS_WITHOUT_THREAD_MAX || !keyspaces.containsKey(item.keyspace())) {
+        return startAside(asked);
+      }
+    }
+    Txn txn = Result.of(() -> stored(asked)).orThrow();
     List<Use> uses = uses(txn);
+    return requests.gate().denial(caller.who(), uses) == null
+        ? commit(asked, txn, uses)
+        : startAside(asked);
+  }
+
+  /// A thread can ask the meta group for a keyspace, and write a denial to the audit log.
+  private CompletableFuture<Transaction.Done> startAside(Transaction asked) {
+    return caller
+        .aside(() -> {
+          Txn txn = stored(asked);
+          List<Use> uses = uses(txn);
+          requests.gate().permit(caller.who(), uses);
+          return commit(asked, txn, uses);
+        })
+        .thenCompose(Result::orThrow);
+  }
+
+  private CompletableFuture<Transaction.Done> commit(Transaction asked, Txn txn, List<Use> uses) {
     Gate gate = requests.gate();
-    gate.permit(caller.who(), uses);
     requests.keyspaces().requireTransactions();
     for (var write : asked.writes()) {
       if (write.what() instanceof Write.Put || write.what() instanceof Write.Increment) {
-        Requests.requireRoom(keyspace(write));
+        Requests.requireRoom(requireNonNull(keyspaces.get(write.keyspace())));
       }
     }
     gate.admit(caller.who());
     gate.charge(caller.who(), uses.size(), () -> bytes(txn));
-    var commit = new Commit(requests, txn, asked.identity());
-    Transaction.Done done =
-        gate.logged(caller.who(), uses, () -> commit.run(caller, place -> place, place -> place))
-            .orThrow();
+    var ended =
+        CompletableFuture.completedFuture(new Commit(requests, txn, asked.identity()))
+            .thenCompose(commit -> commit.start(caller, place -> place, place -> place));
+    return ended.handleAsync(
+        (_, _) ->
+            charge(txn, gate.logged(caller.who(), uses, () -> Attempt.await(ended)).orThrow()),
+        gate.audits(caller.who()) ? Thread::startVirtualThread : Runnable::run);
+  }
+
+  private Transaction.Done charge(Txn txn, Transaction.Done done) {
     long readBytes = done.reads().stream().mapToLong(Entry.Found::bytes).sum();
     boolean copies = txn.writes().stream().anyMatch(Write.SetTtl.class::isInstance);
-    gate.charge(caller.who(), 0, () -> readBytes + (copies ? done.writes().number() : 0));
+    requests
+        .gate()
+        .charge(caller.who(), 0, () -> readBytes + (copies ? done.writes().number() : 0));
     caller.line().memory().shrinksTo(0);
     caller.line().memory().sends(readBytes);
     return done;
@@ -104,7 +155,12 @@ record TransactionCall(Requests requests, Caller caller) {
   }
 
   private Keyspace keyspace(Transaction.In<?> item) throws InterruptedException {
-    return requests.keyspaces().named(caller, item.keyspace(), Verb.TRANSACTION);
+    Keyspace keyspace = keyspaces.get(item.keyspace());
+    if (keyspace == null) {
+      keyspace = requests.keyspaces().named(caller, item.keyspace());
+      keyspaces.put(item.keyspace(), keyspace);
+    }
+    return Keyspaces.offering(keyspace, Verb.TRANSACTION);
   }
 
   private static Condition stored(Keyspace keyspace, Condition check) {

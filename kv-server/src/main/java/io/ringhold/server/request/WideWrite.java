@@ -3,6 +3,7 @@ package io.ringhold.server.request;
 import static java.util.Objects.requireNonNull;
 
 import io.ringhold.bytes.Bytes;
+import io.ringhold.server.failure.Attempt;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Condition;
@@ -103,8 +104,9 @@ final class WideWrite {
     List<Integer> places = List.copyOf(operationOfKey.values());
     var txn = new Txn(checks, List.of(), places.stream().map(this::write).toList());
     Write.Done done =
-        new Commit(requests, txn, command.identity())
-            .run(caller, operationOfCheck::get, places::get)
+        Attempt.await(
+                new Commit(requests, txn, command.identity())
+                    .start(caller, operationOfCheck::get, places::get))
             .writes();
     Map<Bytes, Integer> writeOfKey = new HashMap<>();
     txn.writes().forEach(write -> writeOfKey.put(write.key(), writeOfKey.size()));

@@ -10,6 +10,7 @@ import io.grpc.stub.StreamObserver;
 import io.ringhold.api.peer.v1.AskShardsRequest;
 import io.ringhold.api.peer.v1.AskShardsResponse;
 import io.ringhold.api.peer.v1.PeerGrpc;
+import io.ringhold.server.time.Burst;
 import io.ringhold.server.wire.ErrorReader;
 import java.util.Comparator;
 import java.util.List;
@@ -88,6 +89,13 @@ final class AskShardsCall implements StreamObserver<AskShardsResponse> {
 
   @Override
   public void onNext(AskShardsResponse answer) {
+    Burst.of(() -> {
+      complete(answer);
+      answer.getMoreList().forEach(this::complete);
+    });
+  }
+
+  private void complete(AskShardsResponse answer) {
     var response = parts.get(answer.getRequest()).response();
     if (answer.hasError()) {
       response.completeExceptionally(ErrorReader.decode(answer.getError()));

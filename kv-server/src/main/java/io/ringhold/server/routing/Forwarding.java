@@ -43,9 +43,9 @@ public interface Forwarding {
 
   History.Page history(String node, History.Query query, Deadline deadline) throws NoAnswer;
 
-  Outcome.Replied transact(
-      String node, int shard, Command.Transact step, DiskUse use, Deadline deadline)
-      throws NoAnswer;
+  /// Does not block, like [#offerWrite].
+  CompletableFuture<Outcome.Replied> transact(
+      String node, int shard, Command.Transact step, DiskUse use, Deadline deadline);
 
   long timeMs(String node, int shard, Deadline deadline) throws NoAnswer;
 

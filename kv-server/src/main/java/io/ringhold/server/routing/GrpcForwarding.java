@@ -1,5 +1,7 @@
 package io.ringhold.server.routing;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.ringhold.api.peer.v1.AskShardsRequest;
@@ -8,6 +10,7 @@ import io.ringhold.api.peer.v1.PinShardRequest;
 import io.ringhold.api.peer.v1.ScanShardRequest;
 import io.ringhold.api.peer.v1.ShardTimeRequest;
 import io.ringhold.api.peer.v1.TransactRequest;
+import io.ringhold.api.peer.v1.TransactResponse;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.api.v1.PipelineRequest;
 import io.ringhold.bytes.Bytes;
@@ -142,9 +145,8 @@ public final class GrpcForwarding implements Forwarding {
   }
 
   @Override
-  public Outcome.Replied transact(
-      String node, int shard, Command.Transact step, DiskUse use, Deadline deadline)
-      throws NoAnswer {
+  public CompletableFuture<Outcome.Replied> transact(
+      String node, int shard, Command.Transact step, DiskUse use, Deadline deadline) {
     var request =
         TransactRequest.newBuilder()
             .setShard(shard)
@@ -152,27 +154,34 @@ public final class GrpcForwarding implements Forwarding {
             .setOnlyReads(use == DiskUse.TEMPORARY)
             .setOnlyDeletes(use == DiskUse.FREES)
             .build();
-    var response =
-        whole(() ->
-            withOtherSteps(node, request, deadline)
-                .map(AskShardsResponse::getTransact)
-                .orElseGet(() -> peers.peer(node, deadline).transact(request)));
+    var replied =
+        completedFuture(request)
+            .thenCompose(_ -> withOtherSteps(node, request, deadline))
+            .thenCompose(shared ->
+                shared.isPresent()
+                    ? completedFuture(shared.get().getTransact())
+                    : peers.transact(node, request, deadline))
+            .thenApply(GrpcForwarding::replied);
+    return interpreted(replied, _ -> Optional.empty());
+  }
+
+  private static Outcome.Replied replied(TransactResponse response) {
     return new Outcome.Replied(
         Responses.receipt(response.getReceipt()),
         Formats.reply(RequestReader.bytes(response.getReply())));
   }
 
   /// Sends a step together with those of other transactions. Empty if it has to go alone.
-  private Optional<AskShardsResponse> withOtherSteps(
+  private CompletableFuture<Optional<AskShardsResponse>> withOtherSteps(
       String node, TransactRequest step, Deadline deadline) {
     var part = part(node, one -> one.setTransact(step), deadline);
     if (!part.isSmall() || deadline.remainingNanos() < SHARED_STEP_TIME_MIN.toNanos()) {
-      return Optional.empty();
+      return completedFuture(Optional.empty());
     }
     steps
         .computeIfAbsent(node, _ -> ForwardQueue.of(AskShardsCall::sendByEarliestDeadline))
         .add(part);
-    return part.await();
+    return part.response();
   }
 
   @Override
@@ -268,7 +277,7 @@ public final class GrpcForwarding implements Forwarding {
     return call.exceptionallyCompose(thrown -> {
       try {
         return thrown.getCause() instanceof StatusRuntimeException e
-            ? CompletableFuture.completedFuture(interpret(e, meaning))
+            ? completedFuture(interpret(e, meaning))
             : call;
       } catch (NoAnswer e) {
         return CompletableFuture.failedFuture(e);

@@ -3,6 +3,7 @@ package io.ringhold.server.routing;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.cluster.Keyspace;
 import io.ringhold.server.disk.DiskUse;
+import io.ringhold.server.failure.Attempt;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.raft.replica.ShardReplica;
 import io.ringhold.server.shard.Command;
@@ -14,6 +15,7 @@ import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Time;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /// Leases, histories and the steps of transactions, which only the leader of a shard serves.
@@ -59,22 +61,29 @@ public final class LeaderCalls {
         (others, node) -> others.renew(node, keyspace, renew, trip.deadline()));
   }
 
-  /// A full disk never refuses the steps that end an attempt, because they free keys.
+  /// Does not block. A full disk never refuses the steps that end an attempt, which free keys.
   ///
   /// @param use of the whole transaction, so that no shard prepares a part of one that the others
   ///   will refuse
-  public Outcome.Replied transact(int shard, Command.Transact step, DiskUse use, Trip trip)
-      throws InterruptedException {
-    return shards.onLeader(
-        shard,
-        trip.endsHere(),
-        replica -> {
-          if (step.work() != null && shards.noRoom(use) instanceof Refusal noRoom) {
-            throw Errors.refused(noRoom);
-          }
-          return Errors.replied(replica.write(step, trip.deadline()));
-        },
-        (others, node) -> others.transact(node, shard, step, use, trip.deadline()));
+  public CompletableFuture<Outcome.Replied> transact(
+      int shard, Command.Transact step, DiskUse use, Trip trip) {
+    return switch (shards.routes().forWrite(shard, trip.endsHere())) {
+      case Route.Refused(var refusal) -> CompletableFuture.failedFuture(Errors.refused(refusal));
+      case Route.Local(var replica) when step.work() == null || shards.disk().hadRoom() ->
+          replica.transact(step, trip.deadline()).thenApply(Errors::replied);
+      case Route.Local(var replica) ->
+          Attempt.fork(() ->
+              Errors.replied(
+                  shards.noRoom(use) instanceof Refusal noRoom
+                      ? new Outcome.Refused(noRoom)
+                      : replica.write(step, trip.deadline())));
+      case Route.Remote(var node) -> {
+        var sent = shards.others().transact(node, shard, step, use, trip.deadline());
+        yield sent.handle((_, _) ->
+            shards.onOtherLeader(
+                node, shard, trip.endsHere(), (_, _) -> Forwarding.resultOf(sent)));
+      }
+    };
   }
 
   /// Waits a while in the queue of a key, or leaves it. Returns whether the transaction may go on.

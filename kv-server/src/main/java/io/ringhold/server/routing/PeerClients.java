@@ -32,6 +32,8 @@ import io.ringhold.api.peer.v1.PeerGrpc;
 import io.ringhold.api.peer.v1.ReadIndexRequest;
 import io.ringhold.api.peer.v1.ReadIndexResponse;
 import io.ringhold.api.peer.v1.TermsGrpc;
+import io.ringhold.api.peer.v1.TransactRequest;
+import io.ringhold.api.peer.v1.TransactResponse;
 import io.ringhold.api.v1.KvGrpc;
 import io.ringhold.server.raft.group.Candidate;
 import io.ringhold.server.raft.group.Peers;
@@ -285,6 +287,15 @@ public final class PeerClients implements Peers, AutoCloseable {
   /// @throws StatusRuntimeException when nobody knows where the node is
   public PeerGrpc.PeerBlockingStub peer(String node, Deadline deadline) {
     return peerAt(node(node), deadline);
+  }
+
+  /// Does not block, and does not end with the request on whose thread it begins.
+  CompletableFuture<TransactResponse> transact(
+      String node, TransactRequest step, Deadline deadline) {
+    var peer =
+        stub(node(node), PeerGrpc::newFutureStub)
+            .withDeadlineAfter(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
+    return completable(detached(() -> peer.transact(step)));
   }
 
   /// For calls that last.

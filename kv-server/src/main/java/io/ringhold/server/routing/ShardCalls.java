@@ -15,6 +15,7 @@ import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.Refusal;
+import io.ringhold.server.time.Burst;
 import io.ringhold.server.time.Time;
 import java.time.Duration;
 import java.util.Optional;
@@ -111,11 +112,18 @@ public record ShardCalls(String self, Routes routes, Forwarding others, DiskGuar
     return routes.forRead(shardOf(userKey), false) instanceof Route.Remote;
   }
 
-  /// Like [#offer], for a read that is forwarded. Empty means that [#get] has to answer.
+  /// Like [#offer], for a read that is forwarded or has the level `leader`. Empty means that [#get]
+  /// has to answer.
   public CompletableFuture<Optional<Answer>> offerGet(
       Keyspace keyspace, Bytes userKey, ReadLevel level, Trip trip) {
     int shard = shardOf(userKey);
-    if (!(routes.forRead(shard, trip.endsHere()) instanceof Route.Remote(var node))) {
+    Route route = routes.forRead(shard, trip.endsHere());
+    if (route instanceof Route.Local(var replica) && level instanceof ReadLevel.Leader) {
+      var get = new Query.Get(keyspace.storageKey(userKey));
+      return CompletableFuture.supplyAsync(
+          () -> replica.tryReadAsLeader(get), Burst.executor(shard));
+    }
+    if (!(route instanceof Route.Remote(var node))) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
     var sent = others.offerGet(node, keyspace, userKey, levelFor(shard, level), trip.deadline());
@@ -287,17 +295,19 @@ public record ShardCalls(String self, Routes routes, Forwarding others, DiskGuar
     return switch (route) {
       case Route.Local(var replica) -> here.on(replica);
       case Route.Refused(var refusal) -> throw Errors.refused(refusal);
-      case Route.Remote(var node) -> {
-        try {
-          yield ask(node, shard, endsHere, there);
-        } catch (Forwarding.NoAnswer e) {
-          throw e.neverSent()
-              ? Errors.refused(unreachable(shard, node))
-              : Errors.indeterminate(
-                  "node %s, which leads shard %d, did not answer".formatted(node, shard));
-        }
-      }
+      case Route.Remote(var node) -> onOtherLeader(node, shard, endsHere, there);
     };
+  }
+
+  <T> T onOtherLeader(String node, int shard, boolean endsHere, There<T> there) {
+    try {
+      return ask(node, shard, endsHere, there);
+    } catch (Forwarding.NoAnswer e) {
+      throw e.neverSent()
+          ? Errors.refused(unreachable(shard, node))
+          : Errors.indeterminate(
+              "node %s, which leads shard %d, did not answer".formatted(node, shard));
+    }
   }
 
   /// Null while this node has room for such a request.

@@ -14,7 +14,8 @@ import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-/// Bytes of a [LogEntry], as drawn in `docs/reference/formats.md`; the Raft log frames and checksums them.
+/// Bytes of a [LogEntry], as drawn in `docs/reference/formats.md`; the Raft log frames and
+/// checksums them.
 public final class LogEntryCodec {
   private static final byte FORMAT = 1;
   private static final byte FORMAT_THAT_LIMITS_ANSWERS = 2;

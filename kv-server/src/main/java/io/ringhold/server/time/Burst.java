@@ -2,39 +2,64 @@ package io.ringhold.server.time;
 
 import java.lang.System.Logger;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
 
-/// Many answers that one thread gives in a row, such as those of a log entry. Whoever passes them
-/// on can wait for the last one, and send them together.
+/// Many requests or answers that one thread handles in a row, such as those of a log entry. Whoever
+/// passes them on can wait for the last one, so that they stay together.
 public final class Burst {
   private static final Logger LOG = System.getLogger(Burst.class.getName());
-  private static final ScopedValue<List<Runnable>> TASKS = ScopedValue.newInstance();
+  private static final ScopedValue<Burst> CURRENT = ScopedValue.newInstance();
+
+  private final List<Runnable> atEnd = new ArrayList<>();
+  private final Map<Object, List<Runnable>> handedOver = new HashMap<>();
 
   private Burst() {}
 
   public static void of(Runnable answers) {
-    var tasks = new ArrayList<Runnable>();
+    var burst = new Burst();
     try {
-      ScopedValue.where(TASKS, tasks).run(answers);
+      ScopedValue.where(CURRENT, burst).run(answers);
     } finally {
-      for (Runnable task : tasks) {
-        try {
-          task.run();
-        } catch (RuntimeException | Error e) {
-          // The other tasks answer other callers.
-          LOG.log(Logger.Level.ERROR, "answers could not be sent", e);
-        }
+      runAll(burst.atEnd);
+      burst.handedOver.values().forEach(Burst::start);
+    }
+  }
+
+  private static void runAll(List<Runnable> tasks) {
+    for (Runnable task : tasks) {
+      try {
+        task.run();
+      } catch (RuntimeException | Error e) {
+        // The other tasks answer other callers.
+        LOG.log(Logger.Level.ERROR, "a request or an answer could not be passed on", e);
       }
     }
+  }
+
+  private static void start(List<Runnable> tasks) {
+    Thread.startVirtualThread(() -> of(() -> runAll(tasks)));
+  }
+
+  /// Returns an executor that runs tasks on another thread. The tasks that one burst gives to the
+  /// same group share that thread, and are a burst again. So a task may block only on what all of
+  /// its group need, such as the store of their shard.
+  public static Executor executor(Object group) {
+    return task -> {
+      if (CURRENT.isBound()) {
+        CURRENT.get().handedOver.computeIfAbsent(group, _ -> new ArrayList<>()).add(task);
+      } else {
+        start(List.of(task));
+      }
+    };
   }
 
   /// Runs the task on this thread when its burst is over.
   ///
   /// @return false if it is in none; the task is not run then
   public static boolean afterwards(Runnable task) {
-    if (TASKS.isBound()) {
-      TASKS.get().add(task);
-    }
-    return TASKS.isBound();
+    return CURRENT.isBound() && CURRENT.get().atEnd.add(task);
   }
 }

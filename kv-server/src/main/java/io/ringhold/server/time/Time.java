@@ -1,6 +1,9 @@
 package io.ringhold.server.time;
 
 import java.time.Duration;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 
 /// The monotonic clock of whoever waits. Tests have their own.
 public interface Time {
@@ -20,6 +23,16 @@ public interface Time {
   long nanos();
 
   void pass(Duration time) throws InterruptedException;
+
+  /// Runs a task that does not block on another thread, together with the others of its [Burst].
+  default void execute(Runnable task) {
+    Burst.executor(this).execute(task);
+  }
+
+  /// Runs a task that does not block after a delay, unless the result is cancelled before.
+  default Future<?> schedule(long delayNanos, Runnable task) {
+    return ForkJoinPool.commonPool().schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+  }
 
   default Deadline after(Duration time) {
     return new Deadline(nanos() + time.toNanos());

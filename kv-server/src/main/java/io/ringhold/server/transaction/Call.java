@@ -19,11 +19,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BinaryOperator;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// One call of a transaction: runs its [Coordinator] on the caller's thread until it reports.
+/// One call of a transaction: gives its [Coordinator] the replies and timeouts until it reports.
 final class Call {
   /// A call gives up after this time, so that a shard that is down does not keep keys locked in the
   /// others. A retry keeps its place in the queues.
@@ -47,6 +48,11 @@ final class Call {
   /// The prepares that were sent, without those that a node has certainly refused.
   private final List<Command> prepares = new ArrayList<>();
 
+  private final LongPredicate findsRoom;
+  private final CompletableFuture<Ended> result = new CompletableFuture<>();
+  private boolean isLate;
+  private long readBytes;
+  private @Nullable Withdrawal withdrawal;
   private @Nullable Outcome outcome;
   private @Nullable Failure trouble;
   private List<Bytes> awaited = List.of();
@@ -60,38 +66,89 @@ final class Call {
   record Ended(
       Outcome outcome, List<Receipt> receipts, @Nullable Failure trouble, List<Bytes> awaited) {}
 
-  Call(Coordinator coordinator, Resolvers resolvers, Steps.Way way, Time time, Trip trip) {
+  /// A prepare that was refused, and the replies to the others that have come since.
+  private record Withdrawal(Command refused, Deadline end, List<Steps.Heard> others) {}
+
+  /// @param findsRoom takes memory for all values that the shards have read so far, if there is
+  ///   some
+  Call(
+      Coordinator coordinator,
+      Resolvers resolvers,
+      Steps.Way way,
+      Time time,
+      Trip trip,
+      LongPredicate findsRoom) {
+    this.findsRoom = findsRoom;
     this.coordinator = coordinator;
     this.resolvers = resolvers;
     this.time = time;
     this.trip = trip;
     // So that the answer reaches a caller who still waits.
     long nanos = time.until(trip.deadline()) / 20 * 19;
-    this.steps = new Steps(way, time, time.after(Duration.ofNanos(nanos)));
+    this.steps =
+        new Steps(
+            way, time, time.after(Duration.ofNanos(nanos)), heard -> handle(() -> receive(heard)));
     long tryingNanos = Math.min(TRYING_MAX.toNanos(), time.until(trip.deadline()) / 4 * 3);
     this.givesUp = time.after(Duration.ofNanos(tryingNanos));
   }
 
-  /// @param findsRoom takes memory for all values that the shards have read so far, if there is
-  ///   some
-  Ended run(LongPredicate findsRoom) throws InterruptedException {
+  /// Does not block. What depends on the result must not block either.
+  CompletableFuture<Ended> start() {
+    steps.execute(() -> handle(this::sendFirstSteps));
+    wakeAt(givesUp);
+    return result;
+  }
+
+  private void sendFirstSteps() {
+    if (trip.isAbandoned().getAsBoolean()) {
+      throw Errors.refused(Refusal.ABANDONED);
+    }
     act(coordinator.start());
-    boolean isLate = false;
-    long readBytes = 0;
-    while (outcome == null) {
-      if (!isLate && time.until(givesUp) == 0) {
+  }
+
+  private void wakeAt(Deadline deadline) {
+    var timer = time.schedule(time.until(deadline), () -> steps.execute(() -> handle(() -> {})));
+    var _ = result.whenComplete((_, _) -> timer.cancel(false));
+  }
+
+  /// Handles one event, and then the timeouts that are due.
+  private void handle(Runnable event) {
+    if (result.isDone()) {
+      return;
+    }
+    try {
+      event.run();
+      if (withdrawal instanceof Withdrawal due
+          && (!steps.awaitsReplies() || time.until(due.end()) == 0)) {
+        withdrawal = null;
+        finish(due);
+      }
+      if (outcome == null && withdrawal == null && !isLate && time.until(givesUp) == 0) {
         isLate = true;
         awaited = coordinator.awaitedKeys();
         act(coordinator.expire());
-      } else if (steps.next(isLate ? Long.MAX_VALUE : time.until(givesUp))
-          instanceof Steps.Heard heard) {
-        if (heard.reply() instanceof Reply.Voted(var vote) && vote.bytes() > 0) {
-          readBytes += vote.bytes();
-          giveUpUnless(findsRoom.test(readBytes));
-        }
-        hear(heard);
       }
+      if (outcome != null) {
+        result.complete(ended(outcome));
+      }
+    } catch (RuntimeException | Error e) {
+      result.completeExceptionally(e);
     }
+  }
+
+  private void receive(Steps.Heard heard) {
+    if (withdrawal != null) {
+      withdrawal.others().add(heard);
+      return;
+    }
+    if (heard.reply() instanceof Reply.Voted(var vote) && vote.bytes() > 0) {
+      readBytes += vote.bytes();
+      giveUpUnless(findsRoom.test(readBytes));
+    }
+    hear(heard);
+  }
+
+  private Ended ended(Outcome outcome) {
     return new Ended(
         outcome instanceof Outcome.Unknown(var reason) && inDoubt == 0
             ? new Outcome.NotApplied(reason)
@@ -112,7 +169,7 @@ final class Call {
     }
   }
 
-  private void hear(Steps.Heard heard) throws InterruptedException {
+  private void hear(Steps.Heard heard) {
     forgetIfRefused(heard);
     if (heard.reply() instanceof Reply.Decided) {
       inDoubt++;
@@ -154,22 +211,20 @@ final class Call {
   }
 
   /// Waits for the other prepares first, so that no shard that refuses one has to log a clean-up.
-  private void withdrawAfter(Command refused) throws InterruptedException {
-    List<Steps.Heard> others = new ArrayList<>();
-    Deadline end = time.after(WITHDRAWAL_WITHIN);
-    while (steps.awaitsReplies() && time.until(end) > 0) {
-      if (steps.next(time.until(end)) instanceof Steps.Heard heard) {
-        others.add(heard);
-      }
-    }
-    for (Steps.Heard heard : others) {
+  private void withdrawAfter(Command refused) {
+    withdrawal = new Withdrawal(refused, time.after(WITHDRAWAL_WITHIN), new ArrayList<>());
+    wakeAt(withdrawal.end());
+  }
+
+  private void finish(Withdrawal due) {
+    for (Steps.Heard heard : due.others()) {
       if (heard.reply() instanceof Reply.Decided) {
         hear(heard); // An earlier call of this transaction has left its answer.
       } else {
         forgetIfRefused(heard);
       }
     }
-    if (coordinator.awaits(refused)) {
+    if (coordinator.awaits(due.refused())) {
       withdraw();
     }
   }

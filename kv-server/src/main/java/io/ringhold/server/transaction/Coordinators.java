@@ -4,6 +4,7 @@ import static io.ringhold.server.shard.Command.Write.NOTHING;
 
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.disk.DiskUse;
+import io.ringhold.server.failure.Attempt;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
 import io.ringhold.server.raft.replica.Replica;
@@ -17,6 +18,7 @@ import io.ringhold.server.shard.Receipt;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.shard.RequestIdentity;
 import io.ringhold.server.shard.Transactions;
+import io.ringhold.server.time.Burst;
 import io.ringhold.server.time.Time;
 import io.ringhold.txn.Answer;
 import io.ringhold.txn.Command;
@@ -35,6 +37,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
@@ -44,6 +47,7 @@ import org.jspecify.annotations.Nullable;
 /// Carries out the transactions that this node is asked for, and ends those that others have left.
 public final class Coordinators {
   private static final Duration ENTRY_WITHIN = Duration.ofMillis(250);
+  private static final Duration IDLE_AFTER = Duration.ofMillis(100);
 
   /// Each look copies a value, outside of any budget.
   private static final int CHECKS_LOOKED_AT_MAX = 8;
@@ -108,31 +112,48 @@ public final class Coordinators {
     shardTimes = ShardTimes.of(replicas);
   }
 
+  /// Does not block. The result fails with a [Failure] when the transaction has no answer.
+  ///
   /// @param txn with storage keys
   /// @param anchorMayCommitLast whether all nodes know that plan
-  /// @param findsRoom see [Call#run]
-  /// @throws Failure when it has no answer
-  public Answered commit(
-      TxnId id, Txn txn, boolean anchorMayCommitLast, Trip trip, LongPredicate findsRoom)
-      throws InterruptedException {
+  /// @param findsRoom see [Call]
+  public CompletableFuture<Answered> commit(
+      TxnId id, Txn txn, boolean anchorMayCommitLast, Trip trip, LongPredicate findsRoom) {
+    Steps.Way way = way(trip.endsHere(), DiskUse.of(txn));
+    // The plan depends on values of the anchor's shard, which may have to be read from the disk.
+    return CompletableFuture.supplyAsync(
+            () -> coordinator(id, txn, anchorMayCommitLast),
+            Burst.executor(shards.shardOfStored(txn.anchor())))
+        .thenCompose(
+            coordinator -> new Call(coordinator, resolvers, way, time, trip, findsRoom).start())
+        .thenCompose(ended -> answer(txn, trip, ended));
+  }
+
+  private Coordinator coordinator(TxnId id, Txn txn, boolean anchorMayCommitLast) {
     Plan plan = Plan.PREPARE_ALL;
     if (anchorMayCommitLast) {
       plan = seemsOutdated(txn) ? Plan.CHECK_FIRST : Plan.ANCHOR_LAST;
     }
     long call = ThreadLocalRandom.current().nextLong();
-    var coordinator =
-        new Coordinator(shards::shardOfStored, Transactions.LIMITS, id, call, txn, plan);
-    Call.Ended ended =
-        new Call(coordinator, resolvers, way(trip.endsHere(), DiskUse.of(txn)), time, trip)
-            .run(findsRoom);
+    return new Coordinator(shards::shardOfStored, Transactions.LIMITS, id, call, txn, plan);
+  }
+
+  private CompletableFuture<Answered> answer(Txn txn, Trip trip, Call.Ended ended) {
     return switch (ended.outcome()) {
       case Outcome.Answered(var answer, var written) ->
-          new Answered(answer, written, ended.receipts());
+          CompletableFuture.completedFuture(new Answered(answer, written, ended.receipts()));
       case Outcome.Unknown(var reason) when !txn.writes().isEmpty() ->
           throw unknown(reason, ended.trouble());
-      case Outcome.Unknown(var reason) -> throw notApplied(reason, txn, trip, ended);
-      case Outcome.NotApplied(var reason) -> throw notApplied(reason, txn, trip, ended);
+      case Outcome.Unknown(var reason) -> refuse(reason, txn, trip, ended);
+      case Outcome.NotApplied(var reason) -> refuse(reason, txn, trip, ended);
     };
+  }
+
+  /// Takes a thread, because the error may need facts from the shards.
+  private CompletableFuture<Answered> refuse(Reason reason, Txn txn, Trip trip, Call.Ended ended) {
+    return Attempt.fork(() -> {
+      throw notApplied(reason, txn, trip, ended);
+    });
   }
 
   /// Whether this node leads the anchor's shard, and sees there that a check across shards is
@@ -219,7 +240,9 @@ public final class Coordinators {
   private void sweep(Replica replica) {
     try {
       // Only a log entry lets a shard's time pass.
-      var _ = replica.write(NOTHING, time.after(ENTRY_WITHIN));
+      if (time.nanos() - replica.stateMachine().appliedAtNanos() > IDLE_AFTER.toNanos()) {
+        var _ = replica.write(NOTHING, time.after(ENTRY_WITHIN));
+      }
       replica
           .overdue()
           .forEach(holder -> resolvers.run(new Resolver(shards::shardOfStored, holder)));

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 /// The resolvers that run on this node, none for long. What one leaves undone becomes overdue
 /// again. Only one at a time asks the anchor about an attempt.
@@ -28,28 +29,35 @@ final class Resolvers {
   void run(Resolver resolver) {
     // One that knows its attempt's fate must not be left out for one that asks a silent anchor.
     if (resolver.knowsFate() || running.add(resolver.holder())) {
-      Thread.startVirtualThread(() -> {
-        try {
-          finish(resolver);
-        } catch (InterruptedException _) {
-          // The node stops.
-        } finally {
-          if (!resolver.knowsFate()) {
-            running.remove(resolver.holder());
-          }
-        }
-      });
+      new Run(resolver).start();
     }
   }
 
-  private void finish(Resolver resolver) throws InterruptedException {
-    Deadline end = time.after(LIFE);
-    var steps = new Steps(way, time, end);
-    act(resolver.start(), steps);
-    while (steps.awaitsReplies()
-        && steps.next(time.until(end)) instanceof Steps.Heard heard
-        && time.until(end) > 0) {
-      act(resolver.on(heard.sent(), heard.reply()), steps);
+  private final class Run {
+    private final Resolver resolver;
+    private final Deadline end = time.after(LIFE);
+    private final Steps steps = new Steps(way, time, end, this::hear);
+
+    Run(Resolver resolver) {
+      this.resolver = resolver;
+    }
+
+    void start() {
+      steps.execute(() -> advance(resolver::start));
+    }
+
+    private void hear(Steps.Heard heard) {
+      advance(() -> time.until(end) > 0 ? resolver.on(heard.sent(), heard.reply()) : List.of());
+    }
+
+    private void advance(Supplier<List<Action>> next) {
+      try {
+        act(next.get(), steps);
+      } finally {
+        if (!steps.awaitsReplies() && !resolver.knowsFate()) {
+          running.remove(resolver.holder());
+        }
+      }
     }
   }
 

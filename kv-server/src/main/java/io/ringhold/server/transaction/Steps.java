@@ -1,5 +1,6 @@
 package io.ringhold.server.transaction;
 
+import com.google.common.util.concurrent.MoreExecutors;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
 import io.ringhold.server.shard.Outcome;
@@ -9,13 +10,13 @@ import io.ringhold.server.time.Time;
 import io.ringhold.txn.Command;
 import io.ringhold.txn.Reply;
 import java.time.Duration;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Carries the commands of one coordinator or resolver to the shards' leaders, each on a thread of
-/// its own, and their replies back to the one thread that asks.
+/// Sends the commands of one coordinator or resolver to the shards' leaders, and gives it their
+/// replies one at a time. No thread waits meanwhile.
 final class Steps {
   /// A leader that has gone silent is replaced in less than this.
   private static final Duration SILENCE = Duration.ofSeconds(2);
@@ -24,8 +25,8 @@ final class Steps {
 
   /// Takes one command to one shard.
   interface Way {
-    /// @throws Failure when no reply has come
-    Outcome.Replied send(Command command, Deadline deadline) throws InterruptedException;
+    /// Must not block. The result fails with a [Failure] when no reply has come.
+    CompletableFuture<Outcome.Replied> send(Command command, Deadline deadline);
   }
 
   /// @param receipt null unless a shard has replied
@@ -35,57 +36,70 @@ final class Steps {
   private final Way way;
   private final Time time;
   private final Deadline deadline;
-  private final BlockingQueue<Heard> heard = new LinkedBlockingQueue<>();
+  private final Executor events;
+  private final Consumer<Heard> listener;
   private int unanswered;
   private long pauseMs = 1;
 
   /// @param deadline each command has its reply by then
-  Steps(Way way, Time time, Deadline deadline) {
+  Steps(Way way, Time time, Deadline deadline, Consumer<Heard> listener) {
+    this.events = MoreExecutors.newSequentialExecutor(time::execute);
+    this.listener = listener;
     this.way = way;
     this.time = time;
     this.deadline = deadline;
   }
 
+  /// Runs a task between two replies. Only such tasks and the listener may call the other methods.
+  void execute(Runnable task) {
+    events.execute(task);
+  }
+
   void send(Command command) {
-    send(command, Duration.ZERO);
+    unanswered++;
+    ask(command);
   }
 
   void sendLater(Command command) {
-    send(command, Duration.ofNanos(Math.min(pauseMs * 1_000_000, time.until(deadline))));
+    unanswered++;
+    long nanos = Math.min(pauseMs * 1_000_000, time.until(deadline));
+    var _ = time.schedule(nanos, () -> ask(command));
     pauseMs = Math.min(PAUSE_MS_MAX, 2 * pauseMs);
   }
 
-  private void send(Command command, Duration pause) {
-    unanswered++;
-    Thread.startVirtualThread(() -> heard.add(ask(command, pause)));
+  private void ask(Command command) {
+    long nanos = Math.min(SILENCE.toNanos(), time.until(deadline));
+    if (nanos == 0) {
+      deliver(new Heard(command, new Reply.Elsewhere(), null, null));
+      return;
+    }
+    try {
+      var sent = way.send(command, time.after(Duration.ofNanos(nanos)));
+      var _ =
+          sent.whenComplete((replied, thrown) ->
+              deliver(
+                  thrown == null
+                      ? new Heard(command, replied.reply(), replied.receipt(), null)
+                      : failed(command, sent.exceptionNow())));
+    } catch (RuntimeException | Error e) {
+      deliver(failed(command, e));
+    }
   }
 
-  private Heard ask(Command command, Duration pause) {
-    try {
-      if (pause.isPositive()) {
-        time.pass(pause);
-      }
-      long nanos = Math.min(SILENCE.toNanos(), time.until(deadline));
-      if (nanos == 0) {
-        return new Heard(command, new Reply.Elsewhere(), null, null);
-      }
-      Outcome.Replied replied = way.send(command, time.after(Duration.ofNanos(nanos)));
-      return new Heard(command, replied.reply(), replied.receipt(), null);
-    } catch (InterruptedException | RuntimeException | Error e) {
-      Failure why = Errors.of(e);
-      boolean isRefused = why.facts().outcome() instanceof Outcome.Refused;
-      return new Heard(command, isRefused ? new Reply.Elsewhere() : new Reply.Silent(), null, why);
-    }
+  private static Heard failed(Command command, Throwable thrown) {
+    Failure why = Errors.of(thrown);
+    boolean isRefused = why.facts().outcome() instanceof Outcome.Refused;
+    return new Heard(command, isRefused ? new Reply.Elsewhere() : new Reply.Silent(), null, why);
+  }
+
+  private void deliver(Heard heard) {
+    execute(() -> {
+      unanswered--;
+      listener.accept(heard);
+    });
   }
 
   boolean awaitsReplies() {
     return unanswered > 0;
-  }
-
-  /// Null if none has come in this time.
-  @Nullable Heard next(long nanos) throws InterruptedException {
-    Heard next = heard.poll(nanos, TimeUnit.NANOSECONDS);
-    unanswered -= next == null ? 0 : 1;
-    return next;
   }
 }

@@ -111,8 +111,12 @@ class LocksAndPinsTest {
             cluster.replica(other).read(get, LINEARIZABLE, Deadline.in(Duration.ofMillis(300)));
         assertThat(answer).as("on %s", other).isInstanceOf(Answer.Refused.class);
       }
+      assertThat(leader.tryReadAsLeader(get)).isEmpty();
       var read = threads.submit(() -> leader.read(get, LINEARIZABLE, soon()));
       commit(leader, attempt);
+      await().atMost(TestCluster.TIMEOUT).untilAsserted(() ->
+          assertThat(TestCluster.NAMES.stream().flatMap(one -> cluster.replica(one).tryReadAsLeader(get).stream()))
+              .as("only the leader answers").map(TestCluster::text).containsExactly("staged"));
       assertThat(TestCluster.text(read.get())).isEqualTo("staged");
 
       attempt = prepare(leader, "second");
@@ -212,8 +216,7 @@ class LocksAndPinsTest {
       var txn = new Txn(List.of(), List.of(KEY), List.of());
       Callable<Coordinators.Answered> commit =
           () ->
-              coordinators.commit(
-                  coordinators.newId(txn, behindMs), txn, true, new Trip(soon(), false), _ -> true);
+              io.ringhold.server.failure.Attempt.await(coordinators.commit(coordinators.newId(txn, behindMs), txn, true, new Trip(soon(), false), _ -> true));
       assertThatExceptionOfType(Failure.class)
           .as("before it has looked at them")
           .isThrownBy(commit::call)

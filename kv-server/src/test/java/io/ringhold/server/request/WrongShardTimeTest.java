@@ -1,5 +1,7 @@
 package io.ringhold.server.request;
 
+import io.ringhold.server.failure.Attempt;
+import java.util.concurrent.CompletableFuture;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -180,7 +182,7 @@ class WrongShardTimeTest {
 
   private List<Long> commit(@Nullable RequestIdentity identity) throws InterruptedException {
     var txn = new Txn(List.of(), List.of(), List.of(putIn(0), putIn(1)));
-    return new Commit(requests, txn, identity).run(caller, at -> at, at -> at).writes().versions();
+    return Attempt.await(new Commit(requests, txn, identity).start(caller, at -> at, at -> at)).writes().versions();
   }
 
   private static Put putIn(int shard) {
@@ -211,13 +213,13 @@ class WrongShardTimeTest {
 
   private final class OtherNode implements Routes, KeysOnly.Nodes {
     @Override
-    public Outcome.Replied transact(
+    public CompletableFuture<Outcome.Replied> transact(
         String node, int shard, Command.Transact step, DiskUse use, Deadline deadline) {
       try {
-        return Errors.replied(apply(shard, step, NOW_MS));
+        return CompletableFuture.completedFuture(Errors.replied(apply(shard, step, NOW_MS)));
       } catch (StorageException.Closed _) {
         // The test is over. With the frozen time, a resolver would try again for ever.
-        return new Outcome.Replied(new Receipt(shard, 0, 0), new Reply.Done(Map.of()));
+        return new CompletableFuture<>();
       }
     }
 

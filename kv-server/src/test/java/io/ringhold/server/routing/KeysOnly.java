@@ -45,6 +45,16 @@ public interface KeysOnly {
     }
 
     @Override
+    default CompletableFuture<Outcome> transact(Command.Transact step, Deadline deadline) {
+      return CompletableFuture.completedFuture(write(step, deadline));
+    }
+
+    @Override
+    default Optional<Answer> tryReadAsLeader(Query.Get get) {
+      return Optional.empty();
+    }
+
+    @Override
     default Outcome acquire(
         Command.Write write, Deadline wait, Deadline deadline, BooleanSupplier hasGone) {
       throw new UnsupportedOperationException();
@@ -93,7 +103,7 @@ public interface KeysOnly {
     }
 
     @Override
-    default Outcome.Replied transact(
+    default CompletableFuture<Outcome.Replied> transact(
         String node, int shard, Command.Transact step, DiskUse use, Deadline deadline) {
       throw new UnsupportedOperationException();
     }

@@ -1,5 +1,7 @@
 package io.ringhold.server.time;
 
+import org.junit.jupiter.api.Timeout;
+import java.util.concurrent.CompletableFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringhold.server.protocols.NodeLog;
@@ -7,6 +9,20 @@ import java.util.ArrayList;
 import org.junit.jupiter.api.Test;
 
 class BurstTest {
+  @Test
+  @Timeout(60)
+  void theTasksOfAGroupShareAThreadAndDoNotWaitForAnotherGroup() {
+    var first = new CompletableFuture<Thread>();
+    var second = new CompletableFuture<Thread>();
+    Burst.of(() -> {
+      Burst.executor(0).execute(second::join);
+      Burst.executor(1).execute(() -> first.complete(Thread.currentThread()));
+      Burst.executor(1).execute(() -> Burst.afterwards(() -> second.complete(Thread.currentThread())));
+      assertThat(first).isNotDone();
+    });
+    assertThat(second.join()).isSameAs(first.join()).isNotSameAs(Thread.currentThread());
+  }
+
   @Test
   void aTaskThatThrowsIsLoggedAndTheNextOneRuns() {
     var events = new ArrayList<String>();

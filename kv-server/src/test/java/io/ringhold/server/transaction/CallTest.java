@@ -1,5 +1,7 @@
 package io.ringhold.server.transaction;
 
+import io.ringhold.server.raft.reads.Cohort;
+import java.util.concurrent.CompletableFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -42,7 +44,8 @@ class CallTest {
 
   private final List<String> sent = new CopyOnWriteArrayList<>();
 
-  private final TimeInTurns time = new TimeInTurns();
+  private final SimulatedTime time = new SimulatedTime();
+  private boolean hasGone;
   private Coordinator.Plan plan = Coordinator.Plan.PREPARE_ALL;
 
   private static Failure refusal(Refusal.Reason reason) {
@@ -57,26 +60,28 @@ class CallTest {
           sent.add(command.getClass().getSimpleName());
           Object answer = shards.apply(command);
           if (answer instanceof Failure why) {
-            throw why;
+            return CompletableFuture.failedFuture(why);
           }
-          return new Replied(new Receipt(0, 1, 1), (Reply) answer);
+          return CompletableFuture.completedFuture(new Replied(new Receipt(0, 1, 1), (Reply) answer));
         };
     var txn = new Txn(List.of(), List.of(), Stream.of(keys).<Write>map(Write.Delete::new).toList());
     var coordinator =
         new Coordinator(key -> key.at(0), Transactions.LIMITS, new TxnId(1, A, 1), 1, txn, plan);
-    var trip = new Trip(time.after(Duration.ofSeconds(60)), endsHere);
-    try {
-      return new Call(coordinator, new Resolvers(way, time), way, time, trip).run(_ -> false);
-    } finally {
-      // Resolvers outlive a call, and their pauses would use up the time of the next one.
-      time.awaitTurn();
-    }
+    var trip = new Trip(time.after(Duration.ofSeconds(60)), endsHere, () -> hasGone, new Cohort());
+    return time.run(new Call(coordinator, new Resolvers(way, time), way, time, trip, _ -> false).start());
   }
 
   @Test
   void whatWasOnlyRefusedIsNotApplied() throws InterruptedException {
     assertThat(call(_ -> refusal(Refusal.Reason.NO_LEADER), false, A).outcome())
         .isEqualTo(new Outcome.NotApplied(Reason.DEADLINE));
+  }
+
+  @Test
+  void nothingIsSentForACallerThatHasGone() {
+    hasGone = true;
+    assertThatExceptionOfType(Failure.class).isThrownBy(() -> call(_ -> silence, false, A, B));
+    assertThat(sent).isEmpty();
   }
 
   @Test

@@ -62,14 +62,13 @@ class CoordinatorsTest {
   }
 
   private String refusal(boolean showsLocks, Txn txn) throws Exception {
-    var time = new TimeInTurns();
+    var time = new SimulatedTime();
     Coordinators coordinators = new LockedShards(showsLocks).strong(root, time).coordinators();
     var trip = new Trip(time.after(Duration.ofSeconds(60)), false);
     Failure why =
         catchThrowableOfType(
             Failure.class,
-            () -> coordinators.commit(new TxnId(1, Bytes.EMPTY, 1), txn, true, trip, _ -> true));
-    time.awaitTurn();
+            () -> time.run(coordinators.commit(new TxnId(1, Bytes.EMPTY, 1), txn, true, trip, _ -> true)));
     assertThat(why.facts().reason()).isEqualTo("LOCKED");
     return why.facts().message();
   }

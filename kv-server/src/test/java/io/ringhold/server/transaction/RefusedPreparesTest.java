@@ -1,5 +1,6 @@
 package io.ringhold.server.transaction;
 
+import java.util.concurrent.CompletableFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -36,17 +37,6 @@ class RefusedPreparesTest {
 
   private final List<Command> cleanUp = new CopyOnWriteArrayList<>();
 
-  /// Each look at this clock moves it on by one tick.
-  private record Ticking(AtomicLong now, Duration tick) implements Time {
-    @Override
-    public long nanos() {
-      return now.addAndGet(tick.toNanos());
-    }
-
-    @Override
-    public void pass(Duration pause) {}
-  }
-
   @ParameterizedTest
   @EnumSource(names = {"DISK_FULL", "OVERLOADED"})
   void ifAllRefuseNothingIsWritten(Refusal.Reason reason) throws InterruptedException {
@@ -66,7 +56,6 @@ class RefusedPreparesTest {
             Errors.indeterminate("lost"));
 
     assertThat(ended.outcome()).isInstanceOf(Outcome.NotApplied.class);
-    await().until(() -> !cleanUp.isEmpty());
     assertThat(cleanUp)
         .hasOnlyElementsOfType(Command.Resolve.class)
         .flatMap(Command::target)
@@ -76,42 +65,34 @@ class RefusedPreparesTest {
   @Test
   @Timeout(60)
   void aSilentShardDoesNotHoldUpTheCleanUp() throws InterruptedException {
-    var silence = new CountDownLatch(1);
     Steps.Way prepares =
         (command, _) -> {
           if (command.target().contains(B)) {
-            silence.await();
+            return new CompletableFuture<>();
           }
           throw Errors.refused(Refusal.of(Refusal.Reason.OVERLOADED, "no room"));
         };
-    try {
-      assertThat(call(prepares, Duration.ofMillis(20)).outcome())
-          .isInstanceOf(Outcome.NotApplied.class);
-      await().until(() -> !cleanUp.isEmpty());
-      assertThat(cleanUp).flatMap(Command::target).containsExactly(B);
-    } finally {
-      silence.countDown();
-    }
+    assertThat(call(prepares).outcome()).isInstanceOf(Outcome.NotApplied.class);
+    assertThat(cleanUp).flatMap(Command::target).containsExactly(B);
   }
 
   private Call.Ended call(Failure atA, Failure atB) throws InterruptedException {
     return call(
         (command, _) -> {
           throw command.target().contains(A) ? atA : atB;
-        },
-        Duration.ZERO);
+        });
   }
 
-  private Call.Ended call(Steps.Way prepares, Duration tick) throws InterruptedException {
+  private Call.Ended call(Steps.Way prepares) throws InterruptedException {
     Steps.Way way =
         (command, deadline) -> {
           if (command instanceof Command.Prepare) {
             return prepares.send(command, deadline);
           }
           cleanUp.add(command);
-          return new Replied(
+          return CompletableFuture.completedFuture(new Replied(
               new Receipt(0, 1, 1),
-              command instanceof Command.Abort ? new Reply.Aborted() : new Reply.Done(Map.of()));
+              command instanceof Command.Abort ? new Reply.Aborted() : new Reply.Done(Map.of())));
         };
     var txn = new Txn(List.of(), List.of(A, B), List.of());
     var coordinator =
@@ -122,8 +103,8 @@ class RefusedPreparesTest {
             1,
             txn,
             Coordinator.Plan.PREPARE_ALL);
-    Time time = new Ticking(new AtomicLong(), tick);
+    var time = new SimulatedTime();
     var trip = new Trip(time.after(Duration.ofMinutes(1)), false);
-    return new Call(coordinator, new Resolvers(way, time), way, time, trip).run(_ -> true);
+    return time.run(new Call(coordinator, new Resolvers(way, time), way, time, trip, _ -> true).start());
   }
 }

@@ -22,7 +22,7 @@ record TxnEndpoint(NodeHolder nodes) implements Endpoint.Handler {
     request.refuse("Put if_version or if_absent into the checks", "If-Match", "If-None-Match");
     Requests requests = nodes.requests();
     Transaction asked = transaction(request, requests.nowMs().getAsLong());
-    Transaction.Done done = requests.transact(request.caller(), asked).orThrow();
+    Transaction.Done done = requests.transact(request.caller(), asked).join().orThrow();
     return Reply.json(
         Map.of(
             "transaction", done.id(),

@@ -140,12 +140,13 @@ public class KeyValueService implements BindableService, KvGrpc.AsyncService {
 
   @Override
   public void txn(TxnRequest request, StreamObserver<TxnResponse> answer) {
-    Calls.unary(
+    Calls.later(
         answer,
         () -> {
           Requests requests = nodes.requests();
-          var done = requests.transact(Calls.caller(), TxnCalls.of(request)).orThrow();
-          return TxnCalls.response(done, requests::ttlMsUntil);
+          return requests
+              .transact(Calls.caller(), TxnCalls.of(request))
+              .thenApply(done -> TxnCalls.response(done.orThrow(), requests::ttlMsUntil));
         });
   }
 

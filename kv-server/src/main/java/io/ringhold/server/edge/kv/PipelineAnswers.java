@@ -74,19 +74,26 @@ final class PipelineAnswers {
   void add(PipelineResponse.One answer, CallMemory ofRequest) {
     synchronized (this) {
       ready.add(new Ready(answer, ofRequest));
-      if (isSending) {
+    }
+    // Until its burst ends, this thread may wait for a disk. So others may send the answer before.
+    if (!Burst.afterwards(() -> flush(!hasValues))) {
+      flush(false);
+    }
+  }
+
+  private void flush(boolean onThisThread) {
+    synchronized (this) {
+      if (isSending || ready.isEmpty()) {
         return;
       }
       isSending = true;
     }
-    if (!Burst.afterwards(hasValues ? this::sendAside : this::send)) {
-      sendAside();
+    if (onThisThread) {
+      send();
+    } else {
+      // The new thread runs after those of the requests that are about to end, too.
+      Thread.startVirtualThread(this::send);
     }
-  }
-
-  /// The new thread runs after those of the requests that are about to end, too.
-  private void sendAside() {
-    Thread.startVirtualThread(this::send);
   }
 
   private void send() {

@@ -111,7 +111,7 @@ public class PeerService implements BindableService {
   }
 
   private void transact(TransactRequest request, StreamObserver<TransactResponse> answer) {
-    Calls.unary(answer, () -> TransactionCalls.transact(nodes.serving(), request));
+    Calls.later(answer, () -> TransactionCalls.transact(nodes.serving(), request));
   }
 
   private void pinShard(PinShardRequest request, StreamObserver<PinShardResponse> answer) {

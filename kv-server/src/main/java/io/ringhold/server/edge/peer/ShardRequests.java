@@ -18,7 +18,10 @@ import io.ringhold.api.peer.v1.TransactRequest;
 import io.ringhold.api.peer.v1.TransactResponse;
 import io.ringhold.server.edge.load.CallMemory;
 import io.ringhold.server.failure.Errors;
+import io.ringhold.server.time.Burst;
 import io.ringhold.server.wire.GrpcErrors;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
@@ -38,11 +41,13 @@ record ShardRequests(
     var replies =
         new Replies(
             (ServerCallStreamObserver<AskShardsResponse>) caller, request.getRequestsCount());
-    for (int i = 0; i < request.getRequestsCount(); i++) {
-      AskShardsRequest.One one = request.getRequests(i);
-      var reply = AskShardsResponse.newBuilder().setRequest(i);
-      CallMemory.current().part(() -> begin(one, reply, replies));
-    }
+    Burst.of(() -> {
+      for (int i = 0; i < request.getRequestsCount(); i++) {
+        AskShardsRequest.One one = request.getRequests(i);
+        var reply = AskShardsResponse.newBuilder().setRequest(i);
+        CallMemory.current().part(() -> begin(one, reply, replies));
+      }
+    });
   }
 
   private void begin(AskShardsRequest.One one, AskShardsResponse.Builder reply, Replies replies) {
@@ -62,6 +67,12 @@ record ShardRequests(
   }
 
   private static final class Replies {
+    /// A larger answer is sent at once, so that no message has two of them.
+    private static final int HELD_BYTES_MAX = 16 * 1024;
+
+    private record Ready(AskShardsResponse reply, CallMemory part) {}
+
+    private final List<Ready> ready = new ArrayList<>();
     private final ServerCallStreamObserver<AskShardsResponse> caller;
     private final CallMemory memory = CallMemory.current();
 
@@ -100,13 +111,28 @@ record ShardRequests(
       };
     }
 
+    /// The answers of one log entry share a message.
     private synchronized void send(AskShardsResponse reply, CallMemory part) {
-      caller.onNext(reply);
-      sent.add(part);
+      ready.add(new Ready(reply, part));
+      if (reply.getSerializedSize() > HELD_BYTES_MAX || !Burst.afterwards(this::flush)) {
+        flush();
+      }
+    }
+
+    private synchronized void flush() {
+      if (ready.isEmpty()) {
+        return;
+      }
+      var message = ready.getFirst().reply().toBuilder();
+      ready.subList(1, ready.size()).forEach(one -> message.addMore(one.reply()));
+      caller.onNext(message.build());
+      ready.forEach(one -> sent.add(one.part()));
+      unanswered -= ready.size();
+      ready.clear();
       if (caller.isReady()) {
         taken();
       }
-      if (--unanswered == 0) {
+      if (unanswered == 0) {
         caller.onCompleted();
         memory.ends();
       }

@@ -21,22 +21,29 @@ import io.ringhold.server.wire.Responses;
 import io.ringhold.txn.Formats;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /// This node's shards in the transactions and snapshots of other nodes, which have checked what
 /// their callers may do.
 final class TransactionCalls {
   private TransactionCalls() {}
 
-  static TransactResponse transact(ServingNode node, TransactRequest request)
-      throws InterruptedException {
+  static CompletableFuture<TransactResponse> transact(ServingNode node, TransactRequest request) {
     var step = new Command.Transact(Formats.command(RequestReader.bytes(request.getCommand())));
     var trip = new Trip(Calls.deadline(), true);
     DiskUse use =
         request.getOnlyDeletes()
             ? DiskUse.FREES
             : request.getOnlyReads() ? DiskUse.TEMPORARY : DiskUse.GROWS;
-    Outcome.Replied replied =
-        node.requests().strong().leaders().transact(request.getShard(), step, use, trip);
+    // A reply may be large, and the shard's own thread has no time to encode it.
+    return node.requests()
+        .strong()
+        .leaders()
+        .transact(request.getShard(), step, use, trip)
+        .thenApplyAsync(TransactionCalls::response, node.requests().time()::execute);
+  }
+
+  private static TransactResponse response(Outcome.Replied replied) {
     return TransactResponse.newBuilder()
         .setReceipt(Responses.receipt(replied.receipt()))
         .setReply(Responses.wrap(Formats.encode(replied.reply())))

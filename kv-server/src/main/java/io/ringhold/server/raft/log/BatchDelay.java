@@ -7,6 +7,10 @@ import java.util.concurrent.TimeUnit;
 /// Most clients write again as soon as they have an answer, so the entry waits until as many
 /// commands have come as the last one answered. On a busy node they take longer to come back, and
 /// commits take longer too. So the waits grow with the time of the recent commits (ADR 40).
+///
+/// The steps of transactions across shards do not come back to the same shard, but arrive in bursts
+/// from several nodes. Where they are most of the commands, the wait begins with the first one, and
+/// ends when the entry is nearly as full as usual (ADR 46).
 final class BatchDelay {
   private static final long TOTAL_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(3);
   private static final long TOTAL_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(10);
@@ -17,17 +21,35 @@ final class BatchDelay {
   /// The weight of the newest commit in the moving average is one in so many.
   private static final int SMOOTHING = 8;
 
+  private static final double USUAL_SHARE_AWAITED = 0.75;
+
   private long commitNanos;
   private long appliedAtNanos;
   private int expected;
+  private double meanExpected;
+  private double meanStepShare;
 
   /// @param expected the commands of the entry, plus those that came while it was under way
-  void applied(int expected, long proposedAtNanos, long nowNanos) {
-    this.expected = expected;
+  /// @param stepShare of the entry's commands that belong to transactions across shards
+  void applied(int expected, double stepShare, long proposedAtNanos, long nowNanos) {
+    meanExpected += (expected - meanExpected) / SMOOTHING;
+    meanStepShare += (stepShare - meanStepShare) / SMOOTHING;
+    this.expected =
+        isMostlySteps() && expected > 1 ? (int) (meanExpected * USUAL_SHARE_AWAITED) : expected;
     appliedAtNanos = nowNanos;
     // One stalled commit must not delay the many entries after it.
     long took = Math.min(nowNanos - proposedAtNanos, 2 * TOTAL_NANOS_MAX);
     commitNanos += (took - commitNanos) / SMOOTHING;
+  }
+
+  private boolean isMostlySteps() {
+    return meanStepShare > 0.5;
+  }
+
+  /// Returns how long a busy shard can take from one commit to the next, if it has to wait for the
+  /// steps of other shards. Otherwise 0.
+  long stepIntervalNanos() {
+    return isMostlySteps() && expected > 1 ? 2 * commitNanos : 0;
   }
 
   boolean isFull(int commands) {
@@ -36,14 +58,18 @@ final class BatchDelay {
 
   /// Returns 0 when the entry is due.
   ///
+  /// @param firstAtNanos when the oldest of the waiting commands came
   /// @param arrivedAtNanos when the newest of the waiting commands came
-  long remainingNanos(int commands, long arrivedAtNanos, long nowNanos) {
+  long remainingNanos(int commands, long firstAtNanos, long arrivedAtNanos, long nowNanos) {
     if (isFull(commands)) {
       return 0;
     }
+    long sinceApplied = nowNanos - appliedAtNanos;
+    if (isMostlySteps()) {
+      return Math.max(0, commitNanos - Math.min(sinceApplied, nowNanos - firstAtNanos));
+    }
     long total = Math.clamp(commitNanos, TOTAL_NANOS_MIN, TOTAL_NANOS_MAX);
     long gap = GAP_NANOS_MIN + (total - TOTAL_NANOS_MIN);
-    long sinceApplied = nowNanos - appliedAtNanos;
     long quiet = Math.min(sinceApplied, nowNanos - arrivedAtNanos);
     return Math.max(0, Math.min(total - sinceApplied, gap - quiet));
   }

@@ -9,6 +9,7 @@ import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Refusal;
 import io.ringhold.server.time.Burst;
 import io.ringhold.server.time.Deadline;
+import io.ringhold.txn.Command.Commit;
 import io.ringhold.txn.Command.Settle;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -60,6 +61,12 @@ public final class CommandLane implements AutoCloseable {
       return command instanceof Command.Transact(Settle _);
     }
 
+    boolean isStepAcrossShards() {
+      return command instanceof Command.Transact(var step)
+          && !(step instanceof Commit)
+          && !isCleanUp();
+    }
+
     void answer(Outcome answer) {
       outcome.complete(answer);
     }
@@ -78,6 +85,7 @@ public final class CommandLane implements AutoCloseable {
   /// The queued commands that are no clean-up.
   private int awaited;
 
+  private long firstAwaitedAtNanos;
   private long arrivedAtNanos;
 
   /// Whether an entry is in the log that was not applied yet, and whose commands it carries.
@@ -88,6 +96,7 @@ public final class CommandLane implements AutoCloseable {
   private final BatchDelay delay = new BatchDelay();
   private long appliedAtNanos = System.nanoTime();
   private long lookedAtNanos = System.nanoTime();
+  private volatile long stepIntervalNanos;
   private boolean closed;
 
   /// No entry begins before this.
@@ -152,6 +161,7 @@ public final class CommandLane implements AutoCloseable {
         renewal = waiting;
       }
       queuedBytes += waiting.bytes();
+      firstAwaitedAtNanos = awaited == 0 ? waiting.sinceNanos() : firstAwaitedAtNanos;
       awaited += waiting.isCleanUp() ? 0 : 1;
       arrivedAtNanos = waiting.sinceNanos();
       boolean mayBeDue = !isBusy && (awaited <= 1 || isRenewal || delay.isFull(awaited));
@@ -249,7 +259,7 @@ public final class CommandLane implements AutoCloseable {
     }
     return pausedUntilNanos - now > 0
         ? Math.min(LOOK_NANOS, pausedUntilNanos - now)
-        : delay.remainingNanos(awaited, arrivedAtNanos, now);
+        : delay.remainingNanos(awaited, firstAwaitedAtNanos, arrivedAtNanos, now);
   }
 
   /// Tells those whose deadline has passed.
@@ -342,7 +352,9 @@ public final class CommandLane implements AutoCloseable {
 
   private void applied(List<Waiting> group, long proposedAtNanos) {
     int commands = 0;
+    double steps = 0;
     for (Waiting waiting : group) {
+      steps += waiting.isStepAcrossShards() ? 1 : 0;
       commands += waiting.isCleanUp() ? 0 : 1;
     }
     lock.lock();
@@ -351,7 +363,8 @@ public final class CommandLane implements AutoCloseable {
       underWay = List.of();
       appliedAtNanos = System.nanoTime();
       int expected = Math.min(COMMANDS_PER_ENTRY_MAX, commands + awaited);
-      delay.applied(expected, proposedAtNanos, appliedAtNanos);
+      delay.applied(expected, steps / Math.max(1, commands), proposedAtNanos, appliedAtNanos);
+      stepIntervalNanos = delay.stepIntervalNanos();
       idle.signalAll();
       if (!queue.isEmpty()) { // else the next command wakes the lane
         changed.signal();
@@ -359,6 +372,11 @@ public final class CommandLane implements AutoCloseable {
     } finally {
       lock.unlock();
     }
+  }
+
+  /// See [BatchDelay#stepIntervalNanos].
+  public long stepIntervalNanos() {
+    return stepIntervalNanos;
   }
 
   /// Returns when a [#hold] could begin at once.

@@ -39,7 +39,7 @@ public final class Appender extends GrpcLogAppender {
   private static final long HELD_BACK_POLL_MS = 5;
 
   /// Entries stop gathering for a follower when nothing was committed for so long.
-  private static final long STALL_MS = 5;
+  private static final long STALL_NANOS_MIN = Duration.ofMillis(5).toNanos();
 
   /// For this long after a read at any follower, nothing gathers. It is short, because the Java
   /// client tries a follower a few times a second even if it reads from the leader.
@@ -121,7 +121,8 @@ public final class Appender extends GrpcLogAppender {
     try {
       while (canWait() && getHeartbeatWaitTimeMs() > 0) {
         long committed = getRaftLog().getLastCommittedIndex();
-        if (!bell.await(STALL_MS, TimeUnit.MILLISECONDS)
+        long stallNanos = Math.max(STALL_NANOS_MIN, Appenders.of(getServer()).commitIntervalNanos());
+        if (!bell.await(stallNanos, TimeUnit.NANOSECONDS)
             && getRaftLog().getLastCommittedIndex() == committed) {
           return;
         }

@@ -1,5 +1,6 @@
 package io.ringhold.server.raft.ratis;
 
+import java.util.function.LongSupplier;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -16,6 +17,17 @@ public final class Appenders {
 
   private final Map<RaftPeerId, Appender> byFollower = new ConcurrentHashMap<>();
   private final AtomicLong termOfFailure = new AtomicLong(-1);
+
+  private volatile LongSupplier commitIntervalNanos = () -> 0;
+
+  /// Sets how long a pause between two commits may be without counting as a stall.
+  public void expectCommitsEvery(LongSupplier nanos) {
+    commitIntervalNanos = nanos;
+  }
+
+  long commitIntervalNanos() {
+    return commitIntervalNanos.getAsLong();
+  }
 
   static Appenders of(RaftServer.Division replica) {
     return ((Owner) replica.getStateMachine()).appenders();

@@ -1,5 +1,7 @@
 package io.ringhold.server.raft.replica;
 
+import static io.ringhold.server.failure.Attempt.fork;
+
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
@@ -63,9 +65,22 @@ final class LockWaits {
 
   Outcome write(Leader leader, Command command, Deadline deadline) throws InterruptedException {
     Outcome outcome = leader.writeOnce(command, deadline);
-    if (!isBlocked(outcome)) {
-      return outcome;
-    }
+    return isBlocked(outcome) ? retry(leader, command, outcome, deadline) : outcome;
+  }
+
+  /// Like [#write], but takes a thread only when there is something to wait for.
+  CompletableFuture<Outcome> start(Leader leader, Command command, Deadline deadline) {
+    return leader
+        .offer(command, deadline)
+        .orElseGet(() -> fork(() -> leader.writeOnce(command, deadline)))
+        .thenCompose(outcome ->
+            isBlocked(outcome)
+                ? fork(() -> retry(leader, command, outcome, deadline))
+                : CompletableFuture.completedFuture(outcome));
+  }
+
+  private Outcome retry(Leader leader, Command command, Outcome outcome, Deadline deadline)
+      throws InterruptedException {
     conflicts.increment();
     conflictsOfTheNode.increment();
     return switch (command) {

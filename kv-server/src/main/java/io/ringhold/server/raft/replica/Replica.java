@@ -134,6 +134,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
             shard(),
             commands -> handover.propose(commands, clock::stamp),
             bytes -> Slowdown.nanos(store.pressure(), bytes));
+    stateMachine.appenders().expectCommitsEvery(lane::stepIntervalNanos);
   }
 
   public int shard() {
@@ -181,6 +182,11 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
         : Optional.empty();
   }
 
+  @Override
+  public CompletableFuture<Outcome> transact(Command.Transact step, Deadline deadline) {
+    return waits.start(this, step, deadline);
+  }
+
   private CompletableFuture<Outcome> submit(Command command, Deadline deadline) {
     meter.count(command);
     return lane.submit(command, deadline);
@@ -213,14 +219,31 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     meter.count(query);
     return switch (level) {
       case ReadLevel.Linearizable _ -> answerAsOfNow(query, deadline);
-      case ReadLevel.Leader _ -> {
-        Answer answer = answerAsOfNow(query, deadline);
-        yield answer instanceof Answer.Value found && turns.isContested(query.range().from())
-            ? new Answer.Value(found.receipt(), found.value(), true)
-            : answer;
-      }
+      case ReadLevel.Leader _ -> markIfContested(query, answerAsOfNow(query, deadline));
       case ReadLevel.Session _, ReadLevel.Bounded _, ReadLevel.Stale _ -> answer(query);
     };
+  }
+
+  @Override
+  public Optional<Answer> tryReadAsLeader(Query.Get get) {
+    try {
+      if (seat.standing() instanceof Standing.Claim claim
+          && applied.get() >= claim.readIndex()
+          && machine.answerUnlessLocked(get, null) instanceof Answer.Value found
+          && found.expiresAtMs() == Versioned.NEVER) {
+        meter.count(get);
+        return Optional.of(markIfContested(get, found));
+      }
+    } catch (StorageException e) {
+      stateMachine.unreadable(e);
+    }
+    return Optional.empty();
+  }
+
+  private Answer markIfContested(Query query, Answer answer) {
+    return answer instanceof Answer.Value found && turns.isContested(query.range().from())
+        ? new Answer.Value(found.receipt(), found.value(), true)
+        : answer;
   }
 
   @Override

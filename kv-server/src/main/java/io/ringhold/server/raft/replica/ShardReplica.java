@@ -25,6 +25,12 @@ public interface ShardReplica {
   /// depends on the outcome must not block.
   Optional<CompletableFuture<Outcome>> offer(Command command, Deadline deadline);
 
+  /// Like [#write], but takes a thread only to wait for the time or for a lock.
+  CompletableFuture<Outcome> transact(Command.Transact step, Deadline deadline);
+
+  /// A read of the level `leader` that waits only for the store. Empty if [#read] has to answer.
+  Optional<Answer> tryReadAsLeader(Query.Get get);
+
   /// Blocks until the state is as fresh as the level asks, then answers from it.
   Answer read(Query query, ReadLevel level, Cohort cohort, Deadline deadline)
       throws InterruptedException;

@@ -1,5 +1,17 @@
 package io.ringhold.server.edge.peer;
 
+import io.ringhold.server.disk.DiskUse;
+import io.ringhold.server.time.Burst;
+import io.ringhold.server.shard.Command;
+import io.ringhold.txn.Command.Abort;
+import io.ringhold.txn.TxnId;
+import io.ringhold.txn.Attempt;
+import io.ringhold.txn.Reply;
+import io.ringhold.txn.Formats;
+import io.ringhold.server.wire.Responses;
+import io.ringhold.api.peer.v1.TransactResponse;
+import java.util.ArrayList;
+import java.util.concurrent.CompletableFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -256,13 +268,33 @@ class CallsPerNodeTest {
         });
   }
 
+  @Test
+  void theStepsOfABurstShareACallAndEachGetsItsOwnReply() {
+    var others = new GrpcForwarding(peers);
+    var step = new Command.Transact(new Abort(new Attempt(new TxnId(1, Bytes.EMPTY, 1), Bytes.utf8("k"), 1, 0)));
+    List<CompletableFuture<Integer>> shards = new ArrayList<>();
+    Burst.of(() -> {
+      for (int shard = 0; shard < 3; shard++) {
+        shards.add(others.transact("b", shard, step, DiskUse.FREES, Deadline.in(Duration.ofMinutes(1))).thenApply(replied -> replied.receipt().shard()));
+      }
+    });
+    assertThat(shards).map(CompletableFuture::join).containsExactly(0, 1, 2);
+    assertThat(calls).hasValue(1);
+  }
+
   private final class OtherPeers extends PeerGrpc.PeerImplBase {
     private final ShardRequests methods =
         new ShardRequests(
             CallsPerNodeTest.this::answerScan,
             (_, answer) -> Calls.unary(answer, PinShardResponse::getDefaultInstance),
             CallsPerNodeTest.this::answerHistory,
-            this::transact);
+            (step, answer) -> {
+              // The reply names the shard, so that a mix-up shows.
+              var response = TransactResponse.newBuilder().setReply(Responses.wrap(Formats.encode(new Reply.Aborted())));
+              response.getReceiptBuilder().setShard(step.getShard());
+              answer.onNext(response.build());
+              answer.onCompleted();
+            });
 
     @Override
     public void askShards(AskShardsRequest request, StreamObserver<AskShardsResponse> answer) {

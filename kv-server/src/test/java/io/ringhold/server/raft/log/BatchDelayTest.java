@@ -9,41 +9,56 @@ class BatchDelayTest {
 
   private final BatchDelay delay = new BatchDelay();
   private long now;
+  private double stepShare;
 
   @Test
   void aLoneWriterNeverWaitsHoweverSlowCommitsAre() {
-    assertThat(delay.remainingNanos(1, now, now)).isZero();
+    assertThat(delay.remainingNanos(1, now, now, now)).isZero();
     commit(50, 1, 100 * MS);
-    assertThat(delay.remainingNanos(1, now, now)).isZero();
+    assertThat(delay.remainingNanos(1, now, now, now)).isZero();
   }
 
   @Test
   void withQuickCommitsAShortSilenceEndsTheWait() {
     commit(50, 20, MS);
-    assertThat(delay.remainingNanos(5, now, now)).isEqualTo(600_000);
-    assertThat(delay.remainingNanos(5, now, now + MS)).isZero();
-    assertThat(delay.remainingNanos(19, now + 3 * MS, now + 3 * MS)).isZero();
+    assertThat(delay.remainingNanos(5, now, now, now)).isEqualTo(600_000);
+    assertThat(delay.remainingNanos(5, now, now, now + MS)).isZero();
+    assertThat(delay.remainingNanos(19, now, now + 3 * MS, now + 3 * MS)).isZero();
   }
 
   @Test
   void withSlowCommitsItWaitsLongerButOnlyUntilAllAreBack() {
     commit(50, 20, 100 * MS);
-    assertThat(delay.remainingNanos(5, now, now + 5 * MS)).isPositive();
-    assertThat(delay.remainingNanos(20, now, now)).isZero();
-    assertThat(delay.remainingNanos(19, now + 10 * MS, now + 10 * MS)).isZero();
+    assertThat(delay.remainingNanos(5, now, now, now + 5 * MS)).isPositive();
+    assertThat(delay.remainingNanos(20, now, now, now)).isZero();
+    assertThat(delay.remainingNanos(19, now, now + 10 * MS, now + 10 * MS)).isZero();
   }
 
   @Test
   void oneStalledCommitHardlyCounts() {
     commit(50, 20, MS);
     commit(1, 20, 5_000 * MS);
-    assertThat(delay.remainingNanos(5, now, now + MS)).isZero();
+    assertThat(delay.remainingNanos(5, now, now, now + MS)).isZero();
+  }
+
+  @Test
+  void stepsAcrossShardsWaitForOneCommitTimeOrAUsualEntry() {
+    stepShare = 0.7;
+    commit(50, 20, 8 * MS);
+    now += 100 * MS;
+    assertThat(delay.remainingNanos(7, now, now, now + 7 * MS)).isPositive();
+    assertThat(delay.remainingNanos(14, now, now + 8 * MS, now + 8 * MS)).isZero();
+    assertThat(delay.remainingNanos(15, now, now, now)).isZero();
+    assertThat(delay.stepIntervalNanos()).isBetween(15 * MS, 16 * MS);
+    commit(1, 1, 8 * MS);
+    assertThat(delay.stepIntervalNanos()).isZero();
+    assertThat(delay.remainingNanos(1, now, now, now)).as("a lone transaction").isZero();
   }
 
   private void commit(int entries, int commands, long nanos) {
     for (int i = 0; i < entries; i++) {
       now += nanos;
-      delay.applied(commands, now - nanos, now);
+      delay.applied(commands, stepShare, now - nanos, now);
     }
   }
 }
