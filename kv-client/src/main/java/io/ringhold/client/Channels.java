@@ -42,6 +42,7 @@ final class Channels implements AutoCloseable {
   private final Duration connectTimeout;
   private final Map<String, Link> links = new ConcurrentHashMap<>();
   private final Barrier writeBarrier = new Barrier();
+  private final TxnPacer<Pipeline.Waiting> pacer = TxnPacer.of(Pipeline::sendAll);
   private final ClusterIdentity identity;
   private final AtomicBoolean asksEndpoints = new AtomicBoolean();
 
@@ -248,13 +249,14 @@ final class Channels implements AutoCloseable {
     var channel = ClientInterceptors.intercept(connection, epochs, identity);
     return new Link(
         connection,
-        new Pipeline(address, channel, attemptTimeout, writeBarrier),
+        new Pipeline(address, channel, attemptTimeout, writeBarrier, pacer),
         new Pipeline(
             address,
             ClientInterceptors.intercept(
                 channel, MetadataUtils.newAttachHeadersInterceptor(forbidding)),
             attemptTimeout,
-            writeBarrier),
+            writeBarrier,
+            pacer),
         new AtomicReference<>(Deadline.in(connectTimeout)));
   }
 

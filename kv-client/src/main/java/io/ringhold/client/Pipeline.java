@@ -1,7 +1,9 @@
 package io.ringhold.client;
 
+import io.ringhold.api.v1.GetResponse;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Channel;
+import io.grpc.Context;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -29,11 +31,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The way to one node. Small requests that are made at the same time share a call, which costs
 /// both sides more than they do. One that is made while no other is under way goes alone.
 final class Pipeline {
+  /// The method `Get`, for a read that [TxnPacer] may hold.
+  static final MethodDescriptor<GetRequest, GetResponse> PACED_GET = KvGrpc.getGetMethod().toBuilder().build();
+
   private static final int REQUESTS_MAX = 256;
   private static final int REQUEST_BYTES_MAX = 16 * 1024;
 
@@ -58,6 +64,7 @@ final class Pipeline {
   private final AtomicInteger underWay = new AtomicInteger();
   private final RequestBatcher<Waiting> reads = new RequestBatcher<>(new Barrier());
   private final RequestBatcher<Waiting> writes;
+  private final TxnPacer<Waiting> pacer;
 
   /// Those that wait longer than usual share calls of their own, which would hold up the others.
   private final RequestBatcher<Waiting> patient = new RequestBatcher<>(new Barrier());
@@ -68,12 +75,27 @@ final class Pipeline {
   /// Whether the node has said in its last answer that it is busy.
   private volatile boolean isBusy;
 
-  private record Waiting(
-      PipelineRequest.One request, Duration timeout, CompletableFuture<Object> answer) {}
+  record Waiting(
+      Pipeline node,
+      PipelineRequest.One request,
+      Duration timeout,
+      CompletableFuture<Object> answer)
+      implements TxnPacer.Request {
+    @Override
+    public boolean isCommit() {
+      return request.hasTxn();
+    }
+  }
 
   /// @param timeout that most requests have
   /// @param writeBarrier is common to all nodes. Reads have not gained from one
-  Pipeline(String address, Channel channel, Duration timeout, Barrier writeBarrier) {
+  Pipeline(
+      String address,
+      Channel channel,
+      Duration timeout,
+      Barrier writeBarrier,
+      TxnPacer<Waiting> pacer) {
+    this.pacer = pacer;
     this.writes = new RequestBatcher<>(writeBarrier);
     this.address = address;
     this.channel = channel;
@@ -88,9 +110,11 @@ final class Pipeline {
   <Q, R> R call(MethodDescriptor<Q, R> method, Q request, Duration timeout) throws FailedException {
     boolean isAlone = underWay.getAndIncrement() == 0;
     try {
-      PipelineRequest.One small = isAlone || isUnknown ? null : small(request);
+      boolean isPaced =
+          (request instanceof TxnRequest || method.equals(PACED_GET)) && timeout.compareTo(this.timeout) <= 0 && pacer.paces(timeout);
+      PipelineRequest.One small = (isAlone && !isPaced) || isUnknown ? null : small(request);
       @SuppressWarnings("unchecked") // the node answers each request with its kind of answer
-      R answer = small == null ? null : (R) together(small, timeout);
+      R answer = small == null ? null : (R) together(small, timeout, isPaced);
       return answer == null ? alone(method, request, timeout) : answer;
     } finally {
       underWay.decrementAndGet();
@@ -150,11 +174,13 @@ final class Pipeline {
   /// Null when the node does not know shared calls, and has done nothing.
   @SuppressWarnings(
       "ThreadPriorityCheck") // whatever yield does, only the groups are of other sizes
-  private @Nullable Object together(PipelineRequest.One request, Duration timeout)
+  private @Nullable Object together(PipelineRequest.One request, Duration timeout, boolean isPaced)
       throws FailedException {
-    var waiting = new Waiting(request, timeout, new CompletableFuture<>());
+    var waiting = new Waiting(this, request, timeout, new CompletableFuture<>());
     RequestBatcher<Waiting> batcher = batcherOf(waiting);
-    if (batcher.add(waiting)) {
+    if (isPaced) {
+      pacer.submit(waiting);
+    } else if (batcher.add(waiting)) {
       batcher.awaitTurn(
           Math.min(isBusy ? BUSY_TURN_NANOS_MAX : TURN_NANOS_MAX, timeout.toNanos() / 8));
       if (isBusy) {
@@ -166,12 +192,7 @@ final class Pipeline {
           Math.min(
               LINGER_NANOS_MAX, (openCalls.get() - CALLS_WITHOUT_LINGER) * LINGER_NANOS_PER_CALL));
       var batch = batcher.take();
-      var all = batch.requests();
-      for (int i = 0; i < all.size(); i += REQUESTS_MAX) {
-        send(
-            all.subList(i, Math.min(i + REQUESTS_MAX, all.size())),
-            () -> batcher.answered(batch.number()));
-      }
+      sendInCalls(batch.requests(), () -> batcher.answered(batch.number()));
     }
     try {
       // The call ends in time for most; a timer for each request would cost as much as the rest.
@@ -196,6 +217,18 @@ final class Pipeline {
       return patient;
     }
     return waiting.request().hasGet() || waiting.request().hasGetSiblings() ? reads : writes;
+  }
+
+  /// Sends each request to its node. No call ends with the context of the thread that sends it.
+  static void sendAll(List<Waiting> requests) {
+    var byNode = requests.stream().collect(Collectors.groupingBy(Waiting::node));
+    Context.ROOT.run(() -> byNode.forEach((node, its) -> node.sendInCalls(its, () -> {})));
+  }
+
+  private void sendInCalls(List<Waiting> all, Runnable onAnswer) {
+    for (int i = 0; i < all.size(); i += REQUESTS_MAX) {
+      send(all.subList(i, Math.min(i + REQUESTS_MAX, all.size())), onAnswer);
+    }
   }
 
   private void send(List<Waiting> group, Runnable onAnswer) {
@@ -236,6 +269,9 @@ final class Pipeline {
     @Override
     public void onNext(PipelineResponse some) {
       isBusy = some.getBusy();
+      if (isBusy) {
+        pacer.noteBusy();
+      }
       for (PipelineResponse.One one : some.getResponsesList()) {
         var answer = group.get(one.getRequest()).answer();
         switch (one.getResponseCase()) {

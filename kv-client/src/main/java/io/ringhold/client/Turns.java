@@ -26,6 +26,7 @@ final class Turns {
   private final Rounds rounds;
   private final Map<Place, TurnRequest.Step> joined = new LinkedHashMap<>();
   private long ticket;
+  private int reads;
   private @Nullable Place contested;
 
   /// The queues are only advice, so after an error the transaction does without them.
@@ -57,8 +58,10 @@ final class Turns {
     }
     var get = GetRequest.newBuilder().setKeyspace(place.keyspace()).setKey(place.key());
     get.getLevelBuilder().setLeader(true);
-    GetResponse answer =
-        rounds.client().calls().read(KvGrpc.getGetMethod(), to(place), get.build());
+    // A long function would run out of time in the rounds, and one in a queue would hold up others.
+    boolean isPaced = ++reads <= TxnPacer.READ_ROUNDS_MAX && joined.isEmpty();
+    var method = isPaced ? Pipeline.PACED_GET : KvGrpc.getGetMethod();
+    GetResponse answer = rounds.client().calls().read(method, to(place), get.build());
     if (step != null || hasFailed || answer.getTicket() == 0) {
       return answer;
     }
