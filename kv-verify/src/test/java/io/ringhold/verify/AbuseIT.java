@@ -115,7 +115,7 @@ class AbuseIT extends WithUsers {
   @Test
   void aNodeThatLetsStrangersSendWithoutLimitIsCaught() throws Exception {
     start(
-        new Defect("edge/connections/Connection.java", "unpaidBytes > bytesAtOnce", "false"),
+        Defect.NO_LIMIT_BEFORE_LOGIN,
         Timeouts.HALF);
     try (KvClient user = admin()) {
       assertThatThrownBy(

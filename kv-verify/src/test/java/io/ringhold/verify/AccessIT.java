@@ -19,8 +19,7 @@ class AccessIT extends WithUsers {
   @Test
   void aServerThatForgetsToLookAtScansIsCaught() throws Exception {
     start(
-        new Defect(
-            "request/Gate.java", "if (use.reads() ", "if (use.reads() && use.range() == null "),
+        Defect.UNAUTHORIZED_SCANS,
         Timeouts.HALF);
     users();
 

@@ -450,7 +450,7 @@ class BackupIT extends WithUsers {
 
   @Test
   void aBackupThatDiffersFromItsReplicaIsCaught() throws Exception {
-    start(new Defect("edge/admin/BackupDigest.java", "digest.add(cursor);", ""), Timeouts.HALF);
+    start(Defect.WRONG_BACKUP_DIGEST, Timeouts.HALF);
     try (var client = admin();
         var repository =
             new Repository(Bucket.at(clusters.directory().toString(), Map.of()), KEY)) {

@@ -48,8 +48,7 @@ class FailoverIT {
   @Test
   void aBlockedLeaderThatDoesNotHandOverIsCaught() throws Exception {
     var defect =
-        new Defect(
-            "raft/leadership/Fitness.java", "looksWithoutServing >= LOOKS_UNTIL_STUCK", "false");
+        Defect.BLOCKED_LEADER_STAYS;
     ProcessCluster cluster = started(clusters.prepare(3, 1, defect));
     try (KvClient client = cluster.client(BLOCKED);
         var _ = new BlockedLoops(preferredLeader(cluster, client))) {

@@ -29,7 +29,7 @@ class RenewalIT extends WithUsers {
   @Test
   void aNodeThatAcceptsConnectionsWhileItLoadsIsCaught() throws Exception {
     start(
-        new Defect("edge/connections/WebPorts.java", "setAutoRead(accepts)", "setAutoRead(true)"),
+        Defect.ACCEPTS_DURING_TLS_RELOAD,
         Timeouts.FIFTH);
     await().atMost(Duration.ofMinutes(3)).until(() -> renew().contains(DROPPED));
   }

@@ -71,7 +71,7 @@ class SplitsIT {
   /// Nodes that have not heard of the new shard still send its writes to the old one.
   @Test
   void aShardThatTakesWritesForKeysThatItGaveAwayIsCaught() throws Exception {
-    var defect = new Defect("shard/ShardMachine.java", "if (!isOwn(write)) {", "if (false) {");
+    var defect = Defect.WRITES_TO_SPLIT_OFF_KEYS;
     ProcessCluster cluster = clusters.prepare(3, 1, defect);
     cluster.start();
     assertThat(contradictions(cluster, 5)).isNotEmpty();

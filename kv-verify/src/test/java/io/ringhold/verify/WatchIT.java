@@ -68,10 +68,7 @@ class WatchIT extends WithUsers {
   @Test
   void aServerThatDropsOneChangeInTenThousandIsCaught() throws Exception {
     start(
-        new Defect(
-            "shard/History.java",
-            "changes.add(change);",
-            "if (version % 10_000 != 9_999) changes.add(change);"),
+        Defect.WATCH_DROPS_CHANGES,
         Timeouts.HALF);
     try (var client = patient()) {
       assertThatThrownBy(() -> Faults.awaitProgress(seen, 100_000, List.of(count(client))))

@@ -52,19 +52,7 @@ record BrokenPromise(
         new BrokenPromise(
             2,
             "a node answers reads from a cache that is up to half a second old",
-            new Defect(
-                "raft/replica/Replica.java",
-                "Answer answer = answerInTurn(query, deadline);",
-                """
-                Answer answer =
-                    shard() < 0
-                        ? answer(query)
-                        : (Answer)
-                            System.getProperties()
-                                .computeIfAbsent(
-                                    List.of(shard(), query, System.currentTimeMillis() / 500),
-                                    _ -> answer(query));
-                """),
+            Defect.CACHED_READS,
             1,
             Set.of(),
             5,
@@ -73,10 +61,7 @@ record BrokenPromise(
         new BrokenPromise(
             3,
             "a write is answered with the position of another one",
-            new Defect(
-                "shard/ShardMachine.java",
-                "Written(receipt, firstVersion",
-                "Written(new Receipt(shard, receipt.term(), receipt.index() ^ 1), firstVersion"),
+            Defect.WRONG_RECEIPT,
             1,
             Set.of(),
             5,
@@ -85,7 +70,7 @@ record BrokenPromise(
         new BrokenPromise(
             4,
             "a retried write is applied again",
-            new Defect("shard/Sessions.java", "if (answer != null) {", "if (false) {"),
+            Defect.RETRY_APPLIED_AGAIN,
             1,
             Set.of(),
             5,
@@ -94,15 +79,7 @@ record BrokenPromise(
         new BrokenPromise(
             5,
             "a write that is refused is applied",
-            new Defect(
-                "shard/ShardMachine.java",
-                "return new Outcome.ConditionFailed(receipt, i, version);",
-                """
-                if (operation instanceof Operation.Put put) {
-                  store.write(new WriteBatch().put(put.key(), put.value()));
-                }
-                return new Outcome.ConditionFailed(receipt, i, version);
-                """),
+            Defect.REFUSED_WRITE_APPLIED,
             1,
             Set.of(),
             5,
@@ -111,10 +88,7 @@ record BrokenPromise(
         new BrokenPromise(
             6,
             "a node that does not lead answers by itself",
-            new Defect(
-                "request/StrongKeys.java",
-                "level == null ? new ReadLevel.Linearizable() : level",
-                "level == null || level instanceof ReadLevel.Linearizable ? new ReadLevel.Stale() : level"),
+            Defect.STALE_FOLLOWER_READS,
             2,
             Set.of(),
             5,
@@ -123,10 +97,7 @@ record BrokenPromise(
         new BrokenPromise(
             7,
             "the beginning of a batch that is refused is applied",
-            new Defect(
-                "shard/ShardMachine.java",
-                "return new Outcome.ConditionFailed(receipt, i, version);",
-                "store.write(batch); return new Outcome.ConditionFailed(receipt, i, version);"),
+            Defect.PARTIAL_BATCH,
             1,
             Set.of(),
             5,
@@ -135,10 +106,7 @@ record BrokenPromise(
         new BrokenPromise(
             8,
             "a scan leaves out a key each time that it asks a shard for more",
-            new Defect(
-                "routing/ScatterScan.java",
-                "part.rows.addAll(page.rows());",
-                "part.rows.addAll(page.more() ? page.rows().subList(1, page.rows().size()) : page.rows());"),
+            Defect.SCAN_SKIPS_KEYS,
             1,
             Set.of(),
             5,
@@ -147,10 +115,7 @@ record BrokenPromise(
         new BrokenPromise(
             9,
             "a disk that is empty each time votes under its old identity",
-            new Defect(
-                "NodeBoot.java",
-                "Path root = data.root();",
-                "Path root = data.root().resolve(\"disk-\" + System.nanoTime());"),
+            Defect.EMPTY_DISK_VOTES,
             1,
             Set.of(Kind.KILL),
             10,
@@ -159,8 +124,7 @@ record BrokenPromise(
         new BrokenPromise(
             9,
             "a disk that was set back votes",
-            new Defect(
-                "membership/SetBackDetector.java", "!marks.history().contains(mark)", "false"),
+            Defect.ROLLED_BACK_DISK_VOTES,
             3,
             Set.of(Kind.SETBACK),
             15,
@@ -169,10 +133,7 @@ record BrokenPromise(
         new BrokenPromise(
             10,
             "two nodes do not agree which shard has a key",
-            new Defect(
-                "routing/Router.java",
-                "return view.state().sharding();",
-                "var starts = new java.util.ArrayList<>(view.state().sharding().starts()); java.util.Collections.rotate(starts, self.equals(\"node-0\") ? 0 : 1); return Sharding.of(starts);"),
+            Defect.INCONSISTENT_ROUTING,
             2,
             Set.of(),
             5,
@@ -181,25 +142,7 @@ record BrokenPromise(
         new BrokenPromise(
             11,
             "a node that is silent is taken out of service until it is back",
-            new Defect(
-                "membership/Mover.java",
-                "if (meta.own().filter(due.negate()).isPresent()) {",
-                """
-                if (meta.own().filter(due.negate()).isPresent()) {
-                for (Member member : founding.members()) {
-                  boolean silent =
-                      peerCalls.replica(member, 0, 0) instanceof NextStep.Replica.Unknown;
-                  meta.change(
-                      Optional.empty(),
-                      now -> {
-                        var verbs = io.ringhold.server.cluster.Verbs.on(now, 0);
-                        return silent
-                            ? verbs.beginMaintenance(member.name())
-                            : verbs.endMaintenance(member.name());
-                      },
-                      Deadline.in(TIMEOUT));
-                }
-                """),
+            Defect.SILENT_NODE_EVICTED,
             3,
             Set.of(Kind.PAUSE),
             12,
@@ -208,7 +151,7 @@ record BrokenPromise(
         new BrokenPromise(
             12,
             "a value with a time to live is gone at once",
-            new Defect("shard/ShardMachine.java", ": nowMs + ttlMs", ": nowMs"),
+            Defect.IMMEDIATE_EXPIRY,
             1,
             Set.of(),
             5,
@@ -217,10 +160,7 @@ record BrokenPromise(
         new BrokenPromise(
             13,
             "a transaction commits without its checks",
-            new Defect(
-                "request/TransactionCall.java",
-                "new Txn(checks, reads, writes)",
-                "new Txn(writes.isEmpty() ? checks : List.of(), reads, writes)"),
+            Defect.UNCHECKED_TRANSACTION,
             2,
             Set.of(),
             15,
@@ -229,7 +169,7 @@ record BrokenPromise(
         new BrokenPromise(
             14,
             "each page of a snapshot shows the newest state",
-            new Defect("request/Scan.java", "return cut == null", "return true"),
+            Defect.UNPINNED_SNAPSHOT,
             2,
             Set.of(),
             15,
