@@ -20,6 +20,9 @@ class WeightPlannerTest {
   private static final long GIB = 1L << 30;
   private static final int SEEDS = Boolean.getBoolean("ringhold.soak") ? 3_000 : 60;
 
+  /// These run before the new seeds. Only they are counted, so the count cannot fail by chance.
+  private static final int FIXED_SEEDS = 60;
+
   @Test
   void aLargeShardIsExchangedForASmallOne() {
     assertThat(even("a a b b", sizes(16, 16, 2, 2), 16)).isEqualTo("b a a b");
@@ -64,7 +67,10 @@ class WeightPlannerTest {
   @Test
   void plansComeToRestNeverGoBackAndKeepZonesAndCounts() {
     int improved = 0;
-    for (int seed = 0; seed < SEEDS; seed++) {
+    long firstSeed = Long.getLong("ringhold.seed", System.nanoTime());
+    System.out.println("WeightPlannerTest: -Dringhold.seed=" + firstSeed);
+    for (int trial = 0; trial < FIXED_SEEDS + SEEDS; trial++) {
+      long seed = trial < FIXED_SEEDS ? trial : firstSeed + trial - FIXED_SEEDS;
       var random = new Random(seed * 7_919L);
       int zones = 1 + random.nextInt(5);
       List<Node> nodes =
@@ -91,9 +97,9 @@ class WeightPlannerTest {
           quiet = 0;
         }
       }
-      improved += seen.size() > 1 ? 1 : 0;
+      improved += trial < FIXED_SEEDS && seen.size() > 1 ? 1 : 0;
     }
-    assertThat(improved).isGreaterThan(SEEDS / 2);
+    assertThat(improved).isGreaterThan(FIXED_SEEDS / 2);
   }
 
   private static void check(

@@ -19,7 +19,8 @@ final class PlannerSimulationTest {
 
   @TestFactory
   List<DynamicTest> whateverHappensNothingIsLostAndItConverges() {
-    long first = Long.getLong("ringhold.seed", 1);
+    long first = Long.getLong("ringhold.seed", System.nanoTime());
+    System.out.println("PlannerSimulationTest: -Dringhold.seed=" + first);
     int count =
         Integer.getInteger("ringhold.seeds", Boolean.getBoolean("ringhold.soak") ? 200 : 25);
     return LongStream.range(first, first + count)

@@ -25,6 +25,9 @@ class WeighingTest {
   private static final long GIB = 1L << 30;
   private static final int SEEDS = Boolean.getBoolean("ringhold.soak") ? 1_000 : 15;
 
+  /// These run before the new seeds. Only they are counted, so the count cannot fail by chance.
+  private static final int FIXED_SEEDS = 15;
+
   /// Hashes of tags, each with 6,000 writes a second. These two lie in shard 0.
   private static final List<Long> TWO_TAGS = List.of(1L << 58, 1L << 59);
 
@@ -158,7 +161,10 @@ class WeighingTest {
   @Test
   void underAWanderingLoadTheOperatorAlwaysComesToRestWithFewShards() {
     int grown = 0;
-    for (int seed = 0; seed < SEEDS; seed++) {
+    long firstSeed = Long.getLong("ringhold.seed", System.nanoTime());
+    System.out.println("WeighingTest: -Dringhold.seed=" + firstSeed);
+    for (int trial = 0; trial < FIXED_SEEDS + SEEDS; trial++) {
+      long seed = trial < FIXED_SEEDS ? trial : firstSeed + trial - FIXED_SEEDS;
       var random = new Random(seed * 7_919L);
       String zones =
           random
@@ -173,9 +179,9 @@ class WeighingTest {
         assertThat(atRest(state, List.of(), "seed " + seed).shards()).isEqualTo(state.shards());
       }
       assertThat(state.shards()).as("seed %d", seed).isLessThanOrEqualTo(2 * zones.length() + 2);
-      grown += state.shards() > zones.length() ? 1 : 0;
+      grown += trial < FIXED_SEEDS && state.shards() > zones.length() ? 1 : 0;
     }
-    assertThat(grown).isGreaterThan(SEEDS / 2);
+    assertThat(grown).isGreaterThan(FIXED_SEEDS / 2);
   }
 
   /// Rebalances as the operator does: for as long as a dry run finds something.

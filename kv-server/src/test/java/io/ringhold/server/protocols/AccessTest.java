@@ -270,9 +270,13 @@ class AccessTest extends OnSecureNode {
 
       node.limit("slow", new Quota(5, 0));
 
+      long began = System.nanoTime();
       for (int i = 0; i < 15; i++) {
         client.put("", key, key, Condition.NONE);
       }
+      // The last put waits until 14 are paid for at 200 ms each, less the burst of one second.
+      assertThat(Duration.ofNanos(System.nanoTime() - began))
+          .isGreaterThanOrEqualTo(Duration.ofMillis(1_800));
     }
   }
 
