@@ -167,7 +167,7 @@ class ArchitectureTest {
   static final ArchRule onlyThePublicPackageOfTheEngine =
       noClasses()
           .that()
-          .resideOutsideOfPackage("io.ringhold.server")
+          .resideOutsideOfPackage("io.ringhold.server.boot")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage(

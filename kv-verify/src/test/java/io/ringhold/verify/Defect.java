@@ -57,7 +57,7 @@ public enum Defect {
       "part.rows.addAll(page.rows());",
       "part.rows.addAll(page.more() ? page.rows().subList(1, page.rows().size()) : page.rows());"),
   EMPTY_DISK_VOTES(
-      "NodeBoot.java",
+      "boot/NodeBoot.java",
       "Path root = data.root();",
       "Path root = data.root().resolve(\"disk-\" + System.nanoTime());"),
   ROLLED_BACK_DISK_VOTES(

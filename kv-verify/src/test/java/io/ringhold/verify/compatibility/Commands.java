@@ -50,7 +50,7 @@ final class Commands {
       lines.addAll(names("variable of kv", VARIABLE, checkout, part));
     }
     lines.addAll(names("variable of kv", VARIABLE, checkout, "client"));
-    lines.addAll(names("setting of a node", SETTING, checkout, "server/ServerConfig.java"));
+    lines.addAll(names("setting of a node", SETTING, checkout, "/ServerConfig.java"));
     return lines;
   }
 

@@ -1,4 +1,4 @@
-package io.ringhold.server;
+package io.ringhold.server.boot;
 
 import io.ringhold.server.disk.StartRefused;
 import io.ringhold.server.tls.Certificates;

@@ -1,4 +1,4 @@
-package io.ringhold.server;
+package io.ringhold.server.boot;
 
 import io.micrometer.core.instrument.Metrics;
 import io.ringhold.server.available.AvailableNode;

@@ -1,4 +1,4 @@
-package io.ringhold.server;
+package io.ringhold.server.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

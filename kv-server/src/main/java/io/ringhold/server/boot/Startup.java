@@ -1,4 +1,4 @@
-package io.ringhold.server;
+package io.ringhold.server.boot;
 
 import io.quarkus.runtime.ApplicationLifecycleManager;
 import io.quarkus.runtime.LaunchMode;
