@@ -67,11 +67,7 @@ record ManyKeys(Requests requests, Caller caller, String name) {
     requests.keyspaces().requireEdits();
     var write = new Write(name, deletes(keys, condition), identity, Write.Scope.PER_SHARD);
     Command.Write command = Limits.command(keyspace, write);
-    if (WideWrite.isWide(command, write.scope())) {
-      return requests.writeWide(caller, keyspace, command);
-    }
-    requests.enter(caller, keyspace, List.of(command));
-    return requests.writeByShard(caller, keyspace, command);
+    return new WritePath(requests, caller).write(keyspace, command, write.scope());
   }
 
   RangeStep count(Bytes start, Bytes end, @Nullable ReadLevel level, @Nullable String snapshot) {
@@ -113,7 +109,7 @@ record ManyKeys(Requests requests, Caller caller, String name) {
     Write.Done done =
         new Batches(
                 requests.strong().shards(),
-                (part, by) -> requests.write(by, keyspace, part).withoutLockedKey())
+                (part, by) -> new WritePath(requests, by).send(keyspace, part).withoutLockedKey())
             .write(command, caller);
     return new RangeStep(Collections.frequency(done.eachExisted(), true), page.resume());
   }

@@ -19,7 +19,6 @@ import io.ringhold.server.shard.Operation;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.ReadLevel;
 import io.ringhold.server.shard.RequestIdentity;
-import io.ringhold.server.shard.Rewrite;
 import io.ringhold.server.shard.Turn;
 import io.ringhold.server.time.Time;
 import io.ringhold.server.transaction.Cut;
@@ -101,50 +100,7 @@ public record Requests(
   /// Does not block. Its result may come on any thread, also before this returns, and what depends
   /// on it must not block either.
   public CompletableFuture<Result<Write.Done>> write(Caller caller, Write write) {
-    Keyspace keyspace = keyspaces.find(write.keyspace()).orElse(null);
-    if (keyspace == null || write.scope() != Write.Scope.SINGLE || gate.audits(caller.who())) {
-      return writeAside(caller, write);
-    }
-    try {
-      Command.Write command = Limits.command(Keyspaces.offering(keyspace, write.verb()), write);
-      if (gate.denial(caller.who(), Use.of(command)) != null
-          || WideWrite.isWide(command, write.scope())) {
-        return writeAside(caller, write);
-      }
-      requirePossible(keyspace, command);
-      gate.admit(caller.who());
-      return Result.ofChain(begin(caller, keyspace, command));
-    } catch (Failure why) {
-      return completedFuture(new Result.Failed<>(why));
-    }
-  }
-
-  /// For a write that may wait for the meta group, for several shards or for the audit log.
-  private CompletableFuture<Result<Write.Done>> writeAside(Caller caller, Write write) {
-    return caller.aside(() -> {
-      Keyspace keyspace = keyspaces.named(caller, write.keyspace(), write.verb());
-      Command.Write command = Limits.command(keyspace, write);
-      if (WideWrite.isWide(command, write.scope())) {
-        return writeWide(caller, keyspace, command);
-      }
-      boolean mayBeDivided = Batches.mayBeDivided(strong.shards(), command, write.scope(), caller);
-      enter(caller, keyspace, List.of(command));
-      return mayBeDivided
-          ? writeByShard(caller, keyspace, command)
-          : write(caller, keyspace, command).orThrow();
-    });
-  }
-
-  Write.Done writeWide(Caller caller, Keyspace keyspace, Command.Write command) {
-    var wide = new WideWrite(command);
-    enter(caller, keyspace, List.of(command));
-    keyspaces.requireTransactions();
-    return commit(caller, wide).orThrow();
-  }
-
-  private Result<Write.Done> commit(Caller caller, WideWrite wide) {
-    charge(caller, wide.command());
-    return conclude(caller, wide.command(), () -> wide.commit(this, caller));
+    return new WritePath(this, caller).start(write);
   }
 
   /// Does not block, as [#write] does not.
@@ -172,27 +128,6 @@ public record Requests(
     });
   }
 
-  /// Takes a thread only to wait for an election or for a lock.
-  private CompletableFuture<Result<Write.Done>> begin(
-      Caller caller, Keyspace keyspace, Command.Write command) {
-    charge(caller, command);
-    Attempt<Outcome.Written> patiently = () -> strong.write(caller, keyspace, command);
-    return strong
-        .shards()
-        .offer(keyspace, command, caller.trip())
-        .thenCompose(outcome ->
-            outcome.isPresent()
-                ? completedFuture(settle(caller, command, () -> Errors.written(outcome.get())))
-                : caller.aside(() -> settle(caller, command, patiently).orThrow()));
-  }
-
-  /// For what was permitted and admitted.
-  Write.Done writeByShard(Caller caller, Keyspace keyspace, Command.Write command)
-      throws InterruptedException {
-    return new Batches(strong.shards(), (part, by) -> write(by, keyspace, part))
-        .write(command, caller);
-  }
-
   /// Writes each operation by itself, all at once. If one of them is not permitted, none is begun.
   public Result<List<Result<Write.Done>>> writeEach(
       Caller caller, String name, List<Operation> operations) {
@@ -202,82 +137,8 @@ public record Requests(
           operations.stream()
               .map(one -> Limits.command(keyspace, new Write(name, one, null)))
               .toList();
-      enter(caller, keyspace, commands);
-      return caller.sideBySide(
-          commands,
-          command ->
-              WideWrite.isWide(command, Write.Scope.SINGLE)
-                  ? commit(caller, new WideWrite(command))
-                  : write(caller, keyspace, command));
+      return new WritePath(this, caller).writeEach(keyspace, commands);
     });
-  }
-
-  Result<Write.Done> write(Caller caller, Keyspace keyspace, Command.Write command) {
-    charge(caller, command);
-    return settle(caller, command, () -> strong.write(caller, keyspace, command));
-  }
-
-  void enter(Caller caller, Keyspace keyspace, List<Command.Write> commands) {
-    for (Command.Write command : commands) {
-      gate.permit(caller.who(), Use.of(command));
-      requirePossible(keyspace, command);
-    }
-    gate.admit(caller.who());
-  }
-
-  private void requirePossible(Keyspace keyspace, Command.Write command) {
-    for (Operation operation : command.operations()) {
-      if (operation.condition() instanceof Condition.IfHeld
-          || operation.condition() instanceof Condition.Acquire) {
-        keyspaces.requireLeasesAndHistories();
-      }
-      if (operation instanceof Operation.Edit) {
-        keyspaces.requireEdits();
-      }
-      if (mayGrow(operation)) {
-        requireRoom(keyspace);
-      }
-    }
-  }
-
-  static void requireRoom(Keyspace keyspace) {
-    if (keyspace.full()) {
-      throw Errors.keyspaceFull(
-          "keyspace %s has reached its quota of %s, so this put is refused; reads and deletes still work. Delete keys, or raise the quota with: kv keyspace quota %s"
-              .formatted(keyspace.name(), keyspace.quota().asQuota(), keyspace.name()));
-    }
-  }
-
-  private static boolean mayGrow(Operation operation) {
-    return switch (operation) {
-      case Operation.Put _ -> true;
-      case Operation.Edit edit -> !(edit.rewrite() instanceof Rewrite.Ttl);
-      case Operation.Delete _ -> false;
-    };
-  }
-
-  private void charge(Caller caller, Command.Write command) {
-    LongSupplier bytes = () -> command.operations().stream().mapToLong(Limits::bytes).sum();
-    gate.charge(caller.who(), command.operations().size(), bytes);
-  }
-
-  /// For what was charged.
-  private Result<Write.Done> settle(
-      Caller caller, Command.Write command, Attempt<Outcome.Written> work) {
-    return conclude(caller, command, () -> Write.Done.of(work.make()));
-  }
-
-  private Result<Write.Done> conclude(
-      Caller caller, Command.Write command, Attempt<Write.Done> work) {
-    Result<Write.Done> result = gate.logged(caller.who(), Use.of(command), work);
-    // Only the shard knows how long the values are that it has written again.
-    if (result instanceof Result.Done<Write.Done>(var done)
-        && (command.operations().size() > 1
-            || command.operations().getFirst()
-                instanceof Operation.Edit(var _, Rewrite.Ttl _, var _))) {
-      gate.charge(caller.who(), 0, done::number);
-    }
-    return result;
   }
 
   /// @param write one put, under [Condition.Acquire]
@@ -286,11 +147,11 @@ public record Requests(
     return Result.of(() -> {
       Keyspace keyspace = keyspaces.named(caller, write.keyspace(), Verb.LEASE);
       Command.Write command = Limits.command(keyspace, write);
-      enter(caller, keyspace, List.of(command));
+      var path = new WritePath(this, caller);
+      path.admit(keyspace, List.of(command), /* mayBlock= */ true);
       Attempt<Outcome.Written> acquire =
           () -> strong.leaders().acquire(keyspace, command, waitMs, caller.trip());
-      charge(caller, command);
-      return settle(caller, command, acquire).orThrow();
+      return path.execute(command, () -> Write.Done.of(acquire.make())).orThrow();
     });
   }
 

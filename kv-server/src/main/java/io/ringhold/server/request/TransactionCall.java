@@ -71,7 +71,7 @@ final class TransactionCall {
     requests.keyspaces().requireTransactions();
     for (var write : asked.writes()) {
       if (write.what() instanceof Write.Put || write.what() instanceof Write.Increment) {
-        Requests.requireRoom(requireNonNull(keyspaces.get(write.keyspace())));
+        WritePath.requireRoom(requireNonNull(keyspaces.get(write.keyspace())));
       }
     }
     gate.admit(caller.who());
