@@ -208,4 +208,11 @@ public final class MetaGroup {
       case Answer.Page _, Answer.Locked _ -> throw new IllegalStateException("not a value");
     };
   }
+
+  /// Writes the next document unless `state` is out of date, and returns whether it did.
+  boolean replace(ClusterState state, ClusterState next) throws InterruptedException {
+    Deadline deadline = Deadline.in(Duration.ofSeconds(5));
+    return change(Optional.of(state.epoch()), _ -> new Decision.Accepted(next), deadline)
+        instanceof Result.Done;
+  }
 }

@@ -1,5 +1,6 @@
 package io.ringhold.server.membership;
 
+import io.ringhold.server.cluster.ClusterState;
 import io.ringhold.server.cluster.Member;
 import io.ringhold.server.cluster.NextStep.Replica;
 import java.time.Duration;
@@ -8,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// Asks nodes about their replicas. One that has not answered is asked aside until it does, so that
 /// its timeouts do not hold up the moves of other nodes.
@@ -72,5 +74,15 @@ final class Silences {
   Set<String> among(Set<String> stores) {
     silent.keySet().retainAll(stores);
     return Set.copyOf(silent.keySet());
+  }
+
+  Replica replica(ClusterState state, @Nullable String storeId, int shard) {
+    if (storeId == null) {
+      return new Replica.Absent();
+    }
+    return state
+        .member(storeId)
+        .map(at -> replica(at, shard, state.epoch()))
+        .orElseGet(() -> new Replica.Unknown("its disk is removed"));
   }
 }

@@ -50,7 +50,9 @@ final class Commands {
       lines.addAll(names("variable of kv", VARIABLE, checkout, part));
     }
     lines.addAll(names("variable of kv", VARIABLE, checkout, "client"));
-    lines.addAll(names("setting of a node", SETTING, checkout, "/ServerConfig.java"));
+    lines.addAll(names("setting of a node", SETTING, checkout, "server/boot/ServerConfig.java"));
+    // Earlier releases have the file here.
+    lines.addAll(names("setting of a node", SETTING, checkout, "server/ServerConfig.java"));
     return lines;
   }
 

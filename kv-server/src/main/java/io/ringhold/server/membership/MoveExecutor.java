@@ -1,0 +1,152 @@
+package io.ringhold.server.membership;
+
+import io.ringhold.server.cluster.ClusterState;
+import io.ringhold.server.cluster.Move;
+import io.ringhold.server.cluster.NextStep;
+import io.ringhold.server.cluster.Rebuilding;
+import io.ringhold.server.time.Deadline;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// Takes the next step of each open replica move, and records its progress in the cluster document.
+record MoveExecutor(MetaGroup meta, PeerCalls peerCalls, VoterReconciler voters, Silences silences, Laggards laggards, Duration patience, Waits waits, InstantSource clock, Mover.Seam seam) {
+  private static final Logger LOG = System.getLogger(Mover.class.getName());
+
+  void advance(ClusterState state) throws InterruptedException {
+    Set<String> silent = silentTakers(state);
+    List<Move> due = NextStep.dueMoves(state, silent);
+    for (Move move : state.moves().open()) {
+      if (!due.contains(move)
+          && NextStep.of(state, move, observe(state, move), silent, clock.millis())
+              instanceof NextStep.Wait(var note)) {
+        waits.note(nameOf(move), note);
+      }
+    }
+    for (Move move : due) {
+      // One free slot makes all planned moves due. Once it is taken, the others need no call.
+      if (!move.isRunning()
+          && NextStep.of(meta.own().orElse(state), move, observe(state, move), silent, 0)
+              instanceof NextStep.Wait(var note)) {
+        waits.note(nameOf(move), note);
+        continue;
+      }
+      if (meta.confirmed(Deadline.in(Mover.TIMEOUT)) instanceof MetaGroup.Result.Done(var now)) {
+        now.moves().open().stream()
+            .filter(m -> m.id() == move.id())
+            // Skip a move that has just become a rebuild: `silent` was not worked out for one.
+            .filter(m -> Rebuilding.goesElsewhere(m) == Rebuilding.goesElsewhere(move))
+            .findFirst()
+            .ifPresent(m -> step(now, m, silent));
+      }
+    }
+  }
+
+  /// Disks that do not answer, of those that running moves bring a replica to, and those that may
+  /// have to take a damaged one back.
+  private Set<String> silentTakers(ClusterState state) {
+    Set<String> takers = new HashSet<>();
+    for (Move move : state.moves().open()) {
+      Stream.concat(
+              Stream.ofNullable(move.brings() ? move.to() : null),
+              Stream.ofNullable(Rebuilding.goesElsewhere(move) ? move.from() : null))
+          .forEach(store -> {
+            takers.add(store);
+            state.member(store).ifPresent(at -> silences.askAside(at, move.shard(), state.epoch()));
+          });
+    }
+    Set<String> silent = new HashSet<>(silences.among(takers));
+    // A rebuild gives up a silent disk for good, so one missed answer or a restart must not count.
+    for (Move move : state.moves().open()) {
+      if (move.to() instanceof String to
+          && Rebuilding.goesElsewhere(move)
+          && !silences.hasLasted(to, patience)) {
+        silent.remove(to);
+      }
+    }
+    return silent;
+  }
+
+  private void step(ClusterState state, Move move, Set<String> silent) {
+    NextStep.Observed observed = observe(state, move);
+    // An order to a leader that has been replaced is not waited for: it may never be answered.
+    if (observed.group() instanceof NextStep.Group.Led led
+        && voters.isChanging(move.shard(), led.leader())) {
+      return;
+    }
+    NextStep next = NextStep.of(state, move, observed, silent, clock.millis());
+    seam.before(next);
+    switch (next) {
+      case NextStep.Wait(var note) -> waits.note(nameOf(move), note);
+      case NextStep.Write(var changed) -> record(state, move, changed);
+      case NextStep.PassLeadership pass -> {
+        waits.note(nameOf(move), "the replica that goes leads the shard; another one takes over");
+        voters.passLeadership(state, pass);
+      }
+      case NextStep.Swap swap -> {
+        waits.note(nameOf(move), "the new replica catches up and takes the old one's vote");
+        voters.swapAside(state, swap, problem -> waits.note(nameOf(move), problem));
+      }
+    }
+    seam.after(next);
+  }
+
+  private void record(ClusterState state, Move move, ClusterState changed) {
+    try {
+      if (meta.replace(state, changed)) {
+        LOG.log(Level.INFO, "{0}", describe(changed, move.id()));
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private static String describe(ClusterState state, long id) {
+    return Stream.concat(state.moves().open().stream(), state.moves().ended().stream())
+        .filter(move -> move.id() == id)
+        .findFirst()
+        .map(move ->
+            "move=%d shard=%d from=%s to=%s phase=%s epoch=%d"
+                .formatted(
+                    id,
+                    move.shard(),
+                    move.from() == null ? "-" : state.nameOf(move.from()),
+                    move.to() == null ? "-" : state.nameOf(move.to()),
+                    move.phase(),
+                    state.epoch()))
+        .orElse("move=" + id);
+  }
+
+  /// Looks at no more than what the move's phase waits for.
+  private NextStep.Observed observe(ClusterState state, Move move) {
+    NextStep.Replica absent = new NextStep.Replica.Absent();
+    NextStep.Group unseen = new NextStep.Group.Unknown("not looked at");
+    return switch (move.phase()) {
+      case PLANNED, DONE, CANCELLED -> new NextStep.Observed(unseen, absent, absent);
+      case COPYING ->
+          new NextStep.Observed(unseen, absent, silences.replica(state, move.to(), move.shard()));
+      case SWAPPING -> {
+        NextStep.Group group = group(state, move);
+        yield new NextStep.Observed(group, absent, laggards.judge(move, group, System.nanoTime()));
+      }
+      case CLEANING ->
+          new NextStep.Observed(unseen, silences.replica(state, move.from(), move.shard()), absent);
+    };
+  }
+
+  private NextStep.Group group(ClusterState state, Move move) {
+    List<String> stores =
+        Stream.concat(state.storesOf(move.shard()).stream(), Stream.ofNullable(move.to())).toList();
+    return ShardLeader.among(stores, state, move.shard(), peerCalls);
+  }
+
+  /// With the phase: what it waited for in the one before is over.
+  static String nameOf(Move move) {
+    return "move=%d shard=%d phase=%s".formatted(move.id(), move.shard(), move.phase());
+  }
+}

@@ -1,0 +1,73 @@
+package io.ringhold.server.membership;
+
+import io.ringhold.server.cluster.BusyLeaders;
+import io.ringhold.server.cluster.ClusterState;
+import io.ringhold.server.cluster.Member;
+import io.ringhold.server.cluster.NextStep;
+import io.ringhold.server.cluster.Sizes;
+import io.ringhold.server.cluster.Split;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.IntPredicate;
+
+/// Begins the split of a shard that is too large or too busy, and drives each split to its end.
+record ShardSplitter(MetaGroup meta, PeerCalls peerCalls, BusyLeaders busyLeaders, Waits waits, InstantSource clock, Mover.Seam seam) {
+  private static final Logger LOG = System.getLogger(Mover.class.getName());
+
+  void splitLargeOrBusy(ClusterState state, List<NextStep.Group> groups)
+      throws InterruptedException {
+    Sizes sizes = Sizes.of(groups, seam.shardBytesMax());
+    IntPredicate isFit =
+        at ->
+            groups.get(at) instanceof NextStep.Group.Led led
+                && led.isWhole()
+                && led.voters().stream().allMatch(store -> hasRoom(state, store, sizes, at));
+    Optional<ClusterState> large = sizes.split(state, isFit);
+    ClusterState next =
+        large
+            .or(() ->
+                busyLeaders.split(state, at -> sizes.bytes().get(at).isPresent() && isFit.test(at)))
+            .orElse(null);
+    if (next != null && meta.replace(state, next)) {
+      int shard = Objects.requireNonNull(next.split()).shard();
+      String why =
+          large.isPresent()
+              ? sizes.why(state, shard)
+              : "will be split, because its leader lacks processor time and another node leads nothing";
+      LOG.log(Level.INFO, "shard={0} {1}", shard, why);
+    }
+  }
+
+  /// Takes a split that was begun to its end. It can be repeated at every point: whoever has
+  /// applied it already says so.
+  void split(ClusterState state) throws InterruptedException {
+    Split split = state.split();
+    if (split == null) {
+      return;
+    }
+    int shard = split.shard();
+    NextStep.Group group = ShardLeader.of(state, shard, peerCalls);
+    String problem = split.obstacle(state, group).orElse(null);
+    if (problem == null && group instanceof NextStep.Group.Led led) {
+      Member leader = state.store(led.leader()).orElseThrow();
+      problem = peerCalls.split(leader, shard, Groups.split(state, split));
+    }
+    if (problem != null) {
+      waits.note(nameOf(split), problem);
+    } else if (meta.replace(state, split.done(state, clock.millis()))) {
+      LOG.log(Level.INFO, "shard={0} split, new shard={1}", shard, split.child(state));
+    }
+  }
+
+  static String nameOf(Split split) {
+    return "split of shard=" + split.shard();
+  }
+
+  private boolean hasRoom(ClusterState state, String storeId, Sizes sizes, int shard) {
+    return state.member(storeId).map(peerCalls::freeBytes).orElse(0L) >= sizes.roomToSplit(shard);
+  }
+}
