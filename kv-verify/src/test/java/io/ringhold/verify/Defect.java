@@ -18,16 +18,16 @@ import javax.tools.ToolProvider;
 /// the server needs no switch for it. [DefectTest] compiles them all.
 public enum Defect {
   CACHED_READS(
-      "raft/replica/Replica.java",
+      "raft/replica/ReplicaReader.java",
       "Answer answer = answerInTurn(query, deadline);",
       """
       Answer answer =
-          shard() < 0
+          replica.shard() < 0
               ? answer(query)
               : (Answer)
                   System.getProperties()
                       .computeIfAbsent(
-                          List.of(shard(), query, System.currentTimeMillis() / 500),
+                          java.util.List.of(replica.shard(), query, System.currentTimeMillis() / 500),
                           _ -> answer(query));
       """),
   WRONG_RECEIPT(
@@ -75,7 +75,7 @@ public enum Defect {
         boolean silent =
             peerCalls.replica(member, 0, 0) instanceof NextStep.Replica.Unknown;
         meta.change(
-            Optional.empty(),
+            java.util.Optional.empty(),
             now -> {
               var verbs = io.ringhold.server.cluster.Verbs.on(now, 0);
               return silent

@@ -29,7 +29,7 @@ final class RaftEvents implements EngineListener {
     full.remove(shard);
     RaftNode node = raft;
     if (node != null) {
-      node.cutLog(shard);
+      node.flusher().cutLog(shard);
     }
   }
 

@@ -57,14 +57,14 @@ public class ServingReadiness implements HealthCheck {
       return response.down().withData("reason", "opens its AVAILABLE replicas").build();
     }
     RaftNode raft = node.raft();
-    Set<Integer> quarantined = raft.quarantined().keySet();
+    Set<Integer> quarantined = raft.locals().quarantined().keySet();
     List<Replica> served =
         raft.replicas().stream()
             .filter(one -> one.problem() == null && !quarantined.contains(one.shard()))
             .toList();
     List<Replica> voting = placed(served, node.view().state(), node.self().storeId());
     long leaderless = count(voting, replica -> replica.leader() == null);
-    long behind = count(voting, replica -> replica.lag() > LAG_MAX);
+    long behind = count(voting, replica -> replica.stats().lag() > LAG_MAX);
     // A node without any replica is new, or has been drained: it can pass requests on.
     boolean nothingIsServed = served.isEmpty() && !quarantined.isEmpty();
     return response
@@ -74,7 +74,7 @@ public class ServingReadiness implements HealthCheck {
         .withData("leaderless", leaderless)
         .withData("behind", behind)
         .withData("quarantined", quarantined.size())
-        .withData("damaged", raft.damaged().size())
+        .withData("damaged", raft.locals().damaged().size())
         .withData("disk", node.disk().level().toString())
         .build();
   }

@@ -187,7 +187,7 @@ public final class KeyspaceQuotas {
     KeyspaceSize size = KeyspaceSize.NONE;
     try {
       while (!deadline.isOver()
-          && replica.awaitFresh(new ReadLevel.Linearizable(), Deadline.in(TIMEOUT)) == null) {
+          && replica.reader().awaitFresh(new ReadLevel.Linearizable(), Deadline.in(TIMEOUT)) == null) {
         KeyspaceCounter counter = replica.counts().of(keyspaceId, arc);
         RangeCount page = counter.page(from, nowMs.getAsLong());
         size = size.plus(page.size());

@@ -29,7 +29,7 @@ public sealed interface LeaderReport {
     Duration used = ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
     return new Answered(
         Parallel.ask(
-            led.stream().map(Replica::shard).toList(), shard -> raft.group(shard, deadline)),
+            led.stream().map(Replica::shard).toList(), shard -> raft.admin().group(shard, deadline)),
         new NodeLoad(
             used.toNanos() / Runtime.getRuntime().availableProcessors(),
             led.stream()
@@ -38,7 +38,7 @@ public sealed interface LeaderReport {
   }
 
   private static NodeLoad.Shard load(Replica replica) {
-    Demand demand = replica.demand();
+    Demand demand = replica.stats().demand();
     long reads = demand.minutes().isEmpty() ? 0 : demand.minutes().getFirst().reads();
     return new NodeLoad.Shard(
         replica.appliedIndex(), replica.lastVersion(), reads, demand.border());

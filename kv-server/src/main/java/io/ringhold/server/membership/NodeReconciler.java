@@ -283,7 +283,7 @@ public final class NodeReconciler implements AutoCloseable {
             .filter(this::brings)
             .map(Move::shard)
             .collect(Collectors.toSet());
-    raft.copyOnly(coming);
+    raft.locals().copyOnly(coming);
     for (int shard : coming) {
       if (!manifest.held().containsKey(shard)
           && !(raft.state(shard) instanceof ReplicaState.Copying)) {
@@ -375,7 +375,7 @@ public final class NodeReconciler implements AutoCloseable {
     if (rounds++ % ROUNDS_PER_REPORT != 0) {
       return;
     }
-    for (int shard : raft.damaged()) {
+    for (int shard : raft.locals().damaged()) {
       boolean mine = state.isPlaced(shard, self.storeId());
       if (mine && !Rebuilding.isUnderWay(state, shard)) {
         peerCalls.reportDamage(self, shard);
@@ -458,6 +458,6 @@ public final class NodeReconciler implements AutoCloseable {
   public void close() {
     closed = true;
     thread.interrupt();
-    raft.copyOnly(Set.of());
+    raft.locals().copyOnly(Set.of());
   }
 }

@@ -33,7 +33,7 @@ public final class NodeMeters implements AutoCloseable {
     this.registry = registry;
     this.replicas =
         new ReplicaMeters(
-            registry, () -> raft.replicas().stream().map(Replica::report).toList(), ONE_SCRAPE);
+            registry, () -> raft.replicas().stream().map(replica -> replica.stats().report()).toList(), ONE_SCRAPE);
     shards(raft);
     tables();
     memory(raft, engine);
@@ -49,7 +49,7 @@ public final class NodeMeters implements AutoCloseable {
     gauge(
         "ringhold.leases",
         "Leases in the shards that this node leads.",
-        () -> raft.replicas().stream().filter(Replica::leads).mapToInt(Replica::leases).sum());
+        () -> raft.replicas().stream().filter(Replica::leads).mapToInt(replica -> replica.stats().leases()).sum());
     gauge(REPLICAS, "Replicas on this node.", () -> replicas.reports().size());
     Predicate<ReplicaReport> leads = report -> report.role() == ReplicaReport.Role.LEADER;
     gauge(
@@ -59,11 +59,11 @@ public final class NodeMeters implements AutoCloseable {
     gauge(
         "ringhold.node.quarantined",
         "Shards that this node should serve and does not.",
-        () -> raft.quarantined().size());
+        () -> raft.locals().quarantined().size());
     gauge(
         "ringhold.node.damaged",
         "Replicas on this node that have to be replaced.",
-        () -> raft.damaged().size());
+        () -> raft.locals().damaged().size());
     meters.add(
         Gauge.builder("ringhold.node.clock.ahead", () -> raft.clockAhead().toMillis() / 1_000.0)
             .baseUnit("seconds")

@@ -20,7 +20,7 @@ public final class TransactionMeters implements AutoCloseable {
   public TransactionMeters(MeterRegistry registry, RaftNode raft, IntSupplier pins) {
     this.registry = registry;
     Supplier<Stream<LockReport>> led =
-        () -> raft.replicas().stream().filter(Replica::leads).map(Replica::locks);
+        () -> raft.replicas().stream().filter(Replica::leads).map(replica -> replica.stats().locks());
     meters =
         List.of(
             Gauge.builder(

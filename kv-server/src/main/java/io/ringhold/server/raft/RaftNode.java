@@ -3,13 +3,9 @@ package io.ringhold.server.raft;
 import io.ringhold.bytes.Bytes;
 import io.ringhold.server.failure.Causes;
 import io.ringhold.server.raft.clock.PeerClocks;
-import io.ringhold.server.raft.group.Candidate;
-import io.ringhold.server.raft.group.GroupReport;
 import io.ringhold.server.raft.group.Peers;
 import io.ringhold.server.raft.group.ShardGroup;
-import io.ringhold.server.raft.group.VotersOf;
 import io.ringhold.server.raft.leadership.Elections;
-import io.ringhold.server.raft.leadership.FirstElection;
 import io.ringhold.server.raft.leadership.Fitness;
 import io.ringhold.server.raft.leadership.LeaderBalancer;
 import io.ringhold.server.raft.leadership.LeadershipWatchdog;
@@ -25,7 +21,6 @@ import io.ringhold.server.raft.ratis.RaftGroups;
 import io.ringhold.server.raft.ratis.RaftSettings;
 import io.ringhold.server.raft.ratis.Transport;
 import io.ringhold.server.raft.reads.TermConfirmation;
-import io.ringhold.server.raft.replica.GroupChange;
 import io.ringhold.server.raft.replica.LocalReplica;
 import io.ringhold.server.raft.replica.LocalReplicas;
 import io.ringhold.server.raft.replica.Replica;
@@ -35,7 +30,6 @@ import io.ringhold.server.raft.replica.ReplicaSupervisor;
 import io.ringhold.server.raft.replica.ReplicaTransfers;
 import io.ringhold.server.raft.replica.ReplicaWork;
 import io.ringhold.server.shard.Command;
-import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Periodic;
 import io.ringhold.server.time.Timing;
 import io.ringhold.server.tls.Certificates;
@@ -47,7 +41,6 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -75,7 +68,6 @@ import org.jspecify.annotations.Nullable;
 /// fails alone.
 public final class RaftNode implements AutoCloseable {
   private static final Logger LOG = System.getLogger(RaftNode.class.getName());
-  private static final int FLUSH_TRIES_MAX = 3;
   private static final Duration CLOSE_TIME_MAX = Duration.ofSeconds(10);
 
   /// @param raftHost interface to listen on
@@ -96,13 +88,11 @@ public final class RaftNode implements AutoCloseable {
   }
 
   private final Options options;
-  private final Seams seams;
-  private final Peers peers;
+  private final ShardAdmin admin;
   private final RaftServer server;
-  private final RaftGroups groups;
+  private final ReplicaFlusher flusher;
   private final Leaderships leaderships;
   private final ReplicaTransfers transfers;
-  private final TermConfirmation confirmation;
   private final PeerClocks clocks;
   private final Elections elections;
   private final LeaderBalancer balancer;
@@ -157,8 +147,6 @@ public final class RaftNode implements AutoCloseable {
       Seams seams)
       throws IOException {
     this.options = options;
-    this.peers = peers;
-    this.seams = seams;
     options.logs().parkAll();
     RaftProperties settings =
         RaftSettings.of(
@@ -179,12 +167,14 @@ public final class RaftNode implements AutoCloseable {
                     filter.parameters(options.certificates()), this::yields, options.edge()))
             .setOption(RaftStorage.StartupOption.RECOVER)
             .build();
-    this.groups = new RaftGroups(server);
+    var groups = new RaftGroups(server);
+    this.flusher = new ReplicaFlusher(this, groups);
     this.leaderships = new Leaderships(server, peers, options.timing());
+    this.admin = new ShardAdmin(this, options.node(), peers, elections, leaderships, seams.fences());
     this.transfers =
         new ReplicaTransfers(
-            transfers, this::replica, this::flush, peers, timing(), clock, seams.checkpoints());
-    this.confirmation =
+            transfers, this::replica, flusher::flush, peers, timing(), clock, seams.checkpoints());
+    var confirmation =
         new TermConfirmation(options.self().peerId(), peers, TermConfirmation.LATE_AFTER);
     var returning = new ReturningPeers(server, options.timing());
     this.clocks =
@@ -227,7 +217,7 @@ public final class RaftNode implements AutoCloseable {
     balancing.every(timing().replicaPeriod(), () -> replicas().forEach(balancer::check));
     supervising.every(timing().replicaPeriod(), () -> replicas().forEach(supervisor::look));
     supervising.every(timing().replicaPeriod(), () -> replicas().forEach(this.transfers::look));
-    supervising.every(timing().mendPeriod(), () -> replicas().forEach(this::flushDeletes));
+    supervising.every(timing().mendPeriod(), () -> replicas().forEach(flusher::flushDeletes));
     supervising.every(
         timing().mendPeriod(),
         () -> replicas().forEach(replica -> replica.counts().forgetUnused()));
@@ -261,17 +251,6 @@ public final class RaftNode implements AutoCloseable {
         .ifPresent(replica -> elections.closed(replica, last.getRequestorId().toStringUtf8()));
   }
 
-  /// Whether this node could lead a shard. Does not block.
-  ///
-  /// @throws IOException when the shard is not open here
-  public Candidate candidate(int shard) throws IOException {
-    Replica replica = replica(shard);
-    if (replica == null) {
-      throw new IOException(noReplica(shard));
-    }
-    return elections.candidate(replica);
-  }
-
   /// See [LocalReplica#open].
   public void addShard(ShardGroup group) {
     local(group).open(group);
@@ -293,82 +272,9 @@ public final class RaftNode implements AutoCloseable {
     return work.isOnDisk(group);
   }
 
-  /// Interrupts whoever copies any other shard.
-  public void copyOnly(Set<Integer> shards) {
-    locals.copyOnly(shards);
-  }
-
-  /// The group of a shard that this node leads, confirmed by a majority.
-  public GroupReport group(int shard, Deadline deadline) throws InterruptedException {
-    Replica replica = replica(shard);
-    return replica == null
-        ? new GroupReport.Unconfirmed(noReplica(shard))
-        : replica.confirmedGroup(deadline);
-  }
-
-  /// Changes the voters of a shard that this node leads; nothing happens unless they are those
-  /// given and no newer order has been heard. Blocks until the new ones have caught up.
-  ///
-  /// @param epoch of the order
-  /// @param before peer ids
-  /// @return what is in the way; null when it is done
-  public @Nullable String changeVoters(
-      int shard, long epoch, List<String> before, List<ShardGroup.Member> after, Deadline deadline)
-      throws InterruptedException {
-    Replica replica = replica(shard);
-    return replica == null
-        ? noReplica(shard)
-        : new GroupChange(server, replica, seams.fences())
-            .replaceVoters(epoch, before, after, deadline);
-  }
-
-  /// Splits a shard that this node leads.
-  ///
-  /// @return what is in the way; null when it is done, now or before
-  public @Nullable String split(int shard, Command.Split order, Deadline deadline)
-      throws InterruptedException {
-    Replica replica = replica(shard);
-    if (replica == null) {
-      return noReplica(shard);
-    }
-    String problem =
-        new GroupChange(server, replica, seams.fences())
-            .split(order, () -> flush(replica), deadline);
-    if (problem == null) {
-      List<String> voters = order.voters().stream().map(Command.Voter::peerId).toList();
-      new FirstElection(server, peers).begin(order.child(), order.group(), voters);
-    }
-    return problem;
-  }
-
-  /// For the leader of a shard whose replicas have closed to install tables.
-  public void leadAgain(Replica closed) throws InterruptedException {
-    if (closed.seat().divisionOrNull() instanceof RaftServer.Division group) {
-      List<String> voters = VotersOf.peerIds(group.getRaftConf());
-      new FirstElection(server, peers)
-          .begin(closed.shard(), closed.seat().groupId().getUuid(), voters);
-    }
-  }
-
   private void splitOff(Command.Split split, long term, Shard store, Bytes attachment)
       throws IOException {
     locals.splitOff(split, term, store, attachment);
-  }
-
-  private String noReplica(int shard) {
-    return "node %s has no replica of shard %d".formatted(options.node(), shard);
-  }
-
-  /// Gives the leadership of a shard to a peer.
-  ///
-  /// @param toFit see [Leaderships#passToFit]
-  public void passLeadership(int shard, String peerId, boolean toFit) throws IOException {
-    Replica replica = replica(shard);
-    if (replica != null && toFit) {
-      leaderships.passToFit(replica, peerId);
-    } else if (replica != null) {
-      leaderships.transfer(replica, RaftPeerId.valueOf(peerId));
-    }
   }
 
   /// What all nodes of the cluster understand: its leaders may write it into their logs.
@@ -408,76 +314,31 @@ public final class RaftNode implements AutoCloseable {
     return conflicts.sum();
   }
 
-  /// Lets Ratis cut the log of a shard behind what is flushed.
-  public void cutLog(String storeName) {
-    replicasIn(storeName)
-        .forEach(replica -> Thread.startVirtualThread(() -> takeSnapshot(replica)));
-  }
-
   /// The store of a shard has failed in the background.
   public void storeFailed(String storeName, Throwable cause) {
     replicasIn(storeName).forEach(replica -> replica.incarnation().failed(cause));
   }
 
-  private Stream<Replica> replicasIn(String storeName) {
+  Stream<Replica> replicasIn(String storeName) {
     return replicas().stream()
         .filter(replica -> ShardGroup.storeName(replica.shard()).equals(storeName));
-  }
-
-  /// Flushes all replicas of this node and cuts their logs; blocks until it is done.
-  ///
-  /// @return the shards that could not be flushed
-  public List<Integer> flush() {
-    List<Integer> unflushed = new ArrayList<>();
-    for (Replica replica : replicas()) {
-      if (!flush(replica)) {
-        unflushed.add(replica.shard());
-      }
-    }
-    return unflushed;
-  }
-
-  /// Ratis 3.3.0 lets a request join a snapshot that has begun without a flush. An earlier
-  /// request's timeout can also end it early. The tries are limited because a full disk allows no
-  /// flush.
-  ///
-  /// @return whether all that the replica had applied is in tables
-  boolean flush(Replica replica) {
-    long applied = replica.appliedIndex();
-    int tries = 0;
-    do {
-      replica.requestFlush();
-      takeSnapshot(replica);
-    } while (replica.store().durable().index() < applied && ++tries < FLUSH_TRIES_MAX);
-    return replica.store().durable().index() >= applied;
-  }
-
-  private void flushDeletes(Replica replica) {
-    if (replica.stateMachine().requestFlushOfDeletes()) {
-      Thread.startVirtualThread(() -> takeSnapshot(replica));
-    }
-  }
-
-  private void takeSnapshot(Replica replica) {
-    try {
-      RaftServer.Division group = replica.seat().division();
-      if (group.getInfo().getLifeCycleState() == LifeCycle.State.STARTING) {
-        replica.stateMachine().publishAside(group.getRaftLog());
-      } else {
-        groups.takeSnapshot(replica.seat().groupId());
-      }
-    } catch (IOException | RuntimeException e) {
-      LOG.log(
-          Level.DEBUG,
-          "shard={0} log not cut this time, the next flush does: {1}",
-          replica.shard(),
-          Causes.message(e));
-    }
   }
 
   /// How this node's replicas give their state to others and take it from them.
   public ReplicaTransfers transfers() {
     return transfers;
+  }
+
+  public ShardAdmin admin() {
+    return admin;
+  }
+
+  public ReplicaFlusher flusher() {
+    return flusher;
+  }
+
+  public LocalReplicas locals() {
+    return locals;
   }
 
   public List<Replica> replicas() {
@@ -492,17 +353,6 @@ public final class RaftNode implements AutoCloseable {
   public ReplicaState state(int shard) {
     LocalReplica local = locals.of(shard);
     return local == null ? new ReplicaState.Absent(0) : local.state();
-  }
-
-  /// Shards that this node should serve and does not, and why.
-  public Map<Integer, String> quarantined() {
-    return locals.quarantined();
-  }
-
-  /// Those of the quarantined shards whose replica here cannot be mended: it has to be replaced.
-  /// That is for the mover: as long as it is a voter, nobody may empty it ([LocalReplica#drop]).
-  public Set<Integer> damaged() {
-    return locals.damaged();
   }
 
   /// False when the Raft server has closed itself under a living process, as it does after a very

@@ -67,7 +67,7 @@ public final class SpaceRecovery {
         cutHistory(replica);
       }
     }
-    var _ = raft.flush(replica); // Without room for it, earlier deletes can still be reclaimed.
+    var _ = raft.flusher().flush(replica); // Without room for it, earlier deletes can still be reclaimed.
     String store = ShardGroup.storeName(replica.shard());
     replica.store().reclaim(raft.transfers().checkpoints().heldFrom(store) != Long.MAX_VALUE);
   }
@@ -76,7 +76,7 @@ public final class SpaceRecovery {
   /// every replica keeps the last entries of its log, however large, so empty ones take their
   /// place.
   private static void advance(Replica leader) throws InterruptedException {
-    boolean isLogLarge = leader.report().logBytes() > RaftSettings.SEGMENT_BYTES;
+    boolean isLogLarge = leader.stats().report().logBytes() > RaftSettings.SEGMENT_BYTES;
     long entries = isLogLarge ? ShardStateMachine.ENTRIES_KEPT_FOR_PEERS + 1 : 1;
     while (entries > 0 && write(leader, Command.Write.NOTHING)) {
       entries--;

@@ -61,7 +61,7 @@ public final class Router implements Routes {
     if (forwarded || others.isEmpty()) {
       return new Route.Refused(
           Refusal.of(
-              raft.quarantined().containsKey(shard)
+              raft.locals().quarantined().containsKey(shard)
                   ? Refusal.Reason.SHARD_UNAVAILABLE
                   : Refusal.Reason.SHARD_MOVED,
               "node %s does not serve shard %d%s; at epoch %d its replicas belong on %s. Nothing was done: ask one of them"
@@ -72,7 +72,7 @@ public final class Router implements Routes {
   }
 
   private String problem(int shard) {
-    String problem = raft.quarantined().get(shard);
+    String problem = raft.locals().quarantined().get(shard);
     return problem == null ? "" : " (" + problem + ")";
   }
 

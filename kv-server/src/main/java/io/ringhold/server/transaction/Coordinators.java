@@ -171,7 +171,7 @@ public final class Coordinators {
 
   private static @Nullable Value peek(Replica replica, Bytes key) {
     return replica
-        .peek(key)
+        .reader().peek(key)
         .map(found -> new Value(found.value(), found.version(), found.expiresAtMs()))
         .orElse(null);
   }

@@ -198,9 +198,9 @@ public class CatchUpTest {
       String follower = TestCluster.othersThan(leader).getFirst();
       Replica replica = cluster.replica(follower);
       fillAll(cluster, leader, "flushed", values);
-      cluster.raft(follower).flush();
+      cluster.raft(follower).flusher().flush();
       fillAll(cluster, leader, "in the log", values);
-      cluster.raft(leader).flush();
+      cluster.raft(leader).flusher().flush();
       forget.accept(appender(cluster.replica(leader).seat().division(), replica.seat().peerId()));
       fill(cluster, leader, "after", values);
       awaitCaughtUp(cluster, follower);
@@ -244,7 +244,7 @@ public class CatchUpTest {
       await()
           .atMost(TestCluster.TIMEOUT)
           .until(() -> {
-            cluster.raft(node).flush();
+            cluster.raft(node).flusher().flush();
             return cluster.replica(node).seat().division().getRaftLog().getStartIndex()
                 > reached + 1;
           });

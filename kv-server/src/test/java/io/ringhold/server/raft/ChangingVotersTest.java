@@ -215,10 +215,10 @@ class ChangingVotersTest {
       RaftNode leader = cluster.raft(voters.leader());
       Deadline deadline = Deadline.in(TestCluster.TIMEOUT);
 
-      assertThat(leader.changeVoters(TestCluster.SHARD, 1, seat.voters(), goal, deadline))
+      assertThat(leader.admin().changeVoters(TestCluster.SHARD, 1, seat.voters(), goal, deadline))
           .isEqualTo("one voter changes at a time");
       assertThat(seat.voters()).hasSize(4);
-      assertThat(leader.changeVoters(TestCluster.SHARD, 1, seat.voters(), goal, deadline)).isNull();
+      assertThat(leader.admin().changeVoters(TestCluster.SHARD, 1, seat.voters(), goal, deadline)).isNull();
       assertThat(seat.voters()).hasSize(3);
     }
   }

@@ -32,7 +32,7 @@ class DeletedSpaceTest {
         await()
             .atMost(TestCluster.TIMEOUT)
             .untilAsserted(() -> {
-              cluster.raft(node).flush();
+              cluster.raft(node).flusher().flush();
               assertThat(cluster.replica(node).bytes().orElseThrow()).isGreaterThan(value.length);
             });
       }
@@ -75,7 +75,7 @@ class DeletedSpaceTest {
                 .map(cluster::replica)
                 .allSatisfy(replica -> {
                   assertThat(replica.bytes()).hasValue(0);
-                  assertThat(replica.report().logBytes()).isLessThan(5L << 20);
+                  assertThat(replica.stats().report().logBytes()).isLessThan(5L << 20);
                   assertThat(replica.machine().history().asked().ageMsMax())
                       .isEqualTo(bounds.ageMs());
                 });

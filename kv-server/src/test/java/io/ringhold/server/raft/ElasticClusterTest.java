@@ -66,7 +66,7 @@ class ElasticClusterTest {
             () -> {
               ElasticCluster.Node leader = cluster.leaderOf(shard);
               return leader != null
-                      && leader.raft().group(shard, Deadline.in(Duration.ofSeconds(2)))
+                      && leader.raft().admin().group(shard, Deadline.in(Duration.ofSeconds(2)))
                           instanceof GroupReport.Confirmed led
                       && !led.changing()
                   ? led.voters().stream().map(ShardGroup::storeIdOf).collect(Collectors.toSet())
@@ -254,7 +254,7 @@ class ElasticClusterTest {
         .until(() -> {
           ElasticCluster.Node leader = leader(cluster);
           if (!leader.self().name().equals(name)) {
-            leader.raft().passLeadership(SHARD, peerId(cluster, name), false);
+            leader.raft().admin().passLeadership(SHARD, peerId(cluster, name), false);
           }
           return leader(cluster).self().name().equals(name);
         });
@@ -316,9 +316,9 @@ class ElasticClusterTest {
       taking.storeFailed("shard-000", new IOException("on purpose"));
       await()
           .atMost(TIMEOUT)
-          .until(() -> taking.replica(SHARD) != copied && taking.quarantined().isEmpty());
+          .until(() -> taking.replica(SHARD) != copied && taking.locals().quarantined().isEmpty());
       taking.storeFailed("shard-000", new IOException("on purpose, again"));
-      await().atMost(TIMEOUT).until(() -> taking.damaged().contains(SHARD));
+      await().atMost(TIMEOUT).until(() -> taking.locals().damaged().contains(SHARD));
       for (String node : majority) {
         cluster.start(node);
       }
@@ -417,7 +417,7 @@ class ElasticClusterTest {
                 String.valueOf(
                     leader(cluster)
                         .raft()
-                        .changeVoters(
+                        .admin().changeVoters(
                             SHARD, fence, before, after, Deadline.in(Duration.ofSeconds(5)))),
             answer ->
                 answer.equals("one voter changes at a time")
@@ -494,7 +494,7 @@ class ElasticClusterTest {
       await().atMost(TIMEOUT).until(replica::leads);
       // Not stopped: the leader would step down, and deny the read for that reason.
       cluster.hidesTerms = third;
-      return replica.confirmation().join() instanceof Confirmation.Confirmed;
+      return replica.reader().confirmation().join() instanceof Confirmation.Confirmed;
     }
   }
 }

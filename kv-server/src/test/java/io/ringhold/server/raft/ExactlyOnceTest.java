@@ -83,7 +83,7 @@ class ExactlyOnceTest {
     String second = cluster.awaitLeader(TestCluster.othersThan(first));
     tries.add(writeAll(cluster, second));
     for (String node : List.of("node-0", "node-1", "node-2")) {
-      cluster.raft(node).flush();
+      cluster.raft(node).flusher().flush();
       cluster.stop(node);
     }
     for (String node : List.of("node-0", "node-1", "node-2")) {

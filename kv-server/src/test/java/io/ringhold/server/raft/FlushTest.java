@@ -31,7 +31,7 @@ class FlushTest {
               .isInstanceOf(Outcome.Written.class);
           long applied = leader.appliedIndex();
 
-          cluster.raft(name).flush();
+          cluster.raft(name).flusher().flush();
 
           assertThat(leader.store().durable().index()).isGreaterThanOrEqualTo(applied);
         }

@@ -80,7 +80,7 @@ final class InProcess {
       try {
         return node == null
             ? new GroupReport.Unconfirmed("down")
-            : node.raft().group(shard, Deadline.in(SHORT));
+            : node.raft().admin().group(shard, Deadline.in(SHORT));
       } catch (InterruptedException e) {
         throw interrupted(e);
       }
@@ -125,7 +125,7 @@ final class InProcess {
         return node == null
             ? "down"
             : node.raft()
-                .changeVoters(shard, fence, beforePeerIds, after, Deadline.in(CATCHING_UP));
+                .admin().changeVoters(shard, fence, beforePeerIds, after, Deadline.in(CATCHING_UP));
       } catch (InterruptedException e) {
         throw interrupted(e);
       }
@@ -137,7 +137,7 @@ final class InProcess {
       ElasticCluster.Node node = cluster.withDisk(leader.storeId());
       try {
         String problem =
-            node == null ? "down" : node.raft().split(shard, order, Deadline.in(CATCHING_UP));
+            node == null ? "down" : node.raft().admin().split(shard, order, Deadline.in(CATCHING_UP));
         if (problem == null) {
           reached(cluster.leaderOf(ClusterState.META), false);
         }
@@ -166,7 +166,7 @@ final class InProcess {
         return "down";
       }
       try {
-        node.raft().passLeadership(shard, toPeerId, toFit);
+        node.raft().admin().passLeadership(shard, toPeerId, toFit);
         return null;
       } catch (IOException e) {
         return e.toString();

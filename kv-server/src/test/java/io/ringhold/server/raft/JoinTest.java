@@ -64,7 +64,7 @@ class JoinTest {
       joining = cluster.startEmpty(NEW);
       assertThat(joining.holds(cluster.group())).isTrue();
       joining.addShard(cluster.group());
-      assertThat(joining.quarantined()).isEmpty();
+      assertThat(joining.locals().quarantined()).isEmpty();
 
       String leaving = TestCluster.othersThan(leader).getFirst();
       String staying = TestCluster.othersThan(leader).getLast();
@@ -82,10 +82,10 @@ class JoinTest {
 
       // Nobody fills it up again under its old name but by a copy.
       cluster.raft(leaving).addShard(cluster.group());
-      assertThat(cluster.raft(leaving).quarantined()).containsKey(TestCluster.SHARD);
+      assertThat(cluster.raft(leaving).locals().quarantined()).containsKey(TestCluster.SHARD);
       String now = cluster.awaitLeader(voters);
       cluster.raft(leaving).copyShard(cluster.group(), () -> now);
-      assertThat(cluster.raft(leaving).quarantined()).isEmpty();
+      assertThat(cluster.raft(leaving).locals().quarantined()).isEmpty();
       cluster.vote(now, List.of(leader, staying, leaving));
       assertEqual(cluster, List.of(leader, staying, leaving));
     }
@@ -135,7 +135,7 @@ class JoinTest {
             // the leadership is handed over.
             Outcome written =
                 cluster.put(writer, "after", "x".repeat(256 * 1024), TestCluster.TIMEOUT);
-            cluster.raft(writer).flush();
+            cluster.raft(writer).flusher().flush();
             return written instanceof Outcome.Written
                 && cluster.replica(writer).seat().division().getRaftLog().getStartIndex()
                     > copied + 1;
@@ -164,7 +164,7 @@ class JoinTest {
           .atMost(TestCluster.TIMEOUT)
           .until(() -> {
             Replica now = cluster.raft(leaving).replica(TestCluster.SHARD);
-            return now != null && now != before && cluster.raft(leaving).quarantined().isEmpty();
+            return now != null && now != before && cluster.raft(leaving).locals().quarantined().isEmpty();
           });
       // Whoever comes late to have the old one closed must not take the log from under the new one.
       before.incarnation().failed(new IOException("late"));

@@ -91,7 +91,7 @@ class JoiningReplicaTest {
       }
 
       assertThat(TestCluster.othersThan(name))
-          .map(other -> cluster.replica(other).report())
+          .map(other -> cluster.replica(other).stats().report())
           .anyMatch(other -> other.role() == ReplicaReport.Role.CANDIDATE || other.term() > term);
     }
   }
@@ -214,7 +214,7 @@ class JoiningReplicaTest {
     stageOnce(cluster, leader);
     // The log is held for a minute after a copy.
     cluster.clockAhead = Duration.ofMinutes(2);
-    cluster.raft(leader).flush();
+    cluster.raft(leader).flusher().flush();
     return cluster.replica(leader).seat().division().getRaftLog().getStartIndex() > index;
   }
 
@@ -228,7 +228,7 @@ class JoiningReplicaTest {
     String leader = cluster.awaitLeader();
     return cluster
         .raft(leader)
-        .changeVoters(
+        .admin().changeVoters(
             TestCluster.SHARD,
             1,
             cluster.replica(leader).seat().voters(),

@@ -121,8 +121,8 @@ class LocksAndPinsTest {
 
       attempt = prepare(leader, "second");
       var write = threads.submit(() -> leader.write(put("plain"), soon()));
-      await().atMost(TestCluster.TIMEOUT).until(() -> leader.locks().conflicts() == 1);
-      assertThat(leader.locks().intents()).isOne();
+      await().atMost(TestCluster.TIMEOUT).until(() -> leader.stats().locks().conflicts() == 1);
+      assertThat(leader.stats().locks().intents()).isOne();
       commit(leader, attempt);
       assertThat(write.get()).isInstanceOf(Outcome.Written.class);
       assertThat(TestCluster.text(leader.read(get, LINEARIZABLE, soon()))).isEqualTo("plain");

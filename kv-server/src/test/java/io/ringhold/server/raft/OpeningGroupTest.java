@@ -109,11 +109,11 @@ class OpeningGroupTest {
           });
       try {
         raft.storeFailed("shard-000", new IOException("on purpose"));
-        await().atMost(TestCluster.TIMEOUT).until(() -> raft.damaged().contains(TestCluster.SHARD));
+        await().atMost(TestCluster.TIMEOUT).until(() -> raft.locals().damaged().contains(TestCluster.SHARD));
       } finally {
         CodeInjectionForTesting.remove("RaftServerImpl.startComplete");
       }
-      assertThat(raft.quarantined()).containsEntry(TestCluster.SHARD, "failed: again");
+      assertThat(raft.locals().quarantined()).containsEntry(TestCluster.SHARD, "failed: again");
     }
   }
 

@@ -58,7 +58,7 @@ class RestartTest {
           .atMost(TestCluster.TIMEOUT)
           .untilAsserted(() -> {
             var _ = cluster.put(leader, "later", "value", TestCluster.TIMEOUT);
-            assertThat(replica.report().flushed().index()).isGreaterThanOrEqualTo(written);
+            assertThat(replica.stats().report().flushed().index()).isGreaterThanOrEqualTo(written);
           });
     }
   }
@@ -72,7 +72,7 @@ class RestartTest {
             .isInstanceOf(Outcome.Written.class);
         if (i == 100) {
           // Half of it comes back from tables, half from the log.
-          cluster.raft(leader).flush();
+          cluster.raft(leader).flusher().flush();
         }
       }
       for (String node : NODES) {
@@ -109,7 +109,7 @@ class RestartTest {
       String next = cluster.awaitLeader(others);
       putAll(cluster, next, "meanwhile");
       for (String node : others) {
-        cluster.raft(node).flush();
+        cluster.raft(node).flusher().flush();
       }
       cluster.start(away);
       await()
@@ -147,7 +147,7 @@ class RestartTest {
       cluster.firewall().heal();
       for (String node : NODES) {
         cluster.start(node);
-        assertThat(cluster.raft(node).quarantined()).isEmpty();
+        assertThat(cluster.raft(node).locals().quarantined()).isEmpty();
       }
       String next = cluster.awaitLeader();
       for (int i = 0; i < 100; i++) {
@@ -180,7 +180,7 @@ class RestartTest {
       LogRecords.loseSector(log, log.length / LogRecords.SECTOR_BYTES, 0);
       Files.write(segment, log);
       cluster.start(node);
-      assertThat(cluster.raft(node).quarantined().get(TestCluster.SHARD))
+      assertThat(cluster.raft(node).locals().quarantined().get(TestCluster.SHARD))
           .contains("what is missing may have been acknowledged");
       assertThat(cluster.openSegment(node)).hasBinaryContent(log);
     }

@@ -46,8 +46,8 @@ class SelfDefenceTest {
       cluster.raft(victim).storeFailed("shard-000", new IOException("on purpose"));
       await()
           .atMost(TestCluster.TIMEOUT)
-          .until(() -> cluster.raft(victim).damaged().contains(TestCluster.SHARD));
-      assertThat(cluster.raft(victim).quarantined()).containsKey(TestCluster.SHARD);
+          .until(() -> cluster.raft(victim).locals().damaged().contains(TestCluster.SHARD));
+      assertThat(cluster.raft(victim).locals().quarantined()).containsKey(TestCluster.SHARD);
       assertThat(cluster.raft(victim).isAlive()).isTrue();
     }
   }
@@ -70,12 +70,12 @@ class SelfDefenceTest {
                   "raft/%s/current/rewritten/file".formatted(closed.seat().groupId().getUuid()));
       Files.createDirectories(inTheWay);
       raft.storeFailed("shard-000", new IOException("on purpose"));
-      await().atMost(TestCluster.TIMEOUT).until(() -> raft.damaged().contains(TestCluster.SHARD));
+      await().atMost(TestCluster.TIMEOUT).until(() -> raft.locals().damaged().contains(TestCluster.SHARD));
       Path parked = Path.of(inTheWay.toString().replace("/raft/", "/raft-parked/"));
       Files.delete(parked);
       Files.delete(parked.getParent());
       awaitOpenedAgain(cluster, victim, closed);
-      assertThat(raft.damaged()).isEmpty();
+      assertThat(raft.locals().damaged()).isEmpty();
       CatchUpTest.fill(cluster, cluster.awaitLeader(), "after", 3);
       CatchUpTest.awaitCaughtUp(cluster, victim);
     }
@@ -91,7 +91,7 @@ class SelfDefenceTest {
       CatchUpTest.awaitCaughtUp(cluster, full);
       Replica replica = cluster.replica(full);
       cluster.fullDisks.add(full);
-      assertThat(cluster.raft(full).flush()).as("not flushed").containsExactly(TestCluster.SHARD);
+      assertThat(cluster.raft(full).flusher().flush()).as("not flushed").containsExactly(TestCluster.SHARD);
       CatchUpTest.fill(cluster, cluster.awaitLeader(), "after", 3);
       CatchUpTest.awaitCaughtUp(cluster, full);
       assertThat(cluster.replica(full)).isSameAs(replica);
@@ -135,10 +135,10 @@ class SelfDefenceTest {
     cluster.awaitFirstEntries();
     cluster.fullDisks.add(full);
     // So many memtables may wait.
-    cluster.raft(full).flush();
-    cluster.raft(full).flush();
+    cluster.raft(full).flusher().flush();
+    cluster.raft(full).flusher().flush();
     Replica replica = cluster.replica(full);
-    for (int i = 0; replica.lag() < 5; i++) {
+    for (int i = 0; replica.stats().lag() < 5; i++) {
       String leader = cluster.awaitLeader(TestCluster.othersThan(full));
       var _ = cluster.put(leader, "key-" + i, "v".repeat(1_000_000), TestCluster.TIMEOUT);
     }
@@ -170,7 +170,7 @@ class SelfDefenceTest {
       try {
         var _ =
             threads.submit(() ->
-                raft.changeVoters(
+                raft.admin().changeVoters(
                     TestCluster.SHARD, 1, List.of(), List.of(), Deadline.in(Duration.ofDays(1))));
         fenced.await();
         Future<?> told =
@@ -265,7 +265,7 @@ class SelfDefenceTest {
       System.arraycopy(new byte[] {(byte) 0xa0, (byte) 0x8d, 0x06, 0x08, 0x01}, 0, begun, 0, 5);
       Files.write(segment, begun, StandardOpenOption.APPEND);
       cluster.start(victim);
-      assertThat(cluster.raft(victim).quarantined()).isEmpty();
+      assertThat(cluster.raft(victim).locals().quarantined()).isEmpty();
       CatchUpTest.awaitCaughtUp(cluster, victim);
       cluster.stop(victim);
       segment = cluster.openSegment(victim);
@@ -275,7 +275,7 @@ class SelfDefenceTest {
       log[log.length / 2] ^= 1;
       Files.write(segment, log);
       cluster.start(victim);
-      assertThat(cluster.raft(victim).damaged()).containsExactly(TestCluster.SHARD);
+      assertThat(cluster.raft(victim).locals().damaged()).containsExactly(TestCluster.SHARD);
       assertThat(Files.readAllBytes(cluster.openSegment(victim))).isEqualTo(log);
     }
   }
@@ -290,7 +290,7 @@ class SelfDefenceTest {
       cluster.stop(victim);
       Files.writeString(cluster.openSegment(victim).resolveSibling("raft-meta"), "");
       cluster.start(victim);
-      assertThat(cluster.raft(victim).quarantined()).isEmpty();
+      assertThat(cluster.raft(victim).locals().quarantined()).isEmpty();
       // Its new term costs one election.
       await()
           .atMost(TestCluster.TIMEOUT)
@@ -309,8 +309,8 @@ class SelfDefenceTest {
       Thread.currentThread().interrupt();
       raft.addShard(cluster.group());
       assertThat(Thread.interrupted()).isTrue();
-      assertThat(raft.quarantined()).isEmpty();
-      assertThat(raft.damaged()).isEmpty();
+      assertThat(raft.locals().quarantined()).isEmpty();
+      assertThat(raft.locals().damaged()).isEmpty();
       assertThat(raft.replicas()).isEmpty();
     }
   }
@@ -320,7 +320,7 @@ class SelfDefenceTest {
         .atMost(TestCluster.TIMEOUT)
         .until(() -> {
           Replica now = cluster.raft(node).replica(TestCluster.SHARD);
-          return now != null && now != closed && cluster.raft(node).quarantined().isEmpty();
+          return now != null && now != closed && cluster.raft(node).locals().quarantined().isEmpty();
         });
   }
 }

@@ -108,7 +108,7 @@ class SplitTest {
       await().atMost(TIMEOUT).until(() -> late.raft().state(1).incarnation() > 0);
       await().atMost(TIMEOUT).until(() -> late.raft().state(1) instanceof ReplicaState.Absent);
       assertThat(late.engine().shardExists(ShardGroup.storeName(1))).isFalse();
-      assertThat(late.raft().damaged()).isEmpty();
+      assertThat(late.raft().locals().damaged()).isEmpty();
       assertAllThere(cluster, values);
     }
   }
@@ -124,7 +124,7 @@ class SplitTest {
       cluster.stop(names.getLast());
       split(cluster, 0);
       write(cluster, values, "second");
-      names.subList(0, 2).forEach(name -> cluster.up(name).raft().flush());
+      names.subList(0, 2).forEach(name -> cluster.up(name).raft().flusher().flush());
       split(cluster, 1);
       cluster.start(names.getLast());
       assertEqualReplicas(cluster);
@@ -141,7 +141,7 @@ class SplitTest {
       write(cluster, values, "x".repeat(50_000));
       // Only tables count. A follower that flushed while it was behind would be a small leader.
       assertEqualReplicas(cluster);
-      cluster.names().forEach(name -> cluster.up(name).raft().flush());
+      cluster.names().forEach(name -> cluster.up(name).raft().flusher().flush());
       long bytes = bytes(cluster, 0).orElseThrow();
       assertThat(bytes).isPositive();
       var looks = new AtomicInteger();

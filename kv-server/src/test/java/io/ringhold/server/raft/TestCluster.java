@@ -244,7 +244,7 @@ public final class TestCluster implements AutoCloseable {
     public void flushed(String shard, LogPosition position, long bytes, Duration took) {
       RaftNode node = raft;
       if (node != null) {
-        node.cutLog(shard);
+        node.flusher().cutLog(shard);
       }
     }
   }
@@ -477,7 +477,7 @@ public final class TestCluster implements AutoCloseable {
     try {
       return node == null
           ? CompletableFuture.failedFuture(new IOException("cut"))
-          : CompletableFuture.completedFuture(node.candidate(shard));
+          : CompletableFuture.completedFuture(node.admin().candidate(shard));
     } catch (IOException e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -486,7 +486,7 @@ public final class TestCluster implements AutoCloseable {
   /// As a follower hears it.
   static CompletableFuture<Long> indexOf(Replica leader) {
     return leader
-        .confirmation()
+        .reader().confirmation()
         .thenCompose(confirmation ->
             switch (confirmation) {
               case Confirmation.Confirmed(var index) -> CompletableFuture.completedFuture(index);

@@ -169,7 +169,7 @@ public class AdminService implements BindableService {
   }
 
   private static FlushResponse flush(ServingNode node) {
-    List<Integer> unflushed = node.raft().flush();
+    List<Integer> unflushed = node.raft().flusher().flush();
     if (!unflushed.isEmpty()) {
       throw Errors.notFlushed(node.name(), unflushed, !node.disk().admits(DiskUse.GROWS));
     }

@@ -145,7 +145,7 @@ final class BackupCalls {
   }
 
   private static void awaitFresh(Replica replica) throws InterruptedException {
-    if (replica.awaitFresh(new ReadLevel.Linearizable(), Calls.deadline())
+    if (replica.reader().awaitFresh(new ReadLevel.Linearizable(), Calls.deadline())
         instanceof Refusal refusal) {
       throw Errors.refused(refusal);
     }

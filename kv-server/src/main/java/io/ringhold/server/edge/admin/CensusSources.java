@@ -71,7 +71,7 @@ final class CensusSources {
 
     @Override
     public boolean isExact() {
-      return replica.lag() == 0 && replica.arc().covers(part.arc());
+      return replica.stats().lag() == 0 && replica.arc().covers(part.arc());
     }
 
     /// Past the log and without a copy of any value: a look at the console must not write.

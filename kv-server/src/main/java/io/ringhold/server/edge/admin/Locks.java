@@ -38,7 +38,7 @@ public final class Locks {
     List<LocksResponse> shards = new ArrayList<>();
     for (Replica replica : node.ledShards()) {
       // A leader that was replaced could list leases that have ended.
-      if (replica.awaitFresh(new ReadLevel.Linearizable(), Calls.deadline()) == null) {
+      if (replica.reader().awaitFresh(new ReadLevel.Linearizable(), Calls.deadline()) == null) {
         shards.add(ofShard(replica, node.view().state().keyspaces()));
       }
     }
@@ -48,7 +48,7 @@ public final class Locks {
   private static LocksResponse ofShard(Replica replica, List<Keyspace> keyspaces) {
     var answer = LocksResponse.newBuilder().addShards(replica.shard());
     var leases =
-        replica.heldLeases().stream().sorted(Comparator.comparing(Leases.Held::key)).toList();
+        replica.stats().heldLeases().stream().sorted(Comparator.comparing(Leases.Held::key)).toList();
     try (Snapshot snapshot = replica.snapshot()) {
       for (Keyspace keyspace : keyspaces) {
         if (!keyspace.dropped()) {

@@ -17,6 +17,7 @@ import io.ringhold.server.failure.Errors;
 import io.ringhold.server.failure.Failure;
 import io.ringhold.server.node.ServingNode;
 import io.ringhold.server.raft.replica.Replica;
+import io.ringhold.server.raft.replica.RestoreTarget;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Refusal;
@@ -40,7 +41,7 @@ final class RestoreCalls {
     }
     Replica replica = replica(node, request.getArc().getShard());
     return ReserveShardResponse.newBuilder()
-        .setVersion(replica.reserve(arc(request.getArc()), Calls.deadline()))
+        .setVersion(new RestoreTarget(replica).reserve(arc(request.getArc()), Calls.deadline()))
         .build();
   }
 
@@ -93,7 +94,7 @@ final class RestoreCalls {
     }
     // Else the log would have an entry that the loss of one disk makes impossible to apply.
     if (!node.raft().transfers().uploads(replica.shard()).has(version)
-        || !replica.isMajority(request.getNodesList())) {
+        || !new RestoreTarget(replica).isMajority(request.getNodesList())) {
       return InstallShardResponse.newBuilder()
           .setProblem("its leader and a majority of its replicas must have the tables")
           .build();
@@ -108,7 +109,7 @@ final class RestoreCalls {
       Thread.sleep(LOOK_EVERY);
     }
     if (replica.problem() != null) {
-      node.raft().leadAgain(replica);
+      node.raft().admin().leadAgain(replica);
     }
     return InstallShardResponse.getDefaultInstance();
   }

@@ -47,7 +47,7 @@ final class Statuses {
         .addAllHeld(node.reconciler().held());
     addAvailable(node, status);
     // First, or a replica that opens in between would be in neither.
-    Map<Integer, String> quarantined = node.raft().quarantined();
+    Map<Integer, String> quarantined = node.raft().locals().quarantined();
     return status.addAllReplicas(
         onePerShard(
             node.raft().replicas().stream().map(replica -> measured(replica, asked)).toList(),
@@ -55,12 +55,12 @@ final class Statuses {
   }
 
   private static ReplicaStatus measured(Replica replica, StatusRequest asked) {
-    ReplicaStatus.Builder one = replica(replica.report());
+    ReplicaStatus.Builder one = replica(replica.stats().report());
     replica.bytes().ifPresent(one::setOwnBytes);
-    LoadReports.add(replica.demand(), one);
+    LoadReports.add(replica.stats().demand(), one);
     // This waits for the entry that is being applied, which a check of the health must not.
     if (asked.getTransactions()) {
-      one.setTransactions(transactions(replica.locks()));
+      one.setTransactions(transactions(replica.stats().locks()));
     }
     return one.build();
   }

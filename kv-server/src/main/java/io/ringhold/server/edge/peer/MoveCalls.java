@@ -49,7 +49,7 @@ final class MoveCalls {
 
   static DescribeGroupResponse describeGroup(ServingNode node, DescribeGroupRequest request)
       throws InterruptedException {
-    return GroupMessages.response(node.raft().group(request.getShard(), Calls.deadline()));
+    return GroupMessages.response(node.raft().admin().group(request.getShard(), Calls.deadline()));
   }
 
   /// Waits for only half of the caller's time, so that a shard without a majority does not keep the
@@ -67,7 +67,7 @@ final class MoveCalls {
       throws InterruptedException {
     String problem =
         node.raft()
-            .changeVoters(
+            .admin().changeVoters(
                 request.getShard(),
                 request.getFence(),
                 request.getBeforeList(),
@@ -90,7 +90,7 @@ final class MoveCalls {
                 .map(MoveCalls::member)
                 .map(voter -> new Command.Voter(voter.peerId(), voter.raftAddress()))
                 .toList());
-    String problem = node.raft().split(request.getShard(), order, Calls.deadline());
+    String problem = node.raft().admin().split(request.getShard(), order, Calls.deadline());
     return SplitShardResponse.newBuilder()
         .setProblem(Objects.requireNonNullElse(problem, ""))
         .build();
@@ -98,7 +98,7 @@ final class MoveCalls {
 
   static PassLeadershipResponse passLeadership(ServingNode node, PassLeadershipRequest request) {
     try {
-      node.raft().passLeadership(request.getShard(), request.getToVoter(), request.getToFit());
+      node.raft().admin().passLeadership(request.getShard(), request.getToVoter(), request.getToFit());
     } catch (IOException e) {
       throw Errors.verbRefused("NOT_HANDED_OVER", String.valueOf(e.getMessage()));
     }

@@ -119,7 +119,7 @@ public record PeerQuestions(NodeHolder nodes) implements NodeEdge {
                       "this node has no replica of shard %d".formatted(request.getShard())))));
     }
     return replica
-        .confirmation()
+        .reader().confirmation()
         .thenApply(confirmation ->
             switch (confirmation) {
               case Confirmation.Confirmed(var index) ->
@@ -133,7 +133,7 @@ public record PeerQuestions(NodeHolder nodes) implements NodeEdge {
     if (raft == null) {
       throw new IOException(nodes.waitingFor());
     }
-    Candidate candidate = raft.candidate(request.getShard());
+    Candidate candidate = raft.admin().candidate(request.getShard());
     return CandidacyResponse.newBuilder()
         .setLastTerm(candidate.lastTerm())
         .setLastIndex(candidate.lastIndex())

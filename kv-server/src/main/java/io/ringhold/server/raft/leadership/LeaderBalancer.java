@@ -84,7 +84,7 @@ public final class LeaderBalancer {
   }
 
   private boolean couldTakeOver(String peerId, Replica replica) {
-    ReplicaReport report = replica.report();
+    ReplicaReport report = replica.stats().report();
     return report.voters().contains(peerId)
         && report.peers().stream()
             .anyMatch(peer ->

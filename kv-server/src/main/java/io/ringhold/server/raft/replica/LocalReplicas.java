@@ -55,6 +55,7 @@ public final class LocalReplicas {
     return byShard.values().stream().flatMap(local -> Stream.ofNullable(local.replica())).toList();
   }
 
+  /// Shards that this node should serve and does not, and why.
   public Map<Integer, String> quarantined() {
     Map<Integer, String> quarantined = new TreeMap<>();
     byShard.forEach((shard, local) -> {
@@ -66,6 +67,7 @@ public final class LocalReplicas {
     return quarantined;
   }
 
+  /// Interrupts whoever copies any other shard.
   public void copyOnly(Set<Integer> shards) {
     byShard.forEach((shard, local) -> {
       if (!shards.contains(shard)) {
@@ -74,6 +76,8 @@ public final class LocalReplicas {
     });
   }
 
+  /// Those of the quarantined shards whose replica here cannot be mended: it has to be replaced.
+  /// That is for the mover: as long as it is a voter, nobody may empty it ([LocalReplica#drop]).
   public Set<Integer> damaged() {
     return byShard.entrySet().stream()
         .filter(local -> local.getValue().state() instanceof ReplicaState.Damaged)

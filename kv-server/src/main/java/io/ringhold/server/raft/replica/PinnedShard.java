@@ -139,7 +139,7 @@ public final class PinnedShard implements AutoCloseable {
   }
 
   private void requireUnchanged(Deadline deadline) throws InterruptedException {
-    if (replica.awaitFresh(new ReadLevel.Linearizable(), deadline) instanceof Refusal refusal) {
+    if (replica.reader().awaitFresh(new ReadLevel.Linearizable(), deadline) instanceof Refusal refusal) {
       throw Errors.refused(refusal);
     }
     replica.requireOwner(arc);

@@ -2,21 +2,15 @@ package io.ringhold.server.raft.replica;
 
 import io.ringhold.bytes.Bytes;
 import io.ringhold.ring.Arc;
-import io.ringhold.server.cluster.Demand;
 import io.ringhold.server.failure.Errors;
 import io.ringhold.server.raft.clock.EntryStopwatch;
 import io.ringhold.server.raft.clock.LeaderClock;
-import io.ringhold.server.raft.clock.MedianTime;
-import io.ringhold.server.raft.group.GroupReport;
-import io.ringhold.server.raft.group.ReplicaReport;
 import io.ringhold.server.raft.group.Seat;
 import io.ringhold.server.raft.group.ShardGroup;
 import io.ringhold.server.raft.group.Standing;
-import io.ringhold.server.raft.group.VotersOf;
 import io.ringhold.server.raft.log.AppliedIndex;
 import io.ringhold.server.raft.log.CommandLane;
 import io.ringhold.server.raft.log.Digests;
-import io.ringhold.server.raft.log.LogDirectories;
 import io.ringhold.server.raft.log.LogKeeping;
 import io.ringhold.server.raft.log.RatisProposer;
 import io.ringhold.server.raft.log.ShardStateMachine;
@@ -24,13 +18,10 @@ import io.ringhold.server.raft.log.Slowdown;
 import io.ringhold.server.raft.ratis.RaftGroups;
 import io.ringhold.server.raft.ratis.RefusedWrites;
 import io.ringhold.server.raft.reads.Cohort;
-import io.ringhold.server.raft.reads.Confirmation;
 import io.ringhold.server.raft.reads.Freshness;
-import io.ringhold.server.raft.reads.TermConfirmation;
 import io.ringhold.server.shard.Answer;
 import io.ringhold.server.shard.Command;
 import io.ringhold.server.shard.History;
-import io.ringhold.server.shard.Leases;
 import io.ringhold.server.shard.Outcome;
 import io.ringhold.server.shard.Query;
 import io.ringhold.server.shard.ReadLevel;
@@ -41,11 +32,8 @@ import io.ringhold.server.time.Deadline;
 import io.ringhold.server.time.Time;
 import io.ringhold.storage.Shard;
 import io.ringhold.storage.Snapshot;
-import io.ringhold.storage.StorageException;
-import io.ringhold.storage.Versioned;
 import io.ringhold.txn.Holder;
 import io.ringhold.txn.Participant;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -56,7 +44,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
-import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
@@ -72,10 +59,9 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
   private final AppliedIndex applied = new AppliedIndex();
   private final Digests digests = new Digests();
   private final RatisProposer proposer;
-  private final LogDirectories logs;
   private final LeaderClock clock;
-  private final TermConfirmation confirmation;
-  private final Freshness freshness;
+  private final ReplicaReader reader;
+  private final ReplicaStats stats;
   private final DemandMeter meter;
   private final LeaseHandover handover;
   private final LockWaits waits;
@@ -114,7 +100,6 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
             incarnation::halted);
     this.seat = new Seat(group, common.self(), common.timing(), incarnation::problem);
     this.refusedWrites = new RefusedWrites(common.timing().handover());
-    this.logs = common.logs();
     this.meter =
         new DemandMeter(common.timing().loadPeriod(), System::nanoTime, ThreadLocalRandom::current);
     this.clock =
@@ -124,11 +109,12 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
             this::appliedAtMs,
             new EntryStopwatch(System::nanoTime, stateMachine::appliedAtNanos),
             common.allowed());
-    this.confirmation = common.confirmation();
-    this.freshness = new Freshness(seat, applied, confirmation, common.peers());
     this.proposer = new RatisProposer(shard(), seat.node(), refusedWrites);
     this.handover = new LeaseHandover(machine, common.proposers().apply(proposer), Time.SYSTEM);
     this.waits = new LockWaits(machine, Time.SYSTEM, common.conflicts());
+    var freshness = new Freshness(seat, applied, common.confirmation(), common.peers());
+    this.reader = new ReplicaReader(this, freshness, common.confirmation(), clock, waits, turns, meter);
+    this.stats = new ReplicaStats(this, common.logs(), waits, meter);
     this.lane =
         new CommandLane(
             shard(),
@@ -193,7 +179,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
   }
 
   /// Only a leader knows the time. Returns why this replica does not, or null.
-  private @Nullable Refusal awaitTime(Deadline deadline) throws InterruptedException {
+  @Nullable Refusal awaitTime(Deadline deadline) throws InterruptedException {
     return switch (seat.standing()) {
       case Standing.NotLeading(var refusal) -> refusal;
       case Standing.Claim claim when !clock.await(claim, deadline) ->
@@ -212,38 +198,12 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
   @Override
   public Answer read(Query query, ReadLevel level, Cohort cohort, Deadline deadline)
       throws InterruptedException {
-    Refusal refusal = freshness.await(level, cohort, deadline);
-    if (refusal != null) {
-      return new Answer.Refused(refusal);
-    }
-    meter.count(query);
-    return switch (level) {
-      case ReadLevel.Linearizable _ -> answerAsOfNow(query, deadline);
-      case ReadLevel.Leader _ -> markIfContested(query, answerAsOfNow(query, deadline));
-      case ReadLevel.Session _, ReadLevel.Bounded _, ReadLevel.Stale _ -> answer(query);
-    };
+    return reader.read(query, level, cohort, deadline);
   }
 
   @Override
   public Optional<Answer> tryReadAsLeader(Query.Get get) {
-    try {
-      if (seat.standing() instanceof Standing.Claim claim
-          && applied.get() >= claim.readIndex()
-          && machine.answerUnlessLocked(get, null) instanceof Answer.Value found
-          && found.expiresAtMs() == Versioned.NEVER) {
-        meter.count(get);
-        return Optional.of(markIfContested(get, found));
-      }
-    } catch (StorageException e) {
-      stateMachine.unreadable(e);
-    }
-    return Optional.empty();
-  }
-
-  private Answer markIfContested(Query query, Answer answer) {
-    return answer instanceof Answer.Value found && turns.isContested(query.range().from())
-        ? new Answer.Value(found.receipt(), found.value(), true)
-        : answer;
+    return reader.tryReadAsLeader(get);
   }
 
   @Override
@@ -254,19 +214,6 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
   @Override
   public boolean isLocked(Bytes key, boolean writes) {
     return waits.isLocked(key, writes);
-  }
-
-  private Answer answerAsOfNow(Query query, Deadline deadline) throws InterruptedException {
-    Answer answer = answerInTurn(query, deadline);
-    return answer.expiresAtMs() == Versioned.NEVER ? answer : atThisTime(query, answer, deadline);
-  }
-
-  private Answer answerInTurn(Query query, Deadline deadline) throws InterruptedException {
-    try {
-      return waits.read(this, query, deadline);
-    } catch (StorageException e) {
-      return new Answer.Refused(unreadable(e));
-    }
   }
 
   @Override
@@ -283,14 +230,7 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
 
   @Override
   public boolean isTaken(Bytes key) {
-    return leads() && peek(key).isPresent();
-  }
-
-  /// The value as this replica has it, which may be out of date.
-  public Optional<Versioned> peek(Bytes key) {
-    return answer(new Query.Get(key)) instanceof Answer.Value found
-        ? Optional.ofNullable(found.value())
-        : Optional.empty();
+    return leads() && reader.peek(key).isPresent();
   }
 
   @Override
@@ -302,57 +242,6 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
       Deadline deadline)
       throws InterruptedException {
     return new ReplicaHistory(this, query, deadline).read(bounds, recorded, nowMs);
-  }
-
-  private Answer atThisTime(Query query, Answer logged, Deadline deadline)
-      throws InterruptedException {
-    if (awaitTime(deadline) instanceof Refusal refusal) {
-      return new Answer.Refused(refusal);
-    }
-    MedianTime now = clock.now();
-    Answer answer = now.earliestMs() < logged.expiresAtMs() ? logged : answerLater(query, deadline);
-    // What is still there by the earliest time may have expired by the latest.
-    return answer.expiresAtMs() < now.latestMs() - MedianTime.TOLERANCE_MS
-        ? new Answer.Refused(Refusal.clocksDiffer(shard(), now.doubtMs()))
-        : answer;
-  }
-
-  /// A shard's time is that of its log and stands still while nobody writes: an entry that does
-  /// nothing moves it on. Looking at the clock instead would show a value again after another
-  /// leader, whose clock is ahead, had called it expired.
-  private Answer answerLater(Query query, Deadline deadline) throws InterruptedException {
-    return switch (write(Command.Write.NOTHING, deadline)) {
-      case Outcome.Written _ -> answerInTurn(query, deadline);
-      case Outcome.Refused(var refusal) -> new Answer.Refused(refusal);
-      default -> new Answer.Refused(seat.noLeader());
-    };
-  }
-
-  private Answer answer(Query query) {
-    try {
-      return machine.answerWeakly(query);
-    } catch (StorageException e) {
-      return new Answer.Refused(unreadable(e));
-    }
-  }
-
-  /// A read index of this shard that a majority confirms after this call; for the followers.
-  public CompletableFuture<Confirmation> confirmation() {
-    return confirmation
-        .ask(seat)
-        .thenApply(answer -> {
-          if (answer instanceof Confirmation.Confirmed(var readIndex)) {
-            stateMachine.appenders().tell(readIndex);
-          }
-          return answer;
-        });
-  }
-
-  /// The group as its leader knows it, confirmed by a majority after this call began.
-  public GroupReport confirmedGroup(Deadline deadline) throws InterruptedException {
-    return confirmation.confirm(seat, deadline) instanceof Confirmation.Denied(var refusal)
-        ? new GroupReport.Unconfirmed(refusal.message())
-        : seat.report(bytes());
   }
 
   /// Whether this replica takes itself for the leader.
@@ -368,6 +257,14 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
   /// See [Seat#leader].
   public @Nullable String leader() {
     return seat.leader();
+  }
+
+  public ReplicaReader reader() {
+    return reader;
+  }
+
+  public ReplicaStats stats() {
+    return stats;
   }
 
   public Seat seat() {
@@ -391,29 +288,6 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
 
   public ShardStateMachine stateMachine() {
     return stateMachine;
-  }
-
-  /// How the replica stands; asks nobody.
-  public ReplicaReport report() {
-    String problem = problem();
-    RaftServer.Division division = problem == null ? seat.divisionOrNull() : null;
-    return new ReplicaReport(
-        shard(),
-        division == null
-            ? ReplicaReport.Role.QUARANTINED
-            : ReplicaReport.Role.of(division.getInfo()),
-        division == null ? -1 : division.getInfo().getCurrentTerm(),
-        leader(),
-        division == null ? -1 : division.getRaftLog().getLastCommittedIndex(),
-        applied.get(),
-        lag(),
-        store.durable(),
-        lastVersion(),
-        logs.bytes(group.id()),
-        store.stats(),
-        problem,
-        division == null ? List.of() : VotersOf.peerIds(division.getRaftConf()),
-        division == null ? List.of() : ReplicaReport.PeerProgress.of(division.getInfo()));
   }
 
   /// Returns the store ids of the voters, as far as this replica knows them.
@@ -443,25 +317,6 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     return applied.await(index, deadline) ? digests.await(index, deadline) : null;
   }
 
-  /// See [Command.Reserve]. Returns the version, or 0 if the shard cannot take tables.
-  public long reserve(Arc asked, Deadline deadline) throws InterruptedException {
-    if (awaitTime(deadline) instanceof Refusal refusal) {
-      throw Errors.refused(refusal);
-    }
-    Optional<Command.Reserve> reservation = machine.reservation(asked);
-    if (reservation.isEmpty()) {
-      return 0;
-    }
-    Outcome outcome = write(reservation.get(), deadline);
-    return outcome instanceof Outcome.ConditionFailed ? 0 : Errors.written(outcome).firstVersion();
-  }
-
-  public boolean isMajority(List<String> nodes) {
-    List<String> voters = seat.voters();
-    return 2 * voters.stream().map(ShardGroup::nodeOf).filter(nodes::contains).count()
-        > voters.size();
-  }
-
   /// The version of the newest change.
   public long lastVersion() {
     return store.lastSequence();
@@ -481,18 +336,6 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     return counts;
   }
 
-  public Demand demand() {
-    return meter.demand();
-  }
-
-  public int leases() {
-    return machine.leases();
-  }
-
-  public List<Leases.Held> heldLeases() {
-    return machine.heldLeases();
-  }
-
   /// Holds the state still until the caller closes it.
   public Snapshot snapshot() {
     return store.snapshot();
@@ -502,29 +345,8 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     return store;
   }
 
-  /// Entries that the shard has committed, as far as this replica has heard, and that it has not
-  /// applied; -1 when it is closed or just being opened.
-  public long lag() {
-    try {
-      long committed =
-          seat.division().getCommitInfos().stream()
-              .mapToLong(CommitInfoProto::getCommitIndex)
-              .max()
-              .orElse(0);
-      return Math.max(0, committed - applied.get());
-    } catch (IOException _) {
-      return -1;
-    }
-  }
-
   public ShardMachine machine() {
     return machine;
-  }
-
-  /// Waits until the state is as fresh as the level asks. Returns why that failed, or null.
-  public @Nullable Refusal awaitFresh(ReadLevel level, Deadline deadline)
-      throws InterruptedException {
-    return freshness.await(level, new Cohort(), deadline);
   }
 
   /// Waits until a condition on the state holds, or the deadline passes.
@@ -535,12 +357,6 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
         seen = applied.get()) {
       applied.await(seen + 1, deadline);
     }
-  }
-
-  /// Reports that the store could not be read, which closes the replica.
-  Refusal unreadable(StorageException cause) {
-    stateMachine.unreadable(cause);
-    return seat.unavailable();
   }
 
   /// Call it after taking a snapshot: what the shard still owns now, it owned then.
@@ -564,11 +380,6 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
     return machine.isAtRest();
   }
 
-  public LockReport locks() {
-    var none = new LockReport(0, 0, waits.conflicts());
-    return isAtRest() ? none : machine.ask(shard -> LockReport.of(shard, none.conflicts()), none);
-  }
-
   /// See [Participant#overdue].
   public List<Holder> overdue() {
     return machine.ask(Participant::overdue, List.of());
@@ -585,10 +396,6 @@ public final class Replica implements ShardReplica, LeaseHandover.Leader, LockWa
 
   public long appliedIndex() {
     return applied.get();
-  }
-
-  public void requestFlush() {
-    stateMachine.requestFlush();
   }
 
   /// Why the replica has stopped for good; null while it serves, or is being opened.

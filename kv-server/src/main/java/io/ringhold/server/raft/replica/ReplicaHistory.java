@@ -26,7 +26,7 @@ record ReplicaHistory(Replica replica, History.Query query, Deadline deadline) {
     if (query.waits()) {
       replica.awaitState(() -> replica.lastVersion() > after.orElse(0), endOfWait());
     }
-    if (replica.awaitFresh(after.isPresent() ? RECENT : new ReadLevel.Linearizable(), deadline)
+    if (replica.reader().awaitFresh(after.isPresent() ? RECENT : new ReadLevel.Linearizable(), deadline)
         instanceof Refusal refusal) {
       throw Errors.refused(refusal);
     }
@@ -34,7 +34,7 @@ record ReplicaHistory(Replica replica, History.Query query, Deadline deadline) {
     try (Snapshot snapshot = replica.snapshot()) {
       return page(snapshot, after.orElse(snapshot.sequence()), completeAtMs);
     } catch (StorageException e) {
-      throw Errors.refused(replica.unreadable(e));
+      throw Errors.refused(replica.reader().unreadable(e));
     }
   }
 

@@ -102,11 +102,11 @@ class ElectionsTest {
       List<String> others = TestCluster.othersThan(leader);
       String wanted = cluster.replica(others.getFirst()).seat().peerId();
       cluster.stuck.addAll(others);
-      assertThatThrownBy(() -> cluster.raft(leader).passLeadership(TestCluster.SHARD, wanted, true))
+      assertThatThrownBy(() -> cluster.raft(leader).admin().passLeadership(TestCluster.SHARD, wanted, true))
           .hasMessageContaining("no other replica is fit");
 
       cluster.stuck.remove(others.getLast());
-      cluster.raft(leader).passLeadership(TestCluster.SHARD, wanted, true);
+      cluster.raft(leader).admin().passLeadership(TestCluster.SHARD, wanted, true);
       assertThat(cluster.awaitLeader(others)).isEqualTo(others.getLast());
     }
   }
@@ -172,7 +172,7 @@ class ElectionsTest {
               await()
                   .pollDelay(Duration.ZERO)
                   .atMost(Duration.ofSeconds(5))
-                  .until(() -> cluster.raft(follower).candidate(TestCluster.SHARD).hasLostLeader());
+                  .until(() -> cluster.raft(follower).admin().candidate(TestCluster.SHARD).hasLostLeader());
             }
             return true;
           });
@@ -243,7 +243,7 @@ class ElectionsTest {
       await()
           .pollDelay(Duration.ZERO)
           .atMost(TestCluster.TIMEOUT)
-          .until(() -> cluster.raft(node).candidate(TestCluster.SHARD).isFit());
+          .until(() -> cluster.raft(node).admin().candidate(TestCluster.SHARD).isFit());
     }
     return leader;
   }

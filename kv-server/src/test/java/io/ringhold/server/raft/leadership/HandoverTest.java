@@ -45,7 +45,7 @@ class HandoverTest {
       assertThat(writeToLeader(cluster)).isInstanceOf(Outcome.Written.class);
       RaftNode leader = cluster.raft(cluster.awaitLeader());
       assertThatIOException()
-          .isThrownBy(() -> leader.passLeadership(TestCluster.SHARD, "gone", false));
+          .isThrownBy(() -> leader.admin().passLeadership(TestCluster.SHARD, "gone", false));
     }
   }
 

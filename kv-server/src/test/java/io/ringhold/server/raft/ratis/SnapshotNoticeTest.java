@@ -84,7 +84,7 @@ class SnapshotNoticeTest {
       cluster.stop("node-0");
       cluster.start("node-0");
 
-      assertThat(cluster.raft("node-0").quarantined()).isEmpty();
+      assertThat(cluster.raft("node-0").locals().quarantined()).isEmpty();
     }
   }
 }

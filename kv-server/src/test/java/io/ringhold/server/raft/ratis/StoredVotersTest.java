@@ -30,7 +30,7 @@ class StoredVotersTest {
       await()
           .atMost(TestCluster.TIMEOUT)
           .until(() -> {
-            cluster.raft("node-0").flush();
+            cluster.raft("node-0").flusher().flush();
             return cluster.replica("node-0").seat().division().getRaftLog().getStartIndex() > 1;
           });
 

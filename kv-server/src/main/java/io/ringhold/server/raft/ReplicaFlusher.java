@@ -1,0 +1,83 @@
+package io.ringhold.server.raft;
+
+import io.ringhold.server.failure.Causes;
+import io.ringhold.server.raft.ratis.RaftGroups;
+import io.ringhold.server.raft.replica.Replica;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.LifeCycle;
+
+/// Flushes the memtables of this node's replicas, and lets Ratis truncate their logs afterwards.
+public final class ReplicaFlusher {
+  private static final Logger LOG = System.getLogger(RaftNode.class.getName());
+  private static final int FLUSH_TRIES_MAX = 3;
+
+  private final RaftNode raft;
+  private final RaftGroups groups;
+
+  ReplicaFlusher(RaftNode raft, RaftGroups groups) {
+    this.raft = raft;
+    this.groups = groups;
+  }
+
+  /// Lets Ratis cut the log of a shard behind what is flushed.
+  public void cutLog(String storeName) {
+    raft.replicasIn(storeName)
+        .forEach(replica -> Thread.startVirtualThread(() -> takeSnapshot(replica)));
+  }
+
+  /// Flushes all replicas of this node and cuts their logs; blocks until it is done.
+  ///
+  /// @return the shards that could not be flushed
+  public List<Integer> flush() {
+    List<Integer> unflushed = new ArrayList<>();
+    for (Replica replica : raft.replicas()) {
+      if (!flush(replica)) {
+        unflushed.add(replica.shard());
+      }
+    }
+    return unflushed;
+  }
+
+  /// Ratis 3.3.0 lets a request join a snapshot that has begun without a flush. An earlier
+  /// request's timeout can also end it early. The tries are limited because a full disk allows no
+  /// flush.
+  ///
+  /// @return whether all that the replica had applied is in tables
+  boolean flush(Replica replica) {
+    long applied = replica.appliedIndex();
+    int tries = 0;
+    do {
+      replica.stateMachine().requestFlush();
+      takeSnapshot(replica);
+    } while (replica.store().durable().index() < applied && ++tries < FLUSH_TRIES_MAX);
+    return replica.store().durable().index() >= applied;
+  }
+
+  void flushDeletes(Replica replica) {
+    if (replica.stateMachine().requestFlushOfDeletes()) {
+      Thread.startVirtualThread(() -> takeSnapshot(replica));
+    }
+  }
+
+  private void takeSnapshot(Replica replica) {
+    try {
+      RaftServer.Division group = replica.seat().division();
+      if (group.getInfo().getLifeCycleState() == LifeCycle.State.STARTING) {
+        replica.stateMachine().publishAside(group.getRaftLog());
+      } else {
+        groups.takeSnapshot(replica.seat().groupId());
+      }
+    } catch (IOException | RuntimeException e) {
+      LOG.log(
+          Level.DEBUG,
+          "shard={0} log not cut this time, the next flush does: {1}",
+          replica.shard(),
+          Causes.message(e));
+    }
+  }
+}

@@ -1,0 +1,118 @@
+package io.ringhold.server.raft;
+
+import io.ringhold.server.raft.group.Candidate;
+import io.ringhold.server.raft.group.GroupReport;
+import io.ringhold.server.raft.group.Peers;
+import io.ringhold.server.raft.group.ShardGroup;
+import io.ringhold.server.raft.group.VotersOf;
+import io.ringhold.server.raft.leadership.Elections;
+import io.ringhold.server.raft.leadership.FirstElection;
+import io.ringhold.server.raft.leadership.Leaderships;
+import io.ringhold.server.raft.replica.GroupChange;
+import io.ringhold.server.raft.replica.Replica;
+import io.ringhold.server.shard.Command;
+import io.ringhold.server.time.Deadline;
+import java.io.IOException;
+import java.util.List;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.jspecify.annotations.Nullable;
+
+/// Executes control-plane requests on this node's Raft groups: voter changes, splits and leadership
+/// transfers.
+public final class ShardAdmin {
+  private final RaftNode raft;
+  private final String node;
+  private final Peers peers;
+  private final Elections elections;
+  private final Leaderships leaderships;
+  private final boolean fences;
+
+  ShardAdmin(RaftNode raft, String node, Peers peers, Elections elections, Leaderships leaderships, boolean fences) {
+    this.raft = raft;
+    this.node = node;
+    this.peers = peers;
+    this.elections = elections;
+    this.leaderships = leaderships;
+    this.fences = fences;
+  }
+
+  /// Whether this node could lead a shard. Does not block.
+  ///
+  /// @throws IOException when the shard is not open here
+  public Candidate candidate(int shard) throws IOException {
+    Replica replica = raft.replica(shard);
+    if (replica == null) {
+      throw new IOException(noReplica(shard));
+    }
+    return elections.candidate(replica);
+  }
+
+  /// The group of a shard that this node leads, confirmed by a majority.
+  public GroupReport group(int shard, Deadline deadline) throws InterruptedException {
+    Replica replica = raft.replica(shard);
+    return replica == null
+        ? new GroupReport.Unconfirmed(noReplica(shard))
+        : replica.reader().confirmedGroup(deadline);
+  }
+
+  /// Changes the voters of a shard that this node leads; nothing happens unless they are those
+  /// given and no newer order has been heard. Blocks until the new ones have caught up.
+  ///
+  /// @param epoch of the order
+  /// @param before peer ids
+  /// @return what is in the way; null when it is done
+  public @Nullable String changeVoters(
+      int shard, long epoch, List<String> before, List<ShardGroup.Member> after, Deadline deadline)
+      throws InterruptedException {
+    Replica replica = raft.replica(shard);
+    return replica == null
+        ? noReplica(shard)
+        : new GroupChange(raft.server(), replica, fences)
+            .replaceVoters(epoch, before, after, deadline);
+  }
+
+  /// Splits a shard that this node leads.
+  ///
+  /// @return what is in the way; null when it is done, now or before
+  public @Nullable String split(int shard, Command.Split order, Deadline deadline)
+      throws InterruptedException {
+    Replica replica = raft.replica(shard);
+    if (replica == null) {
+      return noReplica(shard);
+    }
+    String problem =
+        new GroupChange(raft.server(), replica, fences)
+            .split(order, () -> raft.flusher().flush(replica), deadline);
+    if (problem == null) {
+      List<String> voters = order.voters().stream().map(Command.Voter::peerId).toList();
+      new FirstElection(raft.server(), peers).begin(order.child(), order.group(), voters);
+    }
+    return problem;
+  }
+
+  /// For the leader of a shard whose replicas have closed to install tables.
+  public void leadAgain(Replica closed) throws InterruptedException {
+    if (closed.seat().divisionOrNull() instanceof RaftServer.Division group) {
+      List<String> voters = VotersOf.peerIds(group.getRaftConf());
+      new FirstElection(raft.server(), peers)
+          .begin(closed.shard(), closed.seat().groupId().getUuid(), voters);
+    }
+  }
+
+  /// Gives the leadership of a shard to a peer.
+  ///
+  /// @param toFit see [Leaderships#passToFit]
+  public void passLeadership(int shard, String peerId, boolean toFit) throws IOException {
+    Replica replica = raft.replica(shard);
+    if (replica != null && toFit) {
+      leaderships.passToFit(replica, peerId);
+    } else if (replica != null) {
+      leaderships.transfer(replica, RaftPeerId.valueOf(peerId));
+    }
+  }
+
+  private String noReplica(int shard) {
+    return "node %s has no replica of shard %d".formatted(node, shard);
+  }
+}
